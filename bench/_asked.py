@@ -12,7 +12,7 @@ from typing import Any, Final, NamedTuple, cast
 import trio
 
 from node.api.app import build_litestar_application
-from node.api.context import NodeContext
+from node.engine.context import NodeContext
 from node.web.app import build_litestar_app
 from node.web.static_files import get_static_path as version
 from protocol.council.council import Council

@@ -17,7 +17,7 @@ from nacl.bindings import crypto_sign_open
 from bench._folkmoot import MOST
 from bench._peer import print_json
 from bench._village import BenchCouncil
-from node.transport import Host, HostSettings, Stream, open_host
+from node.engine.transport import Host, HostSettings, Stream, open_host
 from protocol.keys import OPERATION_DOMAIN
 from protocol.log.operation import decode_envelope
 

@@ -14,8 +14,8 @@ import trio
 
 from bench._peer import keys_of, print_json
 from bench._village import BenchCouncil
-from node.p2p.retry_interval import RetryIntervals
-from node.run import Node
+from node.engine.p2p.retry_interval import RetryIntervals
+from node.runtime.run import Node
 from node.support.peer_addresses import parse_address
 from node.testing import address, node_at, settled
 

@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 
 import msgspec
 
-from node.councils.signature_pool import JOB_SIZE
+from node.engine.councils.signature_pool import JOB_SIZE
 from protocol.codec import parse_all
 from protocol.log.operation import Operation
 

@@ -18,13 +18,13 @@ from typing import Any, Final
 
 import trio
 
-from node.home.config import Settings
-from node.home.keystore import NodeKeys
-from node.p2p.retry_interval import RetryIntervals
-from node.run import Node
+from node.engine.home.config import Settings
+from node.engine.home.keystore import NodeKeys
+from node.engine.p2p.retry_interval import RetryIntervals
+from node.engine.transport.events import Connected
+from node.engine.transport.libp2p_import import import_libp2p
+from node.runtime.run import Node
 from node.testing import node_at
-from node.transport.events import Connected
-from node.transport.libp2p_import import import_libp2p
 
 __all__ = ["NodeState", "run_measured_node"]
 

@@ -17,10 +17,10 @@ from typing import Any
 import trio
 
 from bench._village import BenchCouncil
-from node.councils.operation_observers import StoredOperation
-from node.home.keystore import NodeKeys
-from node.p2p.retry_interval import RetryIntervals
-from node.storage.metadata import PendingJoin
+from node.engine.councils.operation_observers import StoredOperation
+from node.engine.home.keystore import NodeKeys
+from node.engine.p2p.retry_interval import RetryIntervals
+from node.engine.storage.metadata import PendingJoin
 from node.support.peer_addresses import parse_address
 from node.testing import address, node_at
 from protocol.log.operation import decode_envelope

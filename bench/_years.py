@@ -15,13 +15,13 @@ from secrets import randbelow
 from typing import Any, Final
 
 from bench._house_rules import change_rules, write_rules
-from node.councils.council_service import CouncilService
-from node.councils.decoding import decode_incoming
-from node.councils.submission_result import Accepted
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.decoding import decode_incoming
+from node.engine.councils.submission_result import Accepted
+from node.engine.home.config import load_config
+from node.engine.home.keystore import NodeKeys
+from node.engine.storage.store import Store, StoreBatch
 from node.features.accounts.common_fund import TILL, make_entry_lines
-from node.home.config import load_config
-from node.home.keystore import NodeKeys
-from node.storage.store import Store, StoreBatch
 from node.testing import give_keys
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.accounting.closed_periods import compute_balances_digest

@@ -23,11 +23,11 @@ from typing import Any, Final
 import trio
 
 from bench._village import BenchCouncil, seed
-from node.api.messages.people import PeopleNames
-from node.councils.council_service import CouncilService
+from node.engine.councils.council_service import CouncilService
+from node.engine.storage.store import Store
 from node.features.accounts.account_exports_queries import export_accounts
 from node.features.accounts.common_fund import TILL, make_entry_lines
-from node.storage.store import Store
+from node.views.messages.people import PeopleNames
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.units import MINUTES
 from tests.support.pages.page_client import PageClient, open_pages

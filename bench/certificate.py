@@ -17,8 +17,8 @@ from nacl.bindings import crypto_sign_open
 
 from bench._count import TELLERS, TellerGroup, build_ballot_body, sign_operation
 from bench._village import BenchCouncil, seed
-from node.home.keystore import NodeKeys
-from node.run import Node, read_clock
+from node.engine.home.keystore import NodeKeys
+from node.runtime.run import Node, read_clock
 from node.support.peer_addresses import parse_address
 from node.testing import address, node_at, settled
 from protocol.council.teller_tasks.next_action import TellerAction

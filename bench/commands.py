@@ -17,9 +17,9 @@ from typing import Any, Final
 
 from nacl.pwhash import argon2id
 
-from node.demo.village import PASSPHRASE
-from node.home.config import load_config
-from node.home.keystore import HashingCost, Keystore
+from node.engine.home.config import load_config
+from node.engine.home.keystore import HashingCost, Keystore
+from node.runtime.demo.village import PASSPHRASE
 from node.testing import hall_at
 
 _ASKING: Final = (

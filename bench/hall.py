@@ -15,9 +15,9 @@ from tempfile import TemporaryDirectory
 from time import perf_counter
 from typing import Any, Final
 
-from node.demo.mill_street import MillStreet
-from node.demo.people import OperationBatch
-from node.demo.village import DemoNetwork
+from node.runtime.demo.mill_street import MillStreet
+from node.runtime.demo.people import OperationBatch
+from node.runtime.demo.village import DemoNetwork
 from protocol.codec import encode
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import SESSION_DOMAIN, derive_public_key, sign

@@ -25,12 +25,12 @@ import trio
 from bench._libraries import CpuTimes, format_budget, read_alone, split_into_batches
 from bench._peer import cpu_seconds
 from bench._village import BenchCouncil, time_verification
-from node.councils import signature_pool
-from node.councils.batch_intake import MAX_BATCH
-from node.councils.council_service import CouncilService
-from node.councils.signature_pool import SignaturePool
-from node.councils.submission_result import Accepted
-from node.storage.store import AttachmentLocation, Store, StoreBatch
+from node.engine.councils import signature_pool
+from node.engine.councils.batch_intake import MAX_BATCH
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.signature_pool import SignaturePool
+from node.engine.councils.submission_result import Accepted
+from node.engine.storage.store import AttachmentLocation, Store, StoreBatch
 from node.support.gc_pause import paused_gc
 from protocol.log.batch_decoding import decode_envelopes
 from protocol.log.operation import Content, Envelope, decode_envelope, verify_signatures

@@ -16,8 +16,8 @@ import trio
 
 from bench._village import BenchCouncil
 from bench.restart import _fill
-from node.councils.council_service import CouncilService
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.storage.store import Store
 
 __all__ = ["run", "table"]
 

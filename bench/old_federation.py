@@ -13,8 +13,8 @@ from typing import Any, Final, cast
 
 import trio
 
-from node.councils.council_service import CouncilService
-from node.councils.submission_result import Accepted
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.submission_result import Accepted
 from protocol.ids import format_operation_id
 from protocol.log.operation import Draft, Envelope
 from tests.support.councils.small_councils import Person, attachment, wire

@@ -20,7 +20,7 @@ import trio
 
 from bench._peer import SELDOM, keys_of, run_peer
 from bench._village import BenchCouncil, seed, time_verification
-from node.run import Node, read_clock
+from node.runtime.run import Node, read_clock
 from node.testing import address, node_at
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft, decode_envelope

@@ -16,7 +16,7 @@ from time import perf_counter, process_time
 from typing import Any, Final
 
 from bench._village import seed
-from node.home.keystore import NodeKeys
+from node.engine.home.keystore import NodeKeys
 from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES, SECRET_RULES, create_charter
 from protocol.council.council import Council

@@ -23,9 +23,9 @@ from typing import Any, Final
 from bench._measured_node import NodeState, run_measured_node
 from bench._peer import keys_of
 from bench._village import BenchCouncil, seed
-from node.demo.village import free_ports
-from node.p2p.neighbours import NEIGHBOURS
-from node.p2p.sync import Syncer
+from node.engine.p2p.neighbours import NEIGHBOURS
+from node.engine.p2p.sync import Syncer
+from node.runtime.demo.village import free_ports
 
 __all__ = ["run", "table"]
 

@@ -19,12 +19,12 @@ import trio
 
 from bench._peer import cpu_seconds, run_peer
 from bench._village import BenchCouncil, time_verification
-from node.councils.council_service import CouncilService
-from node.councils.signature_pool import SignaturePool
-from node.p2p.sync_initiator import SyncInitiator
-from node.p2p.sync_session import SYNC_PROTOCOL
-from node.storage.store import Store
-from node.transport import HostSettings, open_host
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.signature_pool import SignaturePool
+from node.engine.p2p.sync_initiator import SyncInitiator
+from node.engine.p2p.sync_session import SYNC_PROTOCOL
+from node.engine.storage.store import Store
+from node.engine.transport import HostSettings, open_host
 from protocol.log.operation import Envelope, decode_envelope
 
 __all__ = ["run", "table"]

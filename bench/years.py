@@ -25,11 +25,11 @@ import trio
 
 from bench._asked import MeasuredRequest, find_revised_proposal, list_requests, send_get
 from bench._years import DAY, HALL, Commune, device_seed, store_commune
-from node.api.messages.discussion.attachments import attachment_text
-from node.councils.council_service import CouncilService
-from node.councils.submission_result import Accepted
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.submission_result import Accepted
+from node.engine.storage.store import Store
 from node.features.accounts.common_fund import make_entry_lines
-from node.storage.store import Store
+from node.views.messages.discussion.attachments import attachment_text
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
 from node.web.search_index import SearchIndex

@@ -7,4 +7,4 @@ import sys
 
 from node._moved import OldPaths
 
-sys.meta_path.append(OldPaths())
+sys.meta_path.insert(0, OldPaths())

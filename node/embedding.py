@@ -13,9 +13,9 @@ import trio
 
 from node.api.token_auth import read_token
 from node.client import HOST
+from node.engine.home.config import load_config
 from node.errors import Refused
-from node.home.config import load_config
-from node.run import serve
+from node.runtime.run import serve
 from node.support.isolated_tasks import flatten_exceptions
 
 

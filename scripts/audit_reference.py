@@ -17,7 +17,7 @@ CHECKS = {
     "trace": "protocol.light_client.trace",
     "certificate": "protocol.council.voting.certificate",
     "assembly": "protocol.council.assembly.assembly_file",
-    "log": "node.serialization.log_export",
+    "log": "node.engine.serialization.log_export",
 }
 """A kind of file -> the module that checks it."""
 _PRINT_FILES = """

@@ -8,13 +8,13 @@ from typing import Final
 
 from msgspec import inspect
 
-from node.api.messages.motions.charter_sentences import format_amount, format_share, word_charter
 from node.client.charters import build_new_charter, choose_template
-from node.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
-from node.councils.minimum_size import MAX_MEMBERS, MAX_MINIMUM_SIZE, MIN_MEMBERS, compute_minimum_size
-from node.councils.voters_decide import OFFERED_FROM, let_voters_decide
-from node.i18n.english import Language
-from node.parsing.answer_days import ANSWER_DAYS
+from node.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
+from node.engine.councils.minimum_size import MAX_MEMBERS, MAX_MINIMUM_SIZE, MIN_MEMBERS, compute_minimum_size
+from node.engine.councils.voters_decide import OFFERED_FROM, let_voters_decide
+from node.formats.i18n.english import Language
+from node.formats.parsing.answer_days import ANSWER_DAYS
+from node.views.messages.motions.charter_sentences import format_amount, format_share, word_charter
 from node.web.pages.found_parent_council import ENDORSEMENT_THRESHOLD, NewParentCouncil
 from protocol.council.charter import MATTERS, NEWEST_RULES, TELLER_PROFILES, Charter, Size, Threshold, parse_charter
 from protocol.ids import format_operation_id

@@ -55,7 +55,7 @@ NEWEST_LIBC: Final = 36
 newer one.
 """
 _LEFT_OUT: Final = {
-    "coincurve", "fastecdsa",  # `node.transport.libp2p_import` has stand-ins
+    "coincurve", "fastecdsa",  # `node.engine.transport.libp2p_import` has stand-ins
     "grpcio", "lru-dict", "mypy-protobuf", "rpcudp",  # parts of libp2p that our nodes do not use
     "types-protobuf", "types-requests", "mypy-extensions", "packaging",  # for programmers
     "litestar-htmx", "rich", "pygments", "polyfactory", "rich-click",  # parts of Litestar that our nodes do not use

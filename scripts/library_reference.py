@@ -34,7 +34,7 @@ def library_reference() -> str:
     for module, prefix in (folkmoot, ""), (folkmoot.testing, "testing."):
         for name in sorted(module.__all__, key=lambda name: (*_FIRST, name).index(name)):
             value = getattr(module, name)
-            if value.__module__.startswith("node.api.schemas"):
+            if value.__module__.startswith("node.views.schemas"):
                 continue
             parts.append(f"## {prefix}{name}")
             parts += _describe_class(value) if inspect.isclass(value) else _describe_function(name, value)

@@ -12,9 +12,9 @@ from typing import Final
 from PIL import Image
 from playwright.sync_api import Browser, Page, ViewportSize, expect, sync_playwright
 
-from node.api.schemas.hall import HallAnswer
-from node.demo.mill_street import MillStreet
-from node.demo.village import DemoNetwork, Home, free_ports
+from node.runtime.demo.mill_street import MillStreet
+from node.runtime.demo.village import DemoNetwork, Home, free_ports
+from node.views.schemas.hall import HallAnswer
 
 __all__ = ["main"]
 

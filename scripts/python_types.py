@@ -23,7 +23,7 @@ def list_result_types() -> list[type]:
     found = {
         one
         for one in _walk_subclasses(msgspec.Struct)
-        if one.__name__ in names and one.__module__.startswith("node.api.")
+        if one.__name__ in names and one.__module__.startswith(("node.api.", "node.views."))
     }
     return sorted(found, key=lambda one: (one.__module__, one.__name__))
 

@@ -15,7 +15,7 @@ from typing import Final
 __all__ = ["STAND_INS", "write_stand_ins"]
 
 STAND_INS: Final = {
-    # Never used (`node.transport.libp2p_import`). Installers prefer these to the versions that libp2p names.
+    # Never used (`node.engine.transport.libp2p_import`). Installers prefer these to the versions that libp2p names.
     "fastecdsa": ("2.3.2+empty", ["curve", "keys", "point", "encoding/sec1", "encoding/util"]),
     "coincurve": ("21.0.0+empty", ["__init__"]),
     # Older than the real library, so that it is chosen only if that has no wheel for this Python and computer.

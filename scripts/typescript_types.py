@@ -11,7 +11,7 @@ import msgspec
 
 from node.api.app import build_litestar_application
 from node.api.routes.openapi import complete_schema
-from node.api.schemas.events import EVENTS
+from node.views.schemas.events import EVENTS
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
 
 __all__ = ["TOOLS", "build_schema", "generate_types", "run_tool"]

@@ -82,6 +82,6 @@ jobs:
         run: |
           uv venv --python 3.13
           uv pip install -c scripts/constraints.txt --excludes scripts/excludes.txt --editable . pytest pytest-trio hypothesis
-          tests=(tests/unit/test_vectors.py tests/unit/secret_ballots/test_vectors.py tests/unit/home/test_replace_home.py)
+          tests=(tests/unit/test_vectors.py tests/unit/secret_ballots/test_vectors.py tests/unit/engine/home/test_replace_home.py)
           if [ "$RUNNER_OS" = Windows ]; then tests+=(tests/windows/inside); fi
           uv run --no-project python -m pytest --noconftest --disable-plugin-autoload -p pytest_trio.plugin -k "not written_vectors" "${tests[@]}"

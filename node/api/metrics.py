@@ -12,9 +12,9 @@ from prometheus_client import CollectorRegistry, ProcessCollector
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily
 from prometheus_client.exposition import CONTENT_TYPE_PLAIN_0_0_4, generate_latest
 
-from node.councils.join_requests import OPEN_STATES
-from node.home.backup_reminder import find_last_backup_time, find_last_copy_time
-from node.p2p.sync_messages import PROTOCOL_VERSION
+from node.engine.councils.join_requests import OPEN_STATES
+from node.engine.home.backup_reminder import find_last_backup_time, find_last_copy_time
+from node.engine.p2p.sync_messages import PROTOCOL_VERSION
 from node.support.build import COMMIT, get_version
 from node.support.isolated_tasks import PART_DESCRIPTIONS
 from protocol.ids import format_operation_id
@@ -22,7 +22,7 @@ from protocol.ids import format_operation_id
 if TYPE_CHECKING:
     from prometheus_client.core import Metric
 
-    from node.api.context import NodeContext
+    from node.engine.context import NodeContext
 
 CONTENT_TYPE = CONTENT_TYPE_PLAIN_0_0_4
 

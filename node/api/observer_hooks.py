@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 from node.support.hook_registry import function_hook
 
 if TYPE_CHECKING:
-    from node.councils.council_service import CouncilService
-    from node.councils.operation_observers import OperationObserver
-    from node.home.config import Config
+    from node.engine.councils.council_service import CouncilService
+    from node.engine.councils.operation_observers import OperationObserver
+    from node.engine.home.config import Config
 
 
 @function_hook("observers")

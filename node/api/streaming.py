@@ -10,8 +10,8 @@ import trio
 from litestar.background_tasks import BackgroundTask
 from litestar.response import ServerSentEvent, ServerSentEventMessage, Stream
 
-from node.councils.event_feed import Subscription
-from node.storage.attachment_reader import AttachmentReader
+from node.engine.councils.event_feed import Subscription
+from node.engine.storage.attachment_reader import AttachmentReader
 
 _CHUNK_SIZE: Final = 1 << 16
 

@@ -1,9 +1,9 @@
 """Sign the votes that go with a member's answer to a question from above."""
 
-from node.api.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked, TierVotes
-from node.api.schemas.votes import CastAsked, CastDraft
 from node.client.ballots import sign_ballot
 from node.client.signer import MemberSigner, cast_vote
+from node.views.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked, TierVotes
+from node.views.schemas.votes import CastAsked, CastDraft
 from protocol.council.operations.seats import Instruct
 from protocol.ids import format_operation_id, parse_operation_id
 

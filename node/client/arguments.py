@@ -6,7 +6,7 @@ from datetime import timedelta
 from typing import TypeAlias
 
 from node.errors import Refused
-from node.parsing.durations import parse_duration
+from node.formats.parsing.durations import parse_duration
 
 Duration: TypeAlias = timedelta | str
 """A length of time. As text, it is written as for commands, such as `"90s"` or `"3d"`."""

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 import msgspec
 from msgspec.structs import replace
 
-from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
-from node.api.schemas.ballots import SettledAnswer
 from node.client.signer import AttachmentList, MemberSigner
 from node.errors import Refused
+from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft
+from node.views.schemas.ballots import SettledAnswer
 
 if TYPE_CHECKING:
     from protocol.council.operations.ballots import OpenBallot

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Any, Final, TypedDict
 
 from node.client.arguments import Duration, Share, read_duration, read_threshold
 from node.errors import Refused
-from node.parsing.charter_defaults import DEFAULT_PARTS
+from node.formats.parsing.charter_defaults import DEFAULT_PARTS
 from protocol.council.rules import NEWEST_RULES, VERSIONS
 
 if TYPE_CHECKING:

@@ -4,13 +4,13 @@ from collections.abc import Sequence
 from typing import Any
 from urllib.parse import urlencode
 
-from node.api.schemas.ballot_drafts import BallotDraft
 from node.client import ballots
 from node.client.arguments import Duration, read_duration
 from node.client.deciding import Deciding
 from node.client.fields import sign_fields
 from node.client.signer import MemberSigner
 from node.errors import Refused
+from node.views.schemas.ballot_drafts import BallotDraft
 from protocol.council.operations.committees import Form, Reform
 from protocol.ids import parse_operation_id
 

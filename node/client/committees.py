@@ -4,9 +4,9 @@ import unicodedata
 from collections.abc import Sequence
 from typing import Final
 
-from node.api.schemas.committees import ComingAnswer, CommitteeAnswer
 from node.client.signer import MemberSigner
 from node.errors import Refused
+from node.views.schemas.committees import ComingAnswer, CommitteeAnswer
 from protocol.council.operations.committees import Dissolve, Form, Overrule, Reform
 from protocol.ids import parse_operation_id
 

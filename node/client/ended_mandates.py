@@ -5,11 +5,11 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from node.api.schemas import CouncilLine, MemberAnswer
-from node.api.schemas.mandates import MandateAnswer, VoiceAnswer
 from node.client.connection import Client
 from node.errors import Refused
-from node.parsing.durations import format_local_time
+from node.formats.parsing.durations import format_local_time
+from node.views.schemas import CouncilLine, MemberAnswer
+from node.views.schemas.mandates import MandateAnswer, VoiceAnswer
 
 
 class EndedMandate(NamedTuple):

@@ -1,7 +1,7 @@
 """Ask the node whether a council's federations can still decide."""
 
-from node.api.schemas.federation_margin import FederationMarginAnswer
 from node.client.connection import Client, UnknownPath
+from node.views.schemas.federation_margin import FederationMarginAnswer
 
 
 def fetch_federation_margins(client: Client, council: str) -> list[FederationMarginAnswer]:

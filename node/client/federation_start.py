@@ -5,12 +5,12 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
-from node.api.schemas import Accepted
-from node.api.schemas.federation_start import StartApplicant, StartPlan
 from node.client.enrolment import build_departure
 from node.client.seat_motions import submit_arrived
 from node.client.signer import MemberSigner
 from node.errors import Refused
+from node.views.schemas import Accepted
+from node.views.schemas.federation_start import StartApplicant, StartPlan
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import Move
 from protocol.council.operations.seats import SeatChild
@@ -18,7 +18,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ENVELOPE
 
 if TYPE_CHECKING:
-    from node.home.keystore import Secrets
+    from node.engine.home.keystore import Secrets
 
 
 def get_start_plan(signer: MemberSigner, councils: Sequence[str] = ()) -> StartPlan:

@@ -8,9 +8,9 @@ from typing import Any, Final
 import msgspec
 from msgspec import inspect
 
-from node.api.schemas import MemberAnswer
 from node.client.signer import AttachmentList, MemberSigner, build_body
 from node.errors import Refused
+from node.views.schemas import MemberAnswer
 from protocol.codec import encode
 from protocol.council.operations.base import Body
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect, Elect

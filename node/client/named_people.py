@@ -3,10 +3,10 @@
 from collections.abc import Sequence
 from typing import Protocol, runtime_checkable
 
-from node.api.schemas import MemberAnswer, MotionAnswer
-from node.api.schemas.mandates import MandateAnswer
 from node.client.signer import MemberSigner
 from node.errors import Refused
+from node.views.schemas import MemberAnswer, MotionAnswer
+from node.views.schemas.mandates import MandateAnswer
 from protocol.ids import format_operation_id
 
 

@@ -2,13 +2,13 @@
 
 from typing import TYPE_CHECKING
 
-from node.api.schemas import ListedNode, MemberAnswer, NodeAnswer
-from node.api.schemas.reading_passes import ReadingAnswer
 from node.client.connection import Client, UnknownPath
 from node.client.reading_passes import list_readings
+from node.views.schemas import ListedNode, MemberAnswer, NodeAnswer
+from node.views.schemas.reading_passes import ReadingAnswer
 
 if TYPE_CHECKING:
-    from node.home.keystore import Keystore
+    from node.engine.home.keystore import Keystore
 
 
 def is_own_computer(client: Client, keystore: "Keystore", person: str) -> bool:

@@ -8,23 +8,23 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
-from node.api.messages.json_data import is_same_effect
-from node.api.schemas import MotionAnswer
-from node.api.schemas.mandates import MandateAnswer, MandateEndAnswer, VoiceAnswer
 from node.client.delegation import round_mandate_start
 from node.client.motions import check_unattended, plan_motion, support
 from node.client.signer import MemberSigner
 from node.errors import Refused
-from node.parsing.durations import DEFAULT_TERM_SECONDS, format_duration, format_local_time
+from node.formats.parsing.durations import DEFAULT_TERM_SECONDS, format_duration, format_local_time
+from node.views.messages.json_data import is_same_effect
+from node.views.schemas import MotionAnswer
+from node.views.schemas.mandates import MandateAnswer, MandateEndAnswer, VoiceAnswer
 from protocol.council.operations.seats import Instruct, Join, Mandated, Recall
 from protocol.ids import format_did_key, format_operation_id, parse_did_key, parse_operation_id
 from protocol.light_client.instruction import MAX_REASON_LENGTH, check_instruction
 from protocol.light_client.mandate import MAX_DELEGATES, Delegate
 
 if TYPE_CHECKING:
-    from node.api.schemas.ballots import BallotAnswer
-    from node.api.schemas.endorsements import EndorsementAnswer
-    from node.serialization.key_offers import CouncilAddress, DelegateOffer
+    from node.engine.serialization.key_offers import CouncilAddress, DelegateOffer
+    from node.views.schemas.ballots import BallotAnswer
+    from node.views.schemas.endorsements import EndorsementAnswer
 
 
 def build_joining(parent: str) -> Join:
@@ -39,7 +39,7 @@ def record_address(signer: MemberSigner, address: "CouncilAddress") -> None:
 
 def federate(signer: MemberSigner, invitation: str, reason: str | None) -> list[str]:
     """Do what `Program.federate` describes."""
-    from node.serialization.key_offers import parse_seat_invitation
+    from node.engine.serialization.key_offers import parse_seat_invitation
 
     address = parse_seat_invitation(invitation)[0]
     plan = plan_motion(signer, Join(address.council))
@@ -189,7 +189,7 @@ def build_mandate(
 
 def read_mandate(signer: MemberSigner, texts: Sequence[str], seconds: int | None) -> Mandated:
     """Return the change for the arguments of `Program.mandate`."""
-    from node.serialization.key_offers import DelegateOffer
+    from node.engine.serialization.key_offers import DelegateOffer
 
     signer = dataclasses.replace(signer, cached_roll=())  # A program may have run since before a candidate joined.
     offers, now = [DelegateOffer.parse(text) for text in texts], time.time_ns() // 1_000_000
@@ -225,8 +225,8 @@ def build_instruction(
 
 def read_instruction(signer: MemberSigner, ballot: str, choice: object) -> Instruct:
     """Return the change for the arguments of `Program.instruct`."""
-    from node.api.schemas.ballots import BallotAnswer
     from node.client.voting import read_answer
+    from node.views.schemas.ballots import BallotAnswer
 
     parse_operation_id(ballot)
     for mandate in signer.client.get(f"{signer.path}/mandates", list[MandateAnswer]):
@@ -256,7 +256,7 @@ def build_endorsement(question: "EndorsementAnswer", answer: str, why: str) -> I
 
 def read_endorsement(signer: MemberSigner, subject: str, answer: str, why: str) -> Instruct:
     """Return the change for the arguments of `Program.endorse`."""
-    from node.api.schemas.endorsements import EndorsementsAnswer
+    from node.views.schemas.endorsements import EndorsementsAnswer
 
     if answer not in ("yes", "no", "abstain"):
         raise Refused("choice", f"`answer` has to be 'yes', 'no' or 'abstain', not {answer!r}.")

@@ -6,15 +6,15 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any, Self, TypeVar, overload
 
-from node.api.schemas import CouncilLine, OperationAnswer
 from node.client import waiting
 from node.client.arguments import Duration, read_wait
 from node.client.connection import Client, Event, UnknownPath
 from node.client.program_files import CursorFile
 from node.client.reconnecting_client import ReconnectingClient
+from node.engine.home.config import load_config
 from node.errors import Refused
-from node.home.config import load_config
 from node.support.manual import locate_pages
+from node.views.schemas import CouncilLine, OperationAnswer
 
 T = TypeVar("T")
 _Path = str | os.PathLike[str]

@@ -3,15 +3,15 @@
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from node.api.schemas.reading_passes import ReadingAnswer
 from node.client.connection import Client
 from node.client.delegation import MAX_DELEGATE_DEVICES
+from node.engine.home.signing_key import SeedKey, SigningKey
 from node.errors import Refused
-from node.home.signing_key import SeedKey, SigningKey
+from node.views.schemas.reading_passes import ReadingAnswer
 from protocol.ids import parse_did_key, parse_node_key, parse_operation_id
 
 if TYPE_CHECKING:
-    from node.home.keystore import Secrets
+    from node.engine.home.keystore import Secrets
 
 _PATH = "/v1/reading-passes"
 

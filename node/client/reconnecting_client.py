@@ -14,8 +14,8 @@ from typing import Any, Final, TypeVar
 
 from node.client.cancellation import InterruptibleConnection, check_cancelled, pace_attempts
 from node.client.connection import HOST, Client, Event
+from node.engine.home.config import Config
 from node.errors import Refused
-from node.home.config import Config
 
 log = logging.getLogger("folkmoot.program")
 

@@ -2,11 +2,11 @@
 
 from collections.abc import Callable, Sequence
 
-from node.api.schemas.seats import ApplicationAnswer, SeatsAnswer
 from node.client.delegation import sign_application
 from node.client.motions import MotionPlan, check_unattended, plan_motion, support
 from node.client.signer import MemberSigner
 from node.errors import Refused
+from node.views.schemas.seats import ApplicationAnswer, SeatsAnswer
 from protocol.council.operations.seats import ApplicationParts, SeatChild
 from protocol.ids import format_operation_id, parse_operation_id
 
@@ -45,7 +45,7 @@ def submit_arrived(
     signer: MemberSigner, council: str, on_signed: Callable[[], None] = lambda: None
 ) -> ApplicationAnswer:
     """Do what `submit_application` does, with the application that a council has sent to this node."""
-    from node.serialization.seat_application import read_application
+    from node.engine.serialization.seat_application import read_application
 
     data = b"".join(signer.client.read(f"{signer.path}/arrived/{council}"))
     return submit_application(signer, read_application(data), None, on_signed)

@@ -10,17 +10,17 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, get_type_hints
 
-from node.api.schemas import Accepted, CouncilLine, DraftAnswer, DraftAsked, MemberAnswer, Outcome
-from node.api.schemas.maintenance import BundleTaken
-from node.api.schemas.mandates import VoiceAnswer
-from node.api.schemas.votes import CastDraft, SealingAnswer
 from node.client.connection import Client
 from node.errors import Refused
+from node.views.schemas import Accepted, CouncilLine, DraftAnswer, DraftAsked, MemberAnswer, Outcome
+from node.views.schemas.maintenance import BundleTaken
+from node.views.schemas.mandates import VoiceAnswer
+from node.views.schemas.votes import CastDraft, SealingAnswer
 from protocol.errors import Malformed, Misuse
 
 if TYPE_CHECKING:
-    from node.home.keystore import Secrets
-    from node.home.signing_key import SigningKey
+    from node.engine.home.keystore import Secrets
+    from node.engine.home.signing_key import SigningKey
     from protocol.council.operations.base import Body
     from protocol.log.operation import Content, Envelope
 
@@ -166,7 +166,7 @@ class MemberSigner:
     @property
     def device_key(self) -> "SigningKey":
         """The key that signs this person's operations. The first use may ask for the passphrase."""
-        from node.home.signing_key import SeedKey
+        from node.engine.home.signing_key import SeedKey
 
         return SeedKey(self.secrets.device_seed)
 
@@ -251,7 +251,7 @@ class MemberSigner:
 
         steps: the kind and body of each, with the ids of the stored operations that it names.
         """
-        from node.home.signing_key import sign_draft
+        from node.engine.home.signing_key import sign_draft
         from protocol.ids import format_operation_id
         from protocol.log.operation import Draft
 
@@ -279,7 +279,7 @@ class MemberSigner:
         contents: its attachments.
         needs: ids of the operations that the body names.
         """
-        from node.home.signing_key import sign_draft
+        from node.engine.home.signing_key import sign_draft
         from protocol.ids import parse_operation_id as parse_operation
         from protocol.log.operation import Draft
 

@@ -1,8 +1,8 @@
 """Ask the node for the change of tellers that it has prepared, and for what is waiting for them."""
 
-from node.api.schemas.teller_exchange import TellerExchangeAnswer
-from node.api.schemas.teller_waits import TellerWait
 from node.client.connection import Client, UnknownPath
+from node.views.schemas.teller_exchange import TellerExchangeAnswer
+from node.views.schemas.teller_waits import TellerWait
 
 
 def fetch_teller_exchange(client: Client, council: str) -> TellerExchangeAnswer:

@@ -1,7 +1,7 @@
 """Tell the node whether it may offer to count the votes of the federations that its councils join."""
 
-from node.api.schemas.nodes import StaysOnAnswer, StaysOnAsked
 from node.client.connection import Client
+from node.views.schemas.nodes import StaysOnAnswer, StaysOnAsked
 
 
 def set_stays_on(client: Client, stays_on: bool) -> None:

@@ -1,9 +1,9 @@
 """Propose a council's text to its parent council: a member asks, and the delegate takes it up."""
 
-from node.api.schemas.upward_proposals import UpwardPlanAnswer
 from node.client.motions import build_first_adoption
 from node.client.signer import MemberSigner
 from node.errors import Refused
+from node.views.schemas.upward_proposals import UpwardPlanAnswer
 from protocol.ids import parse_operation_id
 
 

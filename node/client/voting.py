@@ -3,13 +3,13 @@
 import logging
 from typing import Any
 
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.votes import CastAsked, CastDraft
 from node.client.signer import MemberSigner, cast_vote
 from node.errors import Refused
-from node.parsing.choice import list_ambiguous_numbers, read_choice
-from node.parsing.elections import read_ticks
-from node.parsing.pledges import restore_question
+from node.formats.parsing.choice import list_ambiguous_numbers, read_choice
+from node.formats.parsing.elections import read_ticks
+from node.formats.parsing.pledges import restore_question
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.votes import CastAsked, CastDraft
 
 log = logging.getLogger("folkmoot.program")
 

@@ -11,10 +11,10 @@ from litestar import get, put
 from litestar.params import FromPath
 from litestar.response import Stream
 
-from node.api.messages.discussion.attachments import list_operation_files
-from node.api.schemas import Accepted
 from node.api.streaming import stream_attachment
 from node.errors import Refused
+from node.views.messages.discussion.attachments import list_operation_files
+from node.views.schemas import Accepted
 from node.web.cookies import BrowserRequest
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import decode

@@ -8,7 +8,8 @@ from typing import TypeVar
 
 import msgspec
 
-from node.api.queries.group_moves import (
+from node.errors import Refused
+from node.views.queries.group_moves import (
     find_planned_move,
     get_groups_status,
     has_lost_its_server,
@@ -16,7 +17,6 @@ from node.api.queries.group_moves import (
     list_open_votes,
     skips_groups,
 )
-from node.errors import Refused
 from node.web.visits import Hall
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Assent, TellersChange, parse_body

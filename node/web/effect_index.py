@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 from weakref import WeakKeyDictionary
 
-from node.api.messages.motions.effect_sentences import EffectWording
-from node.api.messages.motions.effect_wording import word_entry
-from node.api.messages.people import PeopleNames
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.motions.effect_sentences import EffectWording
+from node.views.messages.motions.effect_wording import word_entry
+from node.views.messages.people import PeopleNames
 from node.web.search_text import normalize_for_search
 from protocol.council.council import Council
 from protocol.council.epoch_entry import EpochEntry

@@ -4,15 +4,15 @@ from collections.abc import Mapping, Sequence
 from itertools import groupby
 from typing import Any, Final, Literal, NamedTuple
 
-from node.api.messages.motions.charter_notes import describe_changes
-from node.api.messages.motions.earlier_state import find_signed_effect
-from node.api.messages.motions.effect_formats import read_charter
-from node.api.messages.motions.effect_sentences import EffectWording, format_question
-from node.api.messages.motions.effect_wording import word_effect
-from node.api.messages.people import PeopleNames
-from node.api.schemas.effects import EffectRow
-from node.i18n.languages import Language
-from node.texts.text_diff import DiffPart, align_items, diff_texts
+from node.formats.i18n.languages import Language
+from node.formats.texts.text_diff import DiffPart, align_items, diff_texts
+from node.views.messages.motions.charter_notes import describe_changes
+from node.views.messages.motions.earlier_state import find_signed_effect
+from node.views.messages.motions.effect_formats import read_charter
+from node.views.messages.motions.effect_sentences import EffectWording, format_question
+from node.views.messages.motions.effect_wording import word_effect
+from node.views.messages.people import PeopleNames
+from node.views.schemas.effects import EffectRow
 from node.web.visits import Visit
 from protocol.codec import decode
 from protocol.council.council import Council

@@ -11,9 +11,9 @@ from typing import Final
 import msgspec
 from litestar import Response
 
-from node.api.messages import hooks
-from node.api.messages.failure_reasons import PAGE_OUTDATED
-from node.i18n.languages import Language, gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.failure_reasons import PAGE_OUTDATED
 from protocol.council.voting.ballot_terms import SECRET_SEATS, SECRET_SIZE, SECRET_WEIGHTS
 
 _TOO_LARGE: Final = gettext_noop("That is too much to send. Shorten the text, or choose a smaller file.")

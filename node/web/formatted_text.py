@@ -10,11 +10,11 @@ from urllib.parse import unquote, urlsplit
 import nh3
 from markupsafe import Markup, escape
 
+from node.formats.texts.invisible import build_revealer, reveal_controls
+from node.formats.texts.paragraphs import Paragraph, Style, find_style, list_paragraphs, normalize_line_breaks
+from node.formats.texts.places import shorten
+from node.formats.texts.text_diff import MAX_TEXT_LENGTH, DiffPart
 from node.support.host_names import encode_host
-from node.texts.invisible import build_revealer, reveal_controls
-from node.texts.paragraphs import Paragraph, Style, find_style, list_paragraphs, normalize_line_breaks
-from node.texts.places import shorten
-from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart
 
 _EMPHASIS: Final = re.compile(r"(?<![\w*])(\*\*?)(?=[^\s*])[^*\n]*[^\s*]\1(?![\w*])")
 """Words between asterisks, which many people use for emphasis."""

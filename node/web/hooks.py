@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from litestar import Response
     from litestar.types import ControllerRouterHandler
 
-    from node.api.queries.hooks import QuestionFilter
+    from node.views.queries.hooks import QuestionFilter
     from node.web.visits import Visit
     from protocol.council.council import Council
     from protocol.ids import Membership

@@ -6,8 +6,8 @@ roll, so one new member or one new phone would leave it a signature short.
 
 import msgspec
 
-from node.councils.council_service import CouncilService
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.keys import REPLACEMENT_DOMAIN, verify
 

@@ -12,8 +12,8 @@ from weakref import WeakKeyDictionary
 
 import msgspec
 
-from node.api.queries.federation.seats import is_common_council
-from node.councils.council_reader import CouncilReader
+from node.engine.councils.council_reader import CouncilReader
+from node.views.queries.federation.seats import is_common_council
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch

@@ -3,15 +3,15 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.messages.discussion.current_text import find_current_text, is_version_erased
-from node.api.messages.motions.frozen_labels import find_file_naming
-from node.api.queries.ballots.ballot_results import find_counted_votes
-from node.api.queries.discussion.comments import get_comment_subject, is_withdrawn_question
-from node.api.queries.discussion.hidden_comments import find_hide_requests
-from node.api.queries.discussion.suggestions import is_base_erased
-from node.councils.visitor_view import CouncilSource
-from node.texts.paragraphs import list_paragraphs, list_sentence_spans
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.texts.paragraphs import list_paragraphs, list_sentence_spans
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.discussion.current_text import find_current_text, is_version_erased
+from node.views.messages.motions.frozen_labels import find_file_naming
+from node.views.queries.ballots.ballot_results import find_counted_votes
+from node.views.queries.discussion.comments import get_comment_subject, is_withdrawn_question
+from node.views.queries.discussion.hidden_comments import find_hide_requests
+from node.views.queries.discussion.suggestions import is_base_erased
 from node.web import operation_hooks
 from node.web.operation_hooks import ImportedTexts, MemberTexts
 from protocol.council.council import Council

@@ -13,7 +13,7 @@ import msgspec
 import trio
 
 from node.api.routes.signed_operations import submit_history
-from node.councils.council_service import CouncilService
+from node.engine.councils.council_service import CouncilService
 from node.errors import Refused
 from node.support import private_files
 from node.web.json_file import JsonFile

@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from node.support.hook_registry import ValueHook, find_hook
 
 if TYPE_CHECKING:
-    from node.api.messages.reader_context import Reader
-    from node.councils.visitor_view import CouncilSource
+    from node.engine.councils.visitor_view import CouncilSource
+    from node.views.messages.reader_context import Reader
     from protocol.council.council import Council
     from protocol.council.operations.base import Body
 

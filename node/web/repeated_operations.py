@@ -14,9 +14,9 @@ from litestar.params import RawBody
 
 from node import kind_hooks
 from node.api.routes.signed_operations import check_signed, raise_if_rejected
-from node.api.schemas import Accepted
-from node.councils import submission_result
+from node.engine.councils import submission_result
 from node.plugins.own_kinds import is_own_kind
+from node.views.schemas import Accepted
 from node.web.admin.restored_backup import find_backup_time
 from node.web.log_copies import LOST_HEADER_FACT
 from node.web.open_rescue import find_past_rescue

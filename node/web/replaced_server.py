@@ -4,8 +4,8 @@ from typing import Final, Literal, NamedTuple
 
 import msgspec
 
-from node.api.context import NodeContext
-from node.councils.visitor_view import CouncilSource
+from node.engine.context import NodeContext
+from node.engine.councils.visitor_view import CouncilSource
 from node.web.log_copies import is_copied
 from node.web.rescue_uploads import has_epoch, is_waiting_for_copies, submit_upload
 from protocol.codec import decode

@@ -11,10 +11,10 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.api.queries.node_key_proofs import build_key_proofs
 from node.api.routes.signed_operations import raise_if_rejected, submit_history, submit_signed
+from node.engine.home.hosted_room import hash_council
 from node.errors import Refused
-from node.home.hosted_room import hash_council
+from node.views.queries.node_key_proofs import build_key_proofs
 from node.web.late_signatures import add_late_signature, list_grants, list_late_signatures
 from node.web.log_copies import is_copied, list_roll
 from node.web.open_rescue import RESCUE_MS, OpenRescue, find_past_rescue

@@ -6,10 +6,10 @@ from typing import Any, Final
 
 import msgspec
 
-from node.api.context import NodeContext
 from node.api.routes.signed_operations import submit_history
-from node.councils.council_service import CouncilService
-from node.councils.visitor_view import CouncilSource
+from node.engine.context import NodeContext
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.visitor_view import CouncilSource
 from node.web.log_copies import is_copied
 from protocol.codec import encode
 from protocol.council.council import Council

@@ -4,7 +4,7 @@ import unicodedata
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.web.formatted_text import remove_formatting
 from node.web.member_texts import CHOICES, TextKey, find_body, find_import, list_texts, read_text
 from node.web.search_text import find_word, normalize_for_search

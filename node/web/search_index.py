@@ -11,8 +11,8 @@ from heapq import merge
 from itertools import accumulate, repeat
 from typing import Final, NamedTuple
 
-from node.api.messages.discussion.current_text import find_current_text
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.discussion.current_text import find_current_text
 from node.web import operation_hooks
 from node.web.member_texts import TextKey, find_body, find_import, find_reason_index, find_subject, is_shown
 from node.web.search_entries import Excerpt, has_terms, list_entries, list_parts, read_part, search_entry

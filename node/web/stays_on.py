@@ -5,10 +5,10 @@ from typing import NamedTuple
 from litestar import post
 from litestar.params import JSONBody
 
-from node.api.queries.federation.seats import is_common_council
-from node.api.schemas import Accepted
-from node.api.schemas.nodes import StaysOnAsked
-from node.federation.teller_offers import get_stays_on, list_counted_communes, list_member_nodes, set_stays_on
+from node.engine.federation.teller_offers import get_stays_on, list_counted_communes, list_member_nodes, set_stays_on
+from node.views.queries.federation.seats import is_common_council
+from node.views.schemas import Accepted
+from node.views.schemas.nodes import StaysOnAsked
 from node.web.auth.local_users import find_request_user, is_administrator
 from node.web.visits import AccessDenied, Visit, VisitDependency
 

@@ -5,7 +5,7 @@ from typing import Final
 
 import trio
 
-from node.home.hosted_room import ROOM_FILE
+from node.engine.home.hosted_room import ROOM_FILE
 from node.web.auth.code_attempt_limit import AttemptLimit
 from node.web.auth.invitation_codes import InvitationCodes
 from node.web.auth.key_renewals import KeyRenewals

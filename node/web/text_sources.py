@@ -1,10 +1,10 @@
 """Say where a text from `member_texts` comes from: its page, that page's title, its author and its date."""
 
-from node.api.messages.discussion.attachments import load_title
-from node.api.messages.discussion.current_text import find_current_text
-from node.api.messages.people import PeopleNames
-from node.api.queries.operations import find_title
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.discussion.attachments import load_title
+from node.views.messages.discussion.current_text import find_current_text
+from node.views.messages.people import PeopleNames
+from node.views.queries.operations import find_title
 from node.web.member_texts import (
     TextKey,
     find_body,

@@ -2,10 +2,10 @@
 
 from typing import NamedTuple
 
-from node.api.messages.motions.charter_prices import ChoicePrices, describe_prices
-from node.api.queries.members.margin import find_margin
-from node.councils.founding_rules import is_founding_charter
-from node.councils.voters_decide import let_voters_decide
+from node.engine.councils.founding_rules import is_founding_charter
+from node.engine.councils.voters_decide import let_voters_decide
+from node.views.messages.motions.charter_prices import ChoicePrices, describe_prices
+from node.views.queries.members.margin import find_margin
 from node.web.visits import Visit
 from protocol.council.operations.kinds import CharterChange
 from protocol.ids import format_operation_id

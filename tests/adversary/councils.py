@@ -3,7 +3,7 @@
 from functools import cache
 from typing import Any, NamedTuple
 
-from node.councils.voters_decide import build_voters_terms
+from node.engine.councils.voters_decide import build_voters_terms
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, SECRET_RULES, SHARES_RULES, Charter, create_charter
 from protocol.ids import format_operation_id

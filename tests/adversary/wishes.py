@@ -9,7 +9,7 @@ from typing import Any, get_args
 from msgspec import inspect as types
 from msgspec import to_builtins
 
-from node.councils.founding_rules import build_usual_charter
+from node.engine.councils.founding_rules import build_usual_charter
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
 from protocol.log.operation import PART, Content

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.federation.endorsement_ballots import find_endorsement_ballot
+from node.engine.federation.endorsement_ballots import find_endorsement_ballot
 from protocol.council import lapse_reasons
 from protocol.council.epoch.consent import Consent
 from protocol.council.epoch.door import find_fault

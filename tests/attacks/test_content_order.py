@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from node.api.queries.councils import list_rival_epochs
+from node.views.queries.councils import list_rival_epochs
 from protocol.codec import decode, encode
 from protocol.council.federation.trace_legs import _build_leg
 from protocol.council.operation_outcomes import InsertedOperation
@@ -21,7 +21,7 @@ from protocol.light_client.trace_leg import read_traced_council
 from protocol.log.operation import MAX_PARTS, Content, Draft, Envelope, decode_envelope
 from protocol.tellers.signatures import pack_signatures
 from tests.support.councils.small_councils import World, attachment
-from tests.unit.councils.test_branch_evidence import start_service
+from tests.unit.engine.councils.test_branch_evidence import start_service
 from tests.unit.light_client.test_survey_sums import CHOICES, SURVEY, run_survey
 
 from .test_rival_epochs import make_rival_epochs

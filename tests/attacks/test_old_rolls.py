@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.councils.founding_rules import build_usual_charter
+from node.engine.councils.founding_rules import build_usual_charter
 from protocol.council import lapse_reasons
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES, SECRET_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks

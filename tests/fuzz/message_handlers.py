@@ -18,15 +18,15 @@ from libp2p.network.connection.exceptions import RawConnError
 from libp2p.pubsub.pb import rpc_pb2
 
 from node.api.app import build_application
-from node.api.context import NodeContext
 from node.api.token_auth import Application
-from node.p2p.gossip import format_topic
-from node.p2p.join_requests import JOIN_PROTOCOL
-from node.p2p.join_requests import answer_join_request as receive_request
-from node.p2p.push_queue import LAZY_PUSH_PROTOCOL, PUSH_PROTOCOL
-from node.p2p.relay import RELAY_PROTOCOL
-from node.p2p.sync_initiator import SyncInitiator
-from node.p2p.sync_messages import (
+from node.engine.context import NodeContext
+from node.engine.p2p.gossip import format_topic
+from node.engine.p2p.join_requests import JOIN_PROTOCOL
+from node.engine.p2p.join_requests import answer_join_request as receive_request
+from node.engine.p2p.push_queue import LAZY_PUSH_PROTOCOL, PUSH_PROTOCOL
+from node.engine.p2p.relay import RELAY_PROTOCOL
+from node.engine.p2p.sync_initiator import SyncInitiator
+from node.engine.p2p.sync_messages import (
     Acknowledgement,
     AttachmentChunk,
     AttachmentRequest,
@@ -43,12 +43,12 @@ from node.p2p.sync_messages import (
     SpreadRequest,
     encode_frame,
 )
-from node.p2p.sync_responder import SyncResponder
-from node.p2p.sync_session import SYNC_PROTOCOL
-from node.run import Node
+from node.engine.p2p.sync_responder import SyncResponder
+from node.engine.p2p.sync_session import SYNC_PROTOCOL
+from node.engine.transport import Stream, StreamError
+from node.engine.transport.swarm import encode_peer_id
+from node.runtime.run import Node
 from node.testing import node_at
-from node.transport import Stream, StreamError
-from node.transport.swarm import encode_peer_id
 from protocol.codec import encode
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_node_key, format_operation_id

@@ -14,11 +14,11 @@ import h2.connection
 import trio
 from trio.testing import wait_all_tasks_blocked
 
-from node.home.config import Config
-from node.run import Node, serve
+from node.engine.home.config import Config
+from node.engine.transport.events import Discovered
+from node.engine.transport.mdns import _tell, _texts
+from node.runtime.run import Node, serve
 from node.testing import LOOPBACK, QUICK, give_keys, node_at
-from node.transport.events import Discovered
-from node.transport.mdns import _tell, _texts
 from protocol.codec import encode
 from protocol.council.operations.kinds import node_message
 from protocol.errors import Misuse, Refusal
@@ -53,7 +53,7 @@ def _refuse_connections() -> Iterator[None]:
             raise ValueError("embedded null character")
         raise ConnectionRefusedError(f"{host}:{port}")
 
-    with patch("node.transport.connections.trio.open_tcp_stream", refuse):
+    with patch("node.engine.transport.connections.trio.open_tcp_stream", refuse):
         yield
 
 

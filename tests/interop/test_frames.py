@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.p2p.sync_messages import _READERS, MAX_FRAME, decode_frame, encode_frame
+from node.engine.p2p.sync_messages import _READERS, MAX_FRAME, decode_frame, encode_frame
+from node.engine.transport import HostSettings, open_host
 from node.testing import connected
-from node.transport import HostSettings, open_host
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from tests.network.councils import GUARD, run_node_of, submit, wait_until_in_sync

@@ -9,9 +9,9 @@ import msgspec
 import pytest
 
 from node.errors import Refused
-from node.parsing.choice import list_ambiguous_numbers, read_choice
-from node.parsing.elections import TickedElection, is_election
-from node.parsing.pledges import PledgeRound, build_pledge_question
+from node.formats.parsing.choice import list_ambiguous_numbers, read_choice
+from node.formats.parsing.elections import TickedElection, is_election
+from node.formats.parsing.pledges import PledgeRound, build_pledge_question
 from protocol.counting.rules import COUNTING_RULES
 from protocol.tellers.question_fields import BallotQuestion
 from scripts.npm import assemble

@@ -14,7 +14,7 @@ from random import Random
 
 import pytest
 
-from node.serialization.log_export import LogHead, pack_content, pack_log
+from node.engine.serialization.log_export import LogHead, pack_content, pack_log
 from protocol.council.council import Council
 from protocol.council.rules import RULES_BY_VERSION
 from protocol.log.operation import Envelope, decode_envelope, select_inline_contents

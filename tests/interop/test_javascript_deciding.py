@@ -9,7 +9,7 @@ import pytest
 from folkmoot import Person
 from folkmoot.testing import people
 
-from node.demo.village import Home
+from node.runtime.demo.village import Home
 from scripts.npm import assemble
 from tests.support.nodes.example_programs import QUICK, export_key, run_program
 

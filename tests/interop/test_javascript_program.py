@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from node.client import Client
-from node.home.config import load_config
+from node.engine.home.config import load_config
 from node.testing import hall_at
 from scripts.npm import assemble
 

@@ -15,12 +15,12 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.p2p.sync_initiator import SyncInitiator
-from node.p2p.sync_session import SYNC_PROTOCOL
-from node.run import Node
-from node.serialization.invitation_ticket import Ticket, TicketNode, format_ticket
+from node.engine.p2p.sync_initiator import SyncInitiator
+from node.engine.p2p.sync_session import SYNC_PROTOCOL
+from node.engine.serialization.invitation_ticket import Ticket, TicketNode, format_ticket
+from node.engine.transport import Connected, Host
+from node.runtime.run import Node
 from node.testing import address
-from node.transport import Connected, Host
 from protocol.ids import format_operation_id
 from tests.network.councils import (
     GUARD,

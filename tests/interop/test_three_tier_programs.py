@@ -4,7 +4,7 @@ import pytest
 from folkmoot import Refused
 from folkmoot.testing import people
 
-from node.demo.village import PASSPHRASE, Home
+from node.runtime.demo.village import PASSPHRASE, Home
 from scripts.npm import assemble
 from tests.interop import test_javascript_deciding as javascript
 from tests.support.nodes.example_programs import QUICK

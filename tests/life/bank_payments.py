@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.api.messages.people import PeopleNames
 from node.errors import Refused
 from node.features.year.bank_queries import compare_statement
 from node.features.year.queries import build_closing, build_reversal, get_period_sums
-from node.file_formats.accounts.bank_statement import Payment, Statement
+from node.formats.file_formats.accounts.bank_statement import Payment, Statement
+from node.views.messages.people import PeopleNames
 from protocol.council.units import is_money
 from protocol.ids import parse_operation_id
 from tests.life.commune import Commune, ImpossibleAction

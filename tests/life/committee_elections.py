@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from node.api.queries.motions.committees import list_committees
+from node.views.queries.motions.committees import list_committees
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision

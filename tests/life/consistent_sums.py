@@ -4,7 +4,6 @@ from collections import Counter
 from collections.abc import Iterator
 from datetime import date, timedelta
 
-from node.api.messages.people import PeopleNames
 from node.features.hours.queries import build_hours
 from node.features.money.debts_queries import list_debts, list_settlement_payments
 from node.features.money.queries import build_money
@@ -12,6 +11,7 @@ from node.features.order.queries import list_orders
 from node.features.rota.queries import build_rota, find_next_start, list_own_shifts
 from node.features.till.queries import build_common_fund
 from node.features.year.queries import get_period_sums, list_months
+from node.views.messages.people import PeopleNames
 from protocol.council.household.rota_draft import prepare_rota_draft
 from protocol.council.units import is_money
 from protocol.ids import format_operation_id, parse_operation_id

@@ -5,10 +5,10 @@ from typing import ClassVar
 
 from msgspec import to_builtins
 
-from node.api.messages.people import PeopleNames
 from node.features.year.pledges_queries import get_next_contributions, list_pledges
 from node.features.year.queries import find_request_to_repeat, get_last_contributions
-from node.parsing.pledges import build_pledge_question
+from node.formats.parsing.pledges import build_pledge_question
+from node.views.messages.people import PeopleNames
 from protocol.ids import parse_operation_id
 from tests.life.ballots import open_vote
 from tests.life.commune import Commune, ImpossibleAction

@@ -9,7 +9,7 @@ from fractions import Fraction
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from node.councils.founding_rules import build_usual_charter, is_founding_charter
+from node.engine.councils.founding_rules import build_usual_charter, is_founding_charter
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch.motions import count_assents

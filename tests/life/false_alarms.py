@@ -10,7 +10,7 @@ from collections.abc import Callable
 from itertools import groupby
 from random import Random
 
-from node.i18n.languages import list_languages
+from node.formats.i18n.languages import list_languages
 from protocol.council.charter import NEWEST_RULES
 from tests.life.assemblies import AssembliesFeature
 from tests.life.ballots import BallotsFeature

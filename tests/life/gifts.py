@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.api.messages.people import PeopleNames
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.hours.queries import build_hours
 from node.features.money.queries import build_money
+from node.views.messages.people import PeopleNames
 from protocol.ids import format_operation_id
 from tests.life.account_entries import _entry
 from tests.life.commune import Commune, ImpossibleAction

@@ -17,8 +17,8 @@ from functools import cache
 from random import Random
 from typing import NamedTuple
 
-from node.api.pending.registry import list_answer_notes
-from node.api.queries.progress import build_progress
+from node.views.pending.registry import list_answer_notes
+from node.views.queries.progress import build_progress
 from protocol.council.charter import NEWEST_RULES
 from tests.life import life_events, motions, parent_council
 from tests.life.commune import Actor, Commune, ImpossibleAction

@@ -2,14 +2,14 @@
 
 from functools import partial
 
-from node.api.pending.feature import CouncilSnapshot
-from node.api.pending.registry import list_pending_items, load_features
+from node.views.pending.feature import CouncilSnapshot
+from node.views.pending.registry import list_pending_items, load_features
 from tests.life.commune import DAY, Commune, dry_run
 from tests.life.life_events import leave
 
 __all__ = ["find_omitted_requests"]
 
-_ACCOUNTING_MODULES = frozenset({"node.features.accounts.entries_pending", "node.api.pending.motions"})
+_ACCOUNTING_MODULES = frozenset({"node.features.accounts.entries_pending", "node.views.pending.motions"})
 """The modules that warn a leaving member of unconfirmed entries in any account, and of her office as treasurer."""
 
 

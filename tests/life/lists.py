@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.api.messages.people import PeopleNames
 from node.features.lists.messages import LISTS
 from node.features.lists.queries import ListedItem, list_items
+from node.views.messages.people import PeopleNames
 from protocol.ids import Membership, parse_operation_id
 from tests.life.commune import Commune
 from tests.life.feature import Deed, Feature, OfferedAction, PlannedMember

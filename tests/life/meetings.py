@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from node.api.messages.reader_context import Reader
-from node.api.queries.motions.redundant_actions import list_absent_members
 from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
+from node.views.messages.reader_context import Reader
+from node.views.queries.motions.redundant_actions import list_absent_members
 from protocol.council.household.meetings import compute_minutes_digest
 from protocol.council.operations.meetings import Hold
 from tests.life.commune import DAY, Commune, ImpossibleAction, prefix_with_markup

@@ -3,10 +3,10 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from node.api.messages.people import PeopleNames
 from node.features.till.contributions_queries import list_open_contributions
 from node.features.till.decision_queries import build_decision_money, build_spending
 from node.features.year.queries import get_period_sums
+from node.views.messages.people import PeopleNames
 from protocol.council.operations.accounts import Entry
 from protocol.ids import parse_operation_id
 from tests.life.commune import Commune

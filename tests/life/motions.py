@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Mapping
 from typing import Any, ClassVar
 
-from node.api.messages.motions.objections import list_objections
-from node.api.queries import councils
-from node.api.queries.motions.obsolete_motions import find_superseded_reason
-from node.api.queries.motions.overtaken_rules import find_overtaken_change
-from node.api.queries.motions.twins import group_twins
+from node.views.messages.motions.objections import list_objections
+from node.views.queries import councils
+from node.views.queries.motions.obsolete_motions import find_superseded_reason
+from node.views.queries.motions.overtaken_rules import find_overtaken_change
+from node.views.queries.motions.twins import group_twins
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt
@@ -185,10 +185,10 @@ class MotionsFeature(Feature):
     """The simulated proposals, motions and requests to join: members write them, agree, object and withdraw."""
 
     of = (
-        "node.api.pending.proposals",
-        "node.api.pending.motions",
-        "node.api.pending.join_requests",
-        "node.api.pending.unclear_assents",
+        "node.views.pending.proposals",
+        "node.views.pending.motions",
+        "node.views.pending.join_requests",
+        "node.views.pending.unclear_assents",
     )
     usual = (
         "Ada propose; Ben agree 1; Ada change 1; Ben agree 1; Cyd agree 1",

@@ -6,16 +6,16 @@ They must also never mistake one person for another.
 from collections import Counter
 from collections.abc import Iterator
 
-from node.api.messages.people import PeopleNames
-from node.api.pending.registry import list_debts, list_pending_items
-from node.api.queries.ballots.ballots import list_running_ballots
-from node.api.queries.discussion.proposal_status import ProposalStatuses
-from node.api.queries.discussion.proposals import list_open_proposals
-from node.api.queries.motions.motions import list_motions
 from node.features.hours.queries import build_hours
 from node.features.money.queries import build_money
 from node.features.till.contributions_queries import list_open_contributions
 from node.features.till.queries import build_common_fund
+from node.views.messages.people import PeopleNames
+from node.views.pending.registry import list_debts, list_pending_items
+from node.views.queries.ballots.ballots import list_running_ballots
+from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.queries.discussion.proposals import list_open_proposals
+from node.views.queries.motions.motions import list_motions
 from protocol.council.units import MINUTES
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune

@@ -6,7 +6,7 @@ Nothing here asks the product, except whether a ballot is open, so that the laws
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from node.api.queries.ballots.ballot_states import is_open
+from node.views.queries.ballots.ballot_states import is_open
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.reserved_subjects import is_text_reserved, list_holding_calls

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from node.api.messages.people import PeopleNames
 from node.errors import Refused
 from node.features.services.draft_queries import draft_text, draft_vote
 from node.features.services.queries import build_service, list_service_ids
 from node.features.services.schemas import ServiceAnswer, ServiceAsked
+from node.views.messages.people import PeopleNames
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.ballots import open_vote
 from tests.life.commune import Commune, ImpossibleAction

@@ -10,8 +10,8 @@ from typing import Final
 import msgspec
 import trio
 
-from node.api.schemas import AgreeingAnswer
 from node.features.meeting.queries import get_stage
+from node.views.schemas import AgreeingAnswer
 from protocol.council.discussion.proposals import Proposal
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune

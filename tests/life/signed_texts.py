@@ -6,15 +6,15 @@ from contextlib import redirect_stdout, suppress
 from io import StringIO
 from typing import Final
 
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
-from node.api.queries.ballots.ballot_texts import build_pinned_texts
-from node.api.queries.discussion.proposals import build_proposal_answer
-from node.api.queries.motions.assent_operations import build_assent_plan, build_version_plan
-from node.api.schemas import AgreeingAnswer, ProposalAnswer
 from node.cli.actions.discussion.proposal_output import ProposalView, show_proposal
 from node.cli.actions.discussion.version_output import format_for_signing
 from node.errors import Refused
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.queries.ballots.ballot_texts import build_pinned_texts
+from node.views.queries.discussion.proposals import build_proposal_answer
+from node.views.queries.motions.assent_operations import build_assent_plan, build_version_plan
+from node.views.schemas import AgreeingAnswer, ProposalAnswer
 from protocol.council.discussion.proposals import Proposal
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune

@@ -10,20 +10,6 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.api.messages.people import PeopleNames
-from node.api.pending import proposals as pending_proposals
-from node.api.pending.feature import CouncilSnapshot
-from node.api.pending.inbox import list_inbox_items
-from node.api.pending.registry import list_debts, list_pending_items
-from node.api.queries import cache
-from node.api.queries.ballots import ballots
-from node.api.queries.ballots.votes import map_own_votes
-from node.api.queries.discussion import proposals
-from node.api.queries.members.signed_operations import build_signed_operations
-from node.api.queries.motions.assignments import list_assigned_decisions
-from node.api.queries.motions.decisions import list_decisions
-from node.api.queries.operations import resolve_operation
-from node.api.queries.tellers.tellers import has_abandoned_teller
 from node.features.accounts import derived_values as of_book
 from node.features.app.changes_queries import get_app_changes
 from node.features.app.queries import list_app_entries
@@ -34,8 +20,22 @@ from node.features.order.queries import list_orders
 from node.features.till.queries import build_common_fund
 from node.features.till.surplus_queries import build_effort
 from node.features.year.queries import get_last_contributions, get_period_sums
-from node.i18n.languages import load_language
+from node.formats.i18n.languages import load_language
 from node.support.hook_registry import feature_modules
+from node.views.messages.people import PeopleNames
+from node.views.pending import proposals as pending_proposals
+from node.views.pending.feature import CouncilSnapshot
+from node.views.pending.inbox import list_inbox_items
+from node.views.pending.registry import list_debts, list_pending_items
+from node.views.queries import cache
+from node.views.queries.ballots import ballots
+from node.views.queries.ballots.votes import map_own_votes
+from node.views.queries.discussion import proposals
+from node.views.queries.members.signed_operations import build_signed_operations
+from node.views.queries.motions.assignments import list_assigned_decisions
+from node.views.queries.motions.decisions import list_decisions
+from node.views.queries.operations import resolve_operation
+from node.views.queries.tellers.tellers import has_abandoned_teller
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import WaitingOperation
 from protocol.council.units import is_money

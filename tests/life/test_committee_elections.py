@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.api.queries.motions import committee_elections
+from node.views.queries.motions import committee_elections
 from tests.life.stories import Start, find_violations, parse_steps
 
 RECALL = (

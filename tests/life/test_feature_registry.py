@@ -5,8 +5,8 @@ from itertools import chain
 
 import pytest
 
-from node.api.pending.registry import load_features
 from node.support.hook_registry import find_feature_packages
+from node.views.pending.registry import load_features
 from tests.life.feature_registry import FEATURES, list_deeds
 from tests.life.stories import _do, parse_steps, usual_start
 

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from node.api.pending.registry import list_answer_notes
-from node.api.queries.progress import build_progress
+from node.views.pending.registry import list_answer_notes
+from node.views.queries.progress import build_progress
 from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_DEPS
 from tests.life.commune import DAY

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.i18n.languages import list_languages
+from node.formats.i18n.languages import list_languages
 from protocol.ids import format_operation_id
 from tests.life.page_links import find_broken_pages, serve_pages
 from tests.life.stories import commune_after, simulate_unchecked

@@ -4,17 +4,17 @@ from collections import Counter
 
 import pytest
 
-from node.api.messages import status
-from node.api.messages.members.consequences import list_absence_consequences
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
-from node.api.queries.ballots.ballot_results import build_result_line
-from node.api.queries.ballots.ballots import build_ballot_answer
-from node.api.queries.discussion.proposal_status import ProposalStatuses
-from node.api.queries.discussion.proposals import build_proposal_line
-from node.api.queries.motions.decision_status import find_end_reason
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.queries import get_stage
+from node.views.messages import status
+from node.views.messages.members.consequences import list_absence_consequences
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.queries.ballots.ballot_results import build_result_line
+from node.views.queries.ballots.ballots import build_ballot_answer
+from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.queries.discussion.proposals import build_proposal_line
+from node.views.queries.motions.decision_status import find_end_reason
 from protocol.council.household.rota_lists import list_shifts
 from tests.life.ballots import ask
 from tests.life.commune import DAY

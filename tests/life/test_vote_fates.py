@@ -2,12 +2,12 @@
 
 import pytest
 
-from node.api.messages.ballots.fate_lines import describe_fate
-from node.api.messages.reader_context import Reader
-from node.api.pending.registry import list_answer_notes
-from node.api.pending.unclear_assents import list_assent_notes
-from node.api.queries.ballots.ballots import build_ballot_answer
-from node.api.queries.progress import build_progress
+from node.views.messages.ballots.fate_lines import describe_fate
+from node.views.messages.reader_context import Reader
+from node.views.pending.registry import list_answer_notes
+from node.views.pending.unclear_assents import list_assent_notes
+from node.views.queries.ballots.ballots import build_ballot_answer
+from node.views.queries.progress import build_progress
 from protocol.council.teller_tasks.votes_in_time import VotesInTime
 from protocol.log.operation import MAX_DEPS
 from tests.life.assemblies import name_proxy

@@ -1,7 +1,7 @@
 """Laws about drafts, frozen labels and surviving amendments. What they expect follows from signed operations alone."""
 
-from node.api.messages.motions.frozen_labels import find_file_naming
-from node.api.queries.discussion.proposals import build_proposal_answer
+from node.views.messages.motions.frozen_labels import find_file_naming
+from node.views.queries.discussion.proposals import build_proposal_answer
 from protocol.council.operations.kinds import Adopt
 from protocol.ids import format_operation_id
 from tests.life.proposal_model import is_draft, list_past, list_said, needs_assembly, read_words

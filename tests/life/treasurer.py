@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.api.messages.people import PeopleNames
 from node.features.till.queries import build_common_fund
+from node.views.messages.people import PeopleNames
 from tests.life.account_entries import _entry, no
 from tests.life.bank_payments import put_right
 from tests.life.commune import Commune, ImpossibleAction

@@ -2,10 +2,10 @@
 
 from typing import NamedTuple
 
-from node.api.queries.ballots import proxies
-from node.api.queries.ballots.appointment_fate import list_appointment_needs
-from node.api.queries.ballots.ballots import build_vote_draft
-from node.api.queries.ballots.vote_fate import list_proxy_votes, list_settling_needs
+from node.views.queries.ballots import proxies
+from node.views.queries.ballots.appointment_fate import list_appointment_needs
+from node.views.queries.ballots.ballots import build_vote_draft
+from node.views.queries.ballots.vote_fate import list_proxy_votes, list_settling_needs
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import parse_did_key, parse_operation_id
 from protocol.log.operation import Content

@@ -7,9 +7,9 @@ from typing import Any
 
 import trio
 
-from node.councils.submission_result import Accepted, AlreadyStored
-from node.home.keystore import NodeKeys
-from node.run import Node
+from node.engine.councils.submission_result import Accepted, AlreadyStored
+from node.engine.home.keystore import NodeKeys
+from node.runtime.run import Node
 from node.support.peer_addresses import parse_address
 from node.testing import address, node_at, settled
 from protocol.council.council import Council

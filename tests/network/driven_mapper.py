@@ -9,10 +9,10 @@ from pathlib import Path
 
 import trio
 
-from node.p2p.port_mapping import PortMapper
+from node.engine.p2p.port_mapping import PortMapper
+from node.engine.transport import HostSettings, open_host
 from node.support.home_network import find_home_network
 from node.support.peer_addresses import parse_address
-from node.transport import HostSettings, open_host
 
 
 async def main(home: str, ip: str) -> None:

@@ -5,7 +5,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 from typing import Any
 
-from node.run import Node, read_clock
+from node.runtime.run import Node, read_clock
 from node.testing import settled
 from protocol.council.council import Council
 from tests.support.councils.small_councils import Teller

@@ -22,8 +22,8 @@ import trio
 from folkmoot import Program
 
 from node.client.person import Person as KeyHolder
-from node.demo.village import PASSPHRASE, DemoNetwork, Home, free_ports
-from node.serialization.invitation_ticket import Ticket, TicketNode, format_ticket
+from node.engine.serialization.invitation_ticket import Ticket, TicketNode, format_ticket
+from node.runtime.demo.village import PASSPHRASE, DemoNetwork, Home, free_ports
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.network.councils import GUARD
 from tests.network.earlier_releases import extract_release, preload_release

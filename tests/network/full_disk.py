@@ -11,8 +11,8 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from node.serialization.log_export import check_log
-from node.storage.store import Store
+from node.engine.serialization.log_export import check_log
+from node.engine.storage.store import Store
 from tests.network.killed_nodes import signer_of, start_node, write_until_stopped
 from tests.network.read_only_disk import run_on_worn_disk
 from tests.support.nodes.homes import Home

@@ -23,10 +23,10 @@ from node.cli.actions.signing import Signer, connect_to_node
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.selection import own_membership, pick_council
 from node.client.signer import AttachmentList
+from node.engine.home.keystore import Keystore
+from node.engine.serialization.log_export import check_log
+from node.engine.storage.store import Store
 from node.errors import Refused
-from node.home.keystore import Keystore
-from node.serialization.log_export import check_log
-from node.storage.store import Store
 from protocol.council.operations.kinds import Comment
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, MemberPair, RunningNode, found_together, run_in_thread

@@ -4,11 +4,11 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 from bench._village import BenchCouncil, seed
-from node.home.keystore import NodeKeys
-from node.p2p.push_queue import LAZY_PUSH_PROTOCOL
-from node.p2p.sync_messages import MAX_FRAME, NewIds, RefusalFrame, decode_frame, encode_frame
-from node.p2p.sync_session import SYNC_PROTOCOL
-from node.transport import Host, HostSettings, Stream, open_host
+from node.engine.home.keystore import NodeKeys
+from node.engine.p2p.push_queue import LAZY_PUSH_PROTOCOL
+from node.engine.p2p.sync_messages import MAX_FRAME, NewIds, RefusalFrame, decode_frame, encode_frame
+from node.engine.p2p.sync_session import SYNC_PROTOCOL
+from node.engine.transport import Host, HostSettings, Stream, open_host
 from protocol.log.operation import decode_envelope
 
 

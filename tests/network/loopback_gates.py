@@ -9,12 +9,12 @@ from typing import Any
 import pytest
 import trio
 
-from node.demo.village import free_ports
-from node.gateway.name_registry import NameRegistry
-from node.gateway.server import GatewayServer
-from node.storage.store import Store
+from node.engine.storage.store import Store
+from node.engine.transport import Host
+from node.runtime.demo.village import free_ports
+from node.runtime.gateway.name_registry import NameRegistry
+from node.runtime.gateway.server import GatewayServer
 from node.support.isolated_tasks import FaultCounter
-from node.transport import Host
 
 
 def lead_names_here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

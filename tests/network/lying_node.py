@@ -8,11 +8,11 @@ import sys
 
 import trio
 
-from node.p2p.sync_messages import Acknowledgement, Hello, Operations, RefusalFrame, decode_frame, encode_frame
-from node.p2p.sync_session import SYNC_PROTOCOL
-from node.run import Node
+from node.engine.p2p.sync_messages import Acknowledgement, Hello, Operations, RefusalFrame, decode_frame, encode_frame
+from node.engine.p2p.sync_session import SYNC_PROTOCOL
+from node.engine.transport import HostSettings, Stream, open_host
+from node.runtime.run import Node
 from node.testing import address
-from node.transport import HostSettings, Stream, open_host
 from protocol.codec import decode, encode
 from tests.support.councils.small_councils import seed
 from tests.support.nodes.node_processes import ROOT

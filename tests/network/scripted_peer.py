@@ -6,11 +6,11 @@ from pathlib import Path
 
 import trio
 
-from node.p2p.push_queue import PUSH_PROTOCOL
-from node.p2p.sync_messages import Frame, Hello, NewOperations, decode_frame, encode_frame
-from node.run import Node
+from node.engine.p2p.push_queue import PUSH_PROTOCOL
+from node.engine.p2p.sync_messages import Frame, Hello, NewOperations, decode_frame, encode_frame
+from node.engine.transport import Host, HostSettings, Stream, open_host
+from node.runtime.run import Node
 from node.testing import connected
-from node.transport import Host, HostSettings, Stream, open_host
 from protocol.council.charter import Charter
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
 

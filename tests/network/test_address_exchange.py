@@ -6,11 +6,11 @@ from contextlib import asynccontextmanager, suppress
 
 import trio
 
-from node.home.config import load_config
-from node.home.keystore import NodeKeys
-from node.p2p.address_exchange import WHERE_PROTOCOL
-from node.p2p.address_record import encode_known, encode_records, parse_frame, sign_record
-from node.transport import Host, HostSettings, Stream, StreamReset, open_host
+from node.engine.home.config import load_config
+from node.engine.home.keystore import NodeKeys
+from node.engine.p2p.address_exchange import WHERE_PROTOCOL
+from node.engine.p2p.address_record import encode_known, encode_records, parse_frame, sign_record
+from node.engine.transport import Host, HostSettings, Stream, StreamReset, open_host
 from protocol.codec import decode, encode
 from protocol.ids import parse_node_key
 

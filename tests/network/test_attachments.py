@@ -6,15 +6,15 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.councils.council_service import CouncilService
-from node.p2p.sync_initiator import AttachmentKey, SyncInitiator
-from node.p2p.sync_messages import AttachmentChunk, AttachmentHeader, Frame
-from node.p2p.sync_responder import SyncResponder
-from node.p2p.sync_session import SYNC_PROTOCOL, SyncReport
-from node.run import Node
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.p2p.sync_initiator import AttachmentKey, SyncInitiator
+from node.engine.p2p.sync_messages import AttachmentChunk, AttachmentHeader, Frame
+from node.engine.p2p.sync_responder import SyncResponder
+from node.engine.p2p.sync_session import SYNC_PROTOCOL, SyncReport
+from node.engine.storage.store import Store
+from node.engine.transport import HostSettings, Stream, StreamReset
+from node.runtime.run import Node
 from node.testing import QUICK, settled
-from node.transport import HostSettings, Stream, StreamReset
 from protocol.log.operation import Content
 from tests.support.councils.small_councils import Person, World, attachment, wire
 

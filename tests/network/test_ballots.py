@@ -15,14 +15,14 @@ from typing import Any
 
 import pytest
 
-from node.api.schemas import Accepted, AddPeer, AwayAsked, DraftAnswer, DraftAsked, EpochAnswer, NodeAnswer, Outcome
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.votes import CastAsked, CastDraft
 from node.cli.terminal.formatting import now_ms
-from node.demo.village import Home, free_ports
-from node.home.config import Config
-from node.home.keystore import NodeKeys
+from node.engine.home.config import Config
+from node.engine.home.keystore import NodeKeys
+from node.runtime.demo.village import Home, free_ports
 from node.testing import give_keys
+from node.views.schemas import Accepted, AddPeer, AwayAsked, DraftAnswer, DraftAsked, EpochAnswer, NodeAnswer, Outcome
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.votes import CastAsked, CastDraft
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.epoch.signatures import sign_epoch
 from protocol.council.operation_outcomes import InsertedOperation

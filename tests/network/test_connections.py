@@ -8,9 +8,7 @@ import pytest
 import trio
 import trio.testing
 
-from node.demo.village import free_ports
-from node.support.peer_addresses import parse_address, peer_id_text
-from node.transport import (
+from node.engine.transport import (
     Connected,
     DialTarget,
     Disconnected,
@@ -20,7 +18,9 @@ from node.transport import (
     Unreachable,
     WrongPeer,
 )
-from node.transport.listeners import describe_error
+from node.engine.transport.listeners import describe_error
+from node.runtime.demo.village import free_ports
+from node.support.peer_addresses import parse_address, peer_id_text
 from protocol.errors import Malformed
 from tests.support.harness.clocks import use_clock
 

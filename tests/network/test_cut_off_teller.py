@@ -9,13 +9,13 @@ import pytest
 import trio
 import trio.testing
 
-from node.api.queries.ballots.ballot_states import was_cut_off
-from node.p2p import steady_peers
-from node.p2p.steady_peers import ConnectionTimes
-from node.run import read_clock
+from node.engine.p2p import steady_peers
+from node.engine.p2p.steady_peers import ConnectionTimes
+from node.engine.transport import Stream
+from node.engine.transport.identify import IDENTIFY
+from node.runtime.run import read_clock
 from node.testing import connected, settled
-from node.transport import Stream
-from node.transport.identify import IDENTIFY
+from node.views.queries.ballots.ballot_states import was_cut_off
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members

@@ -5,10 +5,10 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.councils.council_service import CouncilService
-from node.federation import tracing
-from node.federation.decision_delivery import DecisionCarrier
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.federation import tracing
+from node.engine.federation.decision_delivery import DecisionCarrier
+from node.engine.storage.store import Store
 from node.testing import settled
 from protocol.light_client.trace import VerifiedTrace, verify_trace
 from tests.support.councils.small_councils import Teller

@@ -14,10 +14,10 @@ from pathlib import Path
 
 import pytest
 
-from node.demo.deadlines import keep_deadline
-from node.demo.federation_story import play_ferry_story
-from node.demo.village import DemoNetwork
 from node.errors import Refused
+from node.runtime.demo.deadlines import keep_deadline
+from node.runtime.demo.federation_story import play_ferry_story
+from node.runtime.demo.village import DemoNetwork
 from tests.support.harness.clocks import Clock
 from tests.warm_moot import PreloadedMoot
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from node.storage import database
+from node.engine.storage import database
 from protocol.council.charter import parse_charter
 from protocol.council.rules import NEWEST_RULES
 from protocol.ids import format_node_key, format_operation_id

@@ -11,8 +11,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.demo.village import free_ports
-from node.home.keystore import Keystore
+from node.engine.home.keystore import Keystore
+from node.runtime.demo.village import free_ports
 from protocol.keys import derive_public_key
 from tests.pages.gateways import NAME, PROGRAM, offer_name, run_gateway
 from tests.pages.raw_requests import send_request, sign_in_headers

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.api.queries.federation.endorsements import find_proposal_endorsement
-from node.run import read_clock
+from node.runtime.run import read_clock
 from node.testing import settled
+from node.views.queries.federation.endorsements import find_proposal_endorsement
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune
 from tests.support.federations.federations import VALLEY, found_parent
 from tests.support.harness.clocks import HASTE, Clock

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 import trio
 
-from node.run import Node, read_clock
-from node.serialization.key_offers import CouncilAddress
+from node.engine.serialization.key_offers import CouncilAddress
+from node.runtime.run import Node, read_clock
 from node.testing import QUICK, connected, settled
 from protocol.council.federation.carried_epochs import MAX_CARRIED
 from protocol.council.federation.epochs_to_carry import count_missing_epochs

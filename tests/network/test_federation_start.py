@@ -6,12 +6,12 @@ from contextlib import ExitStack
 
 import pytest
 
-from node.api.schemas import CouncilAnswer
-from node.api.schemas.federation_start import StartPlan
 from node.client.person import Person
 from node.client.teller_offers import set_stays_on
 from node.client.waiting import require, retry
-from node.home.keystore import NodeKeys
+from node.engine.home.keystore import NodeKeys
+from node.views.schemas import CouncilAnswer
+from node.views.schemas.federation_start import StartPlan
 from tests.support.councils.small_councils import seed
 from tests.support.harness.clocks import use_clock
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread

@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from node.api.schemas import DraftAnswer, Outcome
 from node.client import Client
-from node.councils.founding_rules import VOTE_HOURS, build_usual_charter, is_founding_charter
-from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from node.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, is_founding_charter
+from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from node.views.schemas import DraftAnswer, Outcome
 from protocol.council.charter import parse_charter
 from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id

@@ -15,19 +15,19 @@ import pytest
 import trio
 
 from node.api.http_connection_limits import ConnectionLimits
-from node.api.schemas.gate import LookAnswer
+from node.engine.home.config import Config, Settings
+from node.engine.transport import Host
+from node.engine.transport.errors import HostError, Unreachable, WrongPeer
+from node.engine.transport.gateway_dial import request_node
+from node.engine.transport.public_dial import Connect
 from node.errors import Refused
-from node.gateway.byte_relay import PHONE_PROTOCOL
-from node.gateway.client import GatewayClient
-from node.home.config import Config, Settings
-from node.maintenance.gate_doctor import examine_gate_connection
+from node.runtime.gateway.byte_relay import PHONE_PROTOCOL
+from node.runtime.gateway.client import GatewayClient
+from node.runtime.maintenance.gate_doctor import examine_gate_connection
 from node.support.isolated_tasks import FaultCounter
 from node.support.peer_addresses import peer_id_text
 from node.testing import LOOPBACK, node_at
-from node.transport import Host
-from node.transport.errors import HostError, Unreachable, WrongPeer
-from node.transport.gateway_dial import request_node
-from node.transport.public_dial import Connect
+from node.views.schemas.gate import LookAnswer
 from node.web.server.address import load_certificate
 from protocol.codec import encode
 from tests.support.services.tls_certificates import create_certificate
@@ -201,7 +201,7 @@ async def test_meeting_point_can_get_pages_and_then_keeps_them(tmp_path: Path) -
 async def test_nodes_from_one_address_cannot_take_all_places_of_a_name(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("node.gateway.server._MAX_NODES_PER_SOURCE", 3)
+    monkeypatch.setattr("node.runtime.gateway.server._MAX_NODES_PER_SOURCE", 3)
     async with (
         run_hosts(host_settings(1)) as (gate_host,),
         run_gateway(tmp_path, gate_host) as gateway,

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.p2p.group_move import FOLLOW_PROTOCOL, answer_server, ask_to_follow, save_move_origin
+from node.engine.p2p.group_move import FOLLOW_PROTOCOL, answer_server, ask_to_follow, save_move_origin
 from protocol.council.operations.kinds import node_message
 from protocol.keys import NODE_DOMAIN, verify
 from tests.network.councils import all_envelopes, connect_pairs, make_people, run_node_of, submit

@@ -9,10 +9,10 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.demo.hosted_phone import HostedPhone
-from node.demo.people import Neighbour
-from node.hosting.room_registry import RoomRegistry
-from node.storage.store import Store
+from node.engine.storage.store import Store
+from node.runtime.demo.hosted_phone import HostedPhone
+from node.runtime.demo.people import Neighbour
+from node.runtime.hosting.room_registry import RoomRegistry
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.nodes.hosts import HostHome, host_council

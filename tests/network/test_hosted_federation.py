@@ -9,11 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from node.councils.council_service import CouncilService
-from node.p2p.peer_contacts import CHECK_SECONDS
-from node.run import read_clock
-from node.serialization.key_offers import CouncilAddress
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.p2p.peer_contacts import CHECK_SECONDS
+from node.engine.serialization.key_offers import CouncilAddress
+from node.engine.storage.store import Store
+from node.runtime.run import read_clock
 from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import derive_public_key

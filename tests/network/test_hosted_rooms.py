@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from node.hosting.wake_record import WakeRecord, load_wake_record
+from node.runtime.hosting.wake_record import WakeRecord, load_wake_record
 from node.testing import node_at
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.assemblies.small_assemblies import AssemblyCouncil

@@ -15,10 +15,10 @@ from random import Random
 
 import pytest
 
-from node.api.schemas import DraftAnswer, DraftAsked, OperationAnswer, Outcome
 from node.client import Client, process_of
-from node.home.config import load_config
+from node.engine.home.config import load_config
 from node.testing import Hall, hall_at
+from node.views.schemas import DraftAnswer, DraftAsked, OperationAnswer, Outcome
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft, Envelope

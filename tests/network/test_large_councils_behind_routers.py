@@ -10,7 +10,7 @@ from functools import partial
 import trio
 
 from bench._village import BenchCouncil
-from node.home.config import Config, Settings
+from node.engine.home.config import Config, Settings
 from node.testing import give_keys
 from protocol.codec import encode
 from protocol.council.rules import FIRST_RULES

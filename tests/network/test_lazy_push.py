@@ -5,11 +5,19 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.p2p.gossip import format_topic
-from node.p2p.push_queue import LAZY_PUSH_PROTOCOL, PUSH_PROTOCOL
-from node.p2p.sync_messages import Frame, MissingIds, NewIds, NewOperations, SpreadRequest, decode_frame, encode_frame
+from node.engine.p2p.gossip import format_topic
+from node.engine.p2p.push_queue import LAZY_PUSH_PROTOCOL, PUSH_PROTOCOL
+from node.engine.p2p.sync_messages import (
+    Frame,
+    MissingIds,
+    NewIds,
+    NewOperations,
+    SpreadRequest,
+    decode_frame,
+    encode_frame,
+)
+from node.engine.transport import Stream
 from node.testing import settled
-from node.transport import Stream
 from protocol.log.operation import decode_envelope
 from tests.support.councils.small_councils import Person, World, seed, small_charter, wire
 

@@ -6,11 +6,11 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.api.queries.councils import build_council_answer
-from node.api.queries.federation.seats import build_seats
 from node.cli.actions.federation.seats import show_seat
-from node.run import Node, read_clock
+from node.runtime.run import Node, read_clock
 from node.testing import settled
+from node.views.queries.councils import build_council_answer
+from node.views.queries.federation.seats import build_seats
 from protocol.council.epoch.signatures import sign_epoch
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id

@@ -25,10 +25,10 @@ from libp2p.stream_muxer.yamux.yamux import (
 )
 from trio.testing import MockClock
 
-from node.transport import Connected, Disconnected, Host, Stream
-from node.transport.libp2p_patches import MAX_WINDOW
-from node.transport.swarm import Libp2pNetwork
-from node.transport.yamux import YamuxTimeouts
+from node.engine.transport import Connected, Disconnected, Host, Stream
+from node.engine.transport.libp2p_patches import MAX_WINDOW
+from node.engine.transport.swarm import Libp2pNetwork
+from node.engine.transport.yamux import YamuxTimeouts
 
 from .libp2p_hosts import (
     ECHO,

@@ -15,7 +15,7 @@ from node.features.meeting.gestures import Gesture, GestureKind
 from node.features.meeting.room import MeetingRoom
 from node.features.meeting.room_peers import ROOM_PROTOCOL, exchange_with_peers
 from node.features.meeting.room_registry import get_rooms
-from node.run import Node
+from node.runtime.run import Node
 from protocol.codec import encode
 from protocol.ids import Membership
 from protocol.keys import ROOM_DOMAIN as DOMAIN

@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 import trio
 
-from node.councils.council_service import CouncilService
-from node.hosting.peer_exchange import PeerExchange
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.storage.store import Store
+from node.runtime.hosting.peer_exchange import PeerExchange
 from node.testing import node_at
 from protocol.codec import decode, encode
 from protocol.council.charter import NEWEST_RULES

@@ -15,9 +15,9 @@ from urllib.parse import unquote
 import pytest
 import trio
 
-from node.demo.village import free_ports
-from node.home.keystore import NodeKeys
-from node.storage.store import Store
+from node.engine.home.keystore import NodeKeys
+from node.engine.storage.store import Store
+from node.runtime.demo.village import free_ports
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.network.test_hosted_rooms import MILL, find_process
 from tests.pages.gateways import moot as run_moot

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.p2p.join_requests import JOIN_PROTOCOL
-from node.p2p.push_queue import PUSH_PROTOCOL
-from node.p2p.sync_messages import (
+from node.engine.p2p.join_requests import JOIN_PROTOCOL
+from node.engine.p2p.push_queue import PUSH_PROTOCOL
+from node.engine.p2p.sync_messages import (
     Acknowledgement,
     AttachmentRequest,
     Comparison,
@@ -25,9 +25,9 @@ from node.p2p.sync_messages import (
     decode_frame,
     encode_frame,
 )
-from node.p2p.sync_session import CLOSED_REFUSAL, SYNC_PROTOCOL
+from node.engine.p2p.sync_session import CLOSED_REFUSAL, SYNC_PROTOCOL
+from node.engine.transport import HostSettings, Stream, StreamError, StreamReset, open_host
 from node.testing import QUICK, connected, settled
-from node.transport import HostSettings, Stream, StreamError, StreamReset, open_host
 from protocol.codec import encode
 from protocol.errors import Malformed
 from protocol.ids import format_node_key

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.p2p.gossip import format_topic
-from node.p2p.retry_interval import RetryIntervals
-from node.run import Node
+from node.engine.p2p.gossip import format_topic
+from node.engine.p2p.retry_interval import RetryIntervals
+from node.runtime.run import Node
 from node.testing import settled
 from tests.support.councils.small_councils import World, small_charter
 

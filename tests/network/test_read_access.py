@@ -11,10 +11,10 @@ import pytest
 import trio
 
 from node.client import Client
-from node.home.config import load_config
-from node.p2p.join_requests import JOIN_PROTOCOL
-from node.p2p.push_queue import PUSH_PROTOCOL
-from node.p2p.sync_messages import (
+from node.engine.home.config import load_config
+from node.engine.p2p.join_requests import JOIN_PROTOCOL
+from node.engine.p2p.push_queue import PUSH_PROTOCOL
+from node.engine.p2p.sync_messages import (
     AttachmentRequest,
     Comparison,
     Frame,
@@ -27,9 +27,9 @@ from node.p2p.sync_messages import (
     decode_frame,
     encode_frame,
 )
-from node.p2p.sync_messages import OperationRangeRequest as Everything
-from node.p2p.sync_session import SYNC_PROTOCOL
-from node.transport import Host, HostSettings, ProtocolUnsupported, Stream, StreamReset, open_host
+from node.engine.p2p.sync_messages import OperationRangeRequest as Everything
+from node.engine.p2p.sync_session import SYNC_PROTOCOL
+from node.engine.transport import Host, HostSettings, ProtocolUnsupported, Stream, StreamReset, open_host
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, Envelope
 from protocol.log.reconciliation import Reconciliation

@@ -7,12 +7,12 @@ from functools import partial
 import pytest
 import trio
 
-from node.api.queries.federation.seat_repair import build_repair
-from node.api.queries.federation.seats import build_seats
-from node.home.config import Config
-from node.run import serve
-from node.serialization.key_offers import CouncilAddress
+from node.engine.home.config import Config
+from node.engine.serialization.key_offers import CouncilAddress
+from node.runtime.run import serve
 from node.testing import LOOPBACK, QUICK, give_keys
+from node.views.queries.federation.seat_repair import build_repair
+from node.views.queries.federation.seats import build_seats
 from protocol.codec import decode, encode
 from protocol.log.operation import Content
 from tests.support.councils.restored_councils import back_up

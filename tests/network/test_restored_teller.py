@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.api.queries.councils import list_rival_epochs
-from node.run import Node
+from node.runtime.run import Node
 from node.testing import QUICK, address, settled
+from node.views.queries.councils import list_rival_epochs
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.epoch.signatures import sign_replacement
 from tests.attacks.councils import new_tellers

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.api.queries.federation.reviews import find_review
-from node.run import read_clock
+from node.runtime.run import read_clock
 from node.testing import settled
+from node.views.queries.federation.reviews import find_review
 from protocol.council.federation.reviews import list_open_questions
 from protocol.ids import format_operation_id
 from protocol.light_client.reviews import compute_question_id

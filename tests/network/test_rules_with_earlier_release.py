@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from node.serialization.log_export import LogHead, pack_log
+from node.engine.serialization.log_export import LogHead, pack_log
 from tests.support.councils.small_councils import Teller, World
 from tests.support.federations.federations import (
     build_mandate,

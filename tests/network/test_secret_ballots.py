@@ -9,13 +9,13 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.api.schemas import DraftAnswer, DraftAsked, EpochAnswer, Outcome
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.maintenance import BundleTaken
-from node.api.schemas.votes import CastAsked, CastDraft, SecrecyAnswer
 from node.cli.terminal.formatting import now_ms
-from node.home.config import Config
-from node.home.keystore import NodeKeys
+from node.engine.home.config import Config
+from node.engine.home.keystore import NodeKeys
+from node.views.schemas import DraftAnswer, DraftAsked, EpochAnswer, Outcome
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.maintenance import BundleTaken
+from node.views.schemas.votes import CastAsked, CastDraft, SecrecyAnswer
 from protocol.codec import encode
 from protocol.council.operations.ballots import CloseBody
 from protocol.council.operations.kinds import parse_body

@@ -7,21 +7,21 @@ from pathlib import Path
 import pytest
 import trio
 
+from node.engine.home.config import Config, Settings
+from node.engine.storage.store import Store
+from node.engine.transport import HostSettings
+from node.engine.transport.errors import StreamReset
 from node.errors import Refused
-from node.gateway.byte_relay import PHONE_PROTOCOL, TICKET_BYTES
-from node.gateway.circles import derive_circle
-from node.gateway.client import GatewayClient
-from node.gateway.gate_request import ask_gateway
-from node.gateway.invitation import parse_invitation
-from node.gateway.lease import NameLease
-from node.gateway.name_offers import MEET_PROTOCOL, Offer, encode_offers
-from node.home.config import Config, Settings
-from node.run import open_node, read_clock
-from node.storage.store import Store
+from node.runtime.gateway.byte_relay import PHONE_PROTOCOL, TICKET_BYTES
+from node.runtime.gateway.circles import derive_circle
+from node.runtime.gateway.client import GatewayClient
+from node.runtime.gateway.gate_request import ask_gateway
+from node.runtime.gateway.invitation import parse_invitation
+from node.runtime.gateway.lease import NameLease
+from node.runtime.gateway.name_offers import MEET_PROTOCOL, Offer, encode_offers
+from node.runtime.run import open_node, read_clock
 from node.support.peer_addresses import parse_address, peer_id_text
 from node.testing import LOOPBACK, QUICK, give_keys
-from node.transport import HostSettings
-from node.transport.errors import StreamReset
 from protocol.codec import encode
 from tests.support.councils.small_councils import World
 
@@ -189,7 +189,7 @@ async def test_member_gets_two_names_tried_at_public_addresses_and_a_stranger_no
         sender.send_nowait(host)
         raise OSError("not public")
 
-    monkeypatch.setattr("node.startup.network.connect_to_public", refuse)
+    monkeypatch.setattr("node.runtime.startup.network.connect_to_public", refuse)
     member = listen_as(ADA)
     async with run_hosts(host_settings(1), member) as hosts, run_home(tmp_path, BEN, world, connect=None) as (_, ben):
         for host, domain in zip(hosts, ("stranger", "ada"), strict=True):
@@ -213,7 +213,7 @@ async def test_member_cannot_put_her_own_domain_in_front_of_a_gate(tmp_path, wor
             sender.send_nowait("asked")
         return await ask_gateway(host, gateway, request)
 
-    monkeypatch.setattr("node.gateway.shared_names.ask_gateway", ask)
+    monkeypatch.setattr("node.runtime.gateway.shared_names.ask_gateway", ask)
     async with (
         run_hosts(host_settings(1), listen_as(ADA)) as (gate, ada),
         run_gateway(tmp_path, gate) as gateway,

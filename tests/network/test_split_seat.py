@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from node.api.messages.phrases import format_epoch_code
-from node.federation.seat_applications import build_application
-from node.serialization.seat_application import pack_application
+from node.engine.federation.seat_applications import build_application
+from node.engine.serialization.seat_application import pack_application
+from node.views.messages.phrases import format_epoch_code
 from protocol.ids import parse_operation_id
 from tests.support.councils.restored_councils import replace_teller
 from tests.support.federations.federations import decide, found_test_commune

@@ -13,9 +13,17 @@ from libp2p.security.noise.io import NoiseTransportReadWriter
 from libp2p.stream_muxer.yamux.yamux import HEADER_SIZE, TYPE_PING
 from trio.testing import MockClock
 
-from node.transport import MAX_FRAME, Connected, FrameRejected, MessageTooLarge, Stream, StreamReset, StreamStalled
-from node.transport.connection import StreamChannel
-from node.transport.yamux import MuxedStream
+from node.engine.transport import (
+    MAX_FRAME,
+    Connected,
+    FrameRejected,
+    MessageTooLarge,
+    Stream,
+    StreamReset,
+    StreamStalled,
+)
+from node.engine.transport.connection import StreamChannel
+from node.engine.transport.yamux import MuxedStream
 
 from .libp2p_hosts import (
     ECHO,

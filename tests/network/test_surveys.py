@@ -13,9 +13,9 @@ from typing import Any
 import pytest
 import trio
 
+from node.engine.serialization.log_export import LogHead, pack_log
 from node.features.survey.queries import build_proof, build_survey, get_survey, read_statements
-from node.run import Node, read_clock
-from node.serialization.log_export import LogHead, pack_log
+from node.runtime.run import Node, read_clock
 from node.testing import settled
 from protocol.council.council import Council
 from protocol.light_client.survey_sums import SumProof, build_survey_question

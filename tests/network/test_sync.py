@@ -8,17 +8,17 @@ import msgspec
 import pytest
 import trio
 
-from node.councils.submission_result import Accepted, Rejected
-from node.home.keystore import NodeKeys
-from node.p2p.join_requests import JOIN_PROTOCOL
-from node.p2p.retry_interval import RetryIntervals
-from node.p2p.sync import CROWDED
-from node.p2p.sync_initiator import SyncInitiator
-from node.p2p.sync_messages import MAX_FRAME, MAX_JOIN, Acknowledgement, Hello, Operations, encode_frame
-from node.p2p.sync_session import SYNC_PROTOCOL
-from node.run import Node
+from node.engine.councils.submission_result import Accepted, Rejected
+from node.engine.home.keystore import NodeKeys
+from node.engine.p2p.join_requests import JOIN_PROTOCOL
+from node.engine.p2p.retry_interval import RetryIntervals
+from node.engine.p2p.sync import CROWDED
+from node.engine.p2p.sync_initiator import SyncInitiator
+from node.engine.p2p.sync_messages import MAX_FRAME, MAX_JOIN, Acknowledgement, Hello, Operations, encode_frame
+from node.engine.p2p.sync_session import SYNC_PROTOCOL
+from node.engine.transport import Stream
+from node.runtime.run import Node
 from node.testing import LOOPBACK, QUICK, connected, node_at, settled
-from node.transport import Stream
 from protocol.council.charter import KNOWN_RULES, Charter
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.errors import Refusal

@@ -6,10 +6,10 @@ from contextlib import AsyncExitStack, ExitStack, asynccontextmanager
 import pytest
 from trio.testing import wait_all_tasks_blocked
 
-from node.api.messages.federation.waiting_details import describe_asked_effect
-from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet
-from node.api.queries.tellers.teller_exchange import plan_own_change, plan_teller_exchange
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.federation.waiting_details import describe_asked_effect
+from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet
+from node.views.queries.tellers.teller_exchange import plan_own_change, plan_teller_exchange
 from protocol.council.epoch.signatures import pack_signatures, sign_replacement
 from protocol.council.operations.kinds import TellerKeys, TellersChange
 from tests.network.councils import connect_pairs, keys_of

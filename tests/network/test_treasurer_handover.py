@@ -5,9 +5,9 @@ from typing import TypeVar
 
 import pytest
 
-from node.api.schemas import CouncilLine
-from node.api.schemas.maintenance import HeadsAnswer
 from node.features.accounts.schemas import ClosingAnswer, YearAnswer
+from node.views.schemas import CouncilLine
+from node.views.schemas.maintenance import HeadsAnswer
 from tests.support.nodes.homes import PATIENCE, Home, two_members
 
 pytestmark = [pytest.mark.long]

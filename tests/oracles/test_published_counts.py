@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from node.file_formats.elections import read_election
+from node.formats.file_formats.elections import read_election
 from protocol.counting.elections import RankedElection
 from protocol.counting.schulze import schulze_margins, schulze_winning
 from protocol.counting.stv import VOTE_UNIT, format_votes, stv_scottish

@@ -15,8 +15,8 @@ from pathlib import Path
 
 import pytest
 
-from node.demo.hosted_phone import HostedPhone
-from node.demo.people import Neighbour
+from node.runtime.demo.hosted_phone import HostedPhone
+from node.runtime.demo.people import Neighbour
 from tests.package.disposable_computer import ROOT, Computer, create_computer
 from tests.package.systemd_computer import SystemdComputer
 from tests.support.harness.child_processes import run_child

@@ -92,7 +92,7 @@ def test_help_names_the_manual_in_the_installed_wheel(python: Path, tmp_path: Pa
         assert all(page.is_file() and page.is_relative_to(manual) for page in pages), pages
     for file in [*list_linked_files(ROOT / "docs/index.md"), *ROOT.glob("docs/pictures/*")]:
         assert (manual / file.relative_to(ROOT)).read_bytes() == file.read_bytes()
-    code = "from node.documents.specification import read_specification as read; assert 'lot-seed' in read()"
+    code = "from node.formats.documents.specification import read_specification as read; assert 'lot-seed' in read()"
     assert run_program(python, "-c", code, folder=tmp_path, home=tmp_path / "home").stderr == ""
 
 

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from node.demo.village import free_ports
-from node.home.keystore import NodeKeys
+from node.engine.home.keystore import NodeKeys
+from node.runtime.demo.village import free_ports
 from tests.pages.halls import SETTINGS, RunningHall, run_hall
 from tests.pages.other_councils import found_kiln_lane
 from tests.support.councils.small_councils import seed

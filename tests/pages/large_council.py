@@ -10,12 +10,12 @@ from datetime import date, timedelta
 from pathlib import Path
 from typing import Any
 
-from node.api.schemas import CouncilAnswer
-from node.api.schemas.ballots import BallotAnswer
 from node.client import Client
-from node.home.config import load_config
-from node.home.keystore import NodeKeys
-from node.parsing.dates import day_start, today
+from node.engine.home.config import load_config
+from node.engine.home.keystore import NodeKeys
+from node.formats.parsing.dates import day_start, today
+from node.views.schemas import CouncilAnswer
+from node.views.schemas.ballots import BallotAnswer
 from protocol.council.voting.certificate import read_certificate, verify_certificate
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key

@@ -5,7 +5,7 @@ They are Reed Lane; the Glen, a federation to which it belongs; and Civic Row, w
 
 import time
 
-from node.home.keystore import Secrets
+from node.engine.home.keystore import Secrets
 from protocol.council.operations.base import LATEST
 from protocol.council.operations.seats import Mandated
 from protocol.council.teller_tasks.next_action import TellerTasks

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.api.schemas import CouncilAnswer
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from node.views.schemas import CouncilAnswer
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import find_barriers, put_phone_away, wait_until_idle

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.api.schemas import MemberAnswer
-from node.api.schemas.ballots import BallotLine
+from node.engine.home.recovery_words import seed_to_words
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.home.recovery_words import seed_to_words
+from node.views.schemas import MemberAnswer
+from node.views.schemas.ballots import BallotLine
 from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.ids import parse_operation_id

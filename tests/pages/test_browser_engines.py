@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.home.recovery_words import seed_to_words
+from node.engine.home.recovery_words import seed_to_words
 from protocol.keys import derive_public_key
 from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect
 from tests.pages.secret_councils import UMA

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import Locator, expect
 
-from node.home.recovery_words import seed_to_words
+from node.engine.home.recovery_words import seed_to_words
 from protocol.council.charter import NEWEST_RULES, create_charter
 from tests.attacks.councils import leave
 from tests.pages.halls import find_barriers, hide_pages, open_pending_item, put_phone_away

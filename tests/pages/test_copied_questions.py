@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from node.run import read_clock
+from node.runtime.run import read_clock
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, find_barriers, run_hall
 from tests.support.federations.relaying_towers import OLD_TITLE, TEXT, TITLE, AskingTower

@@ -4,8 +4,8 @@ import pytest
 from playwright.sync_api import expect
 
 from node.client import Client
-from node.home.config import load_config
-from node.home.recovery_words import seed_to_words
+from node.engine.home.config import load_config
+from node.engine.home.recovery_words import seed_to_words
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.reviewing_councils import PIA, QUIN, RAE, SAM

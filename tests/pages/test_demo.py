@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.demo.mill_street import get_next_evening
+from node.runtime.demo.mill_street import get_next_evening
 from tests.pages.crawl import crawl
 from tests.pages.halls import PATIENCE, Phones
 from tests.pages.tabs import open_tab, open_us_row

@@ -11,9 +11,9 @@ from msgspec.structs import replace
 
 from node.client import Client
 from node.client.invitations import create_seat_invitation
-from node.demo.village import free_ports
-from node.home.config import load_config
-from node.serialization.key_offers import CouncilAddress
+from node.engine.home.config import load_config
+from node.engine.serialization.key_offers import CouncilAddress
+from node.runtime.demo.village import free_ports
 from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_charter
 from protocol.ids import format_node_key, format_operation_id, parse_operation_id
 from tests.attacks.councils import QuorumWorld, leave, new_tellers

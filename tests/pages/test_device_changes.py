@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from node.home.recovery_words import seed_to_words
+from node.engine.home.recovery_words import seed_to_words
 from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.other_councils import LEA, MAX, NOA
 from tests.pages.tabs import open_settings, open_tab

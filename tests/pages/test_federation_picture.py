@@ -6,7 +6,7 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.i18n.languages import list_languages, load_language
+from node.formats.i18n.languages import list_languages, load_language
 from node.web.components.federation.federation_picture import PictureCommune, UpperTier, draw_federation
 from node.web.rendering import _build_environment
 from node.web.static_files import get_static_path

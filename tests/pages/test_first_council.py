@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, Route, expect
 
-from node.home.recovery_words import words_to_seed
+from node.engine.home.recovery_words import words_to_seed
 from tests.pages.editor import propose_text
 from tests.pages.halls import BROKEN, Phones, drop_response, find_barriers, intercept_next, open_pending_item
 from tests.pages.tabs import open_tab

@@ -9,8 +9,8 @@ import pytest
 import trio
 from playwright.sync_api import Browser, expect
 
-from node.home.recovery_words import seed_to_words
-from node.storage.store import Store
+from node.engine.home.recovery_words import seed_to_words
+from node.engine.storage.store import Store
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.gateways import start_warm_moot

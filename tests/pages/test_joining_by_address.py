@@ -9,11 +9,11 @@ import pytest
 import trio
 from playwright.sync_api import Browser, Page, expect
 
-from node.api.schemas import CouncilLine
 from node.client import Client
-from node.home.config import Config
-from node.home.recovery_words import seed_to_words, words_to_seed
+from node.engine.home.config import Config
+from node.engine.home.recovery_words import seed_to_words, words_to_seed
 from node.testing import LOOPBACK
+from node.views.schemas import CouncilLine
 from tests.pages.gateways import run_gateway_and_hall, start_warm_moot
 from tests.pages.halls import BEN, Phones
 from tests.pages.laptops import open_laptop

@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.api.schemas import AgreeingAnswer
 from node.client import Client
-from node.home.config import load_config
-from node.parsing.dates import today
+from node.engine.home.config import load_config
+from node.formats.parsing.dates import today
+from node.views.schemas import AgreeingAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import (
     ADA,

@@ -10,9 +10,9 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from node.client import Client
+from node.engine.home.config import load_config
+from node.engine.home.recovery_words import seed_to_words
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.home.config import load_config
-from node.home.recovery_words import seed_to_words
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.ids import format_operation_id, parse_did_key, parse_operation_id
 from protocol.keys import derive_public_key

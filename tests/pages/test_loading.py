@@ -7,8 +7,8 @@ from collections import Counter
 import pytest
 from playwright.sync_api import expect
 
-from node.i18n.languages import load_language
-from node.i18n.script_texts import list_script_texts
+from node.formats.i18n.languages import load_language
+from node.formats.i18n.script_texts import list_script_texts
 from node.support.hook_registry import feature_files
 from node.web.static_files import add_script_parts, get_static_path, load_scripts
 from protocol.ids import format_operation_id

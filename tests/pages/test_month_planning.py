@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.api.schemas import CouncilLine, MemberAnswer
 from node.features.month.schemas import MonthPlanAnswer
-from node.parsing.dates import day_start
+from node.formats.parsing.dates import day_start
+from node.views.schemas import CouncilLine, MemberAnswer
 from tests.pages.halls import find_barriers, hide_pages, open_pending_item, put_phone_away
 from tests.pages.signatures import repeat_vote, split_address
 from tests.pages.test_pledge_rounds import QUICK, ROY, SUE, TED, wait_for_count

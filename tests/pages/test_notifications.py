@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.i18n.languages import load_language
-from node.maintenance.doctor import examine_home
+from node.formats.i18n.languages import load_language
+from node.runtime.maintenance.doctor import examine_home
 from node.web.admin.doctor_messages import build_doctor_messages
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, RunningHall, find_barriers, run_hall, set_page_hidden

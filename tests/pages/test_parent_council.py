@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from node.home.recovery_words import seed_to_words
+from node.engine.home.recovery_words import seed_to_words
 from protocol.codec import decode
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id

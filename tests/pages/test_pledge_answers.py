@@ -13,7 +13,7 @@ from tests.pages.test_secret_votes import (
     use_smallest_screen,
 )
 from tests.pages.votes import expect_sent
-from tests.unit.parsing.test_pledges import UNCLEAR
+from tests.unit.formats.parsing.test_pledges import UNCLEAR
 
 
 @pytest.mark.long

@@ -8,8 +8,8 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from node.client import Client
-from node.home.config import load_config
-from node.maintenance.margin_doctor import fetch_margin
+from node.engine.home.config import load_config
+from node.runtime.maintenance.margin_doctor import fetch_margin
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, find_barriers, put_phone_away, run_hall
 from tests.support.councils.quiet_councils import PEOPLE, found_cedar

@@ -6,9 +6,9 @@ from typing import Any
 import pytest
 from playwright.sync_api import expect
 
-from node.api.schemas.ballots import BallotAnswer, SettledAnswer
 from node.client import Client
-from node.home.config import load_config
+from node.engine.home.config import load_config
+from node.views.schemas.ballots import BallotAnswer, SettledAnswer
 from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers

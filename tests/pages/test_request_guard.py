@@ -5,10 +5,10 @@ import json
 import pytest
 from playwright.sync_api import expect
 
-from node.api.schemas.hall import DoorAnswer, DoorAsked, KnockAnswer, KnockAsked
-from node.api.schemas.people import MemberAnswer
 from node.client import Client
-from node.home.config import load_config
+from node.engine.home.config import load_config
+from node.views.schemas.hall import DoorAnswer, DoorAsked, KnockAnswer, KnockAsked
+from node.views.schemas.people import MemberAnswer
 from node.web.server.input_lock import INPUT_LOCK_HASH
 from protocol.council.epoch.transition import revocation_message
 from protocol.ids import format_did_key, format_operation_id

@@ -9,11 +9,11 @@ from contextlib import closing
 import pytest
 import trio
 
-from node.demo.hosted_phone import HostedPhone
-from node.demo.people import Neighbour
-from node.demo.village import free_ports
-from node.home.keystore import NodeKeys
-from node.home.recovery_words import seed_to_words
+from node.engine.home.keystore import NodeKeys
+from node.engine.home.recovery_words import seed_to_words
+from node.runtime.demo.hosted_phone import HostedPhone
+from node.runtime.demo.people import Neighbour
+from node.runtime.demo.village import free_ports
 from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id

@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.api.schemas import Accepted, AddPeer, CouncilAnswer, CouncilLine, NodeAnswer
 from node.client import Client
-from node.demo.village import free_ports
-from node.home.config import load_config
-from node.home.recovery_words import seed_to_words
-from node.maintenance.backup_encryption import EncryptingWriter
+from node.engine.home.config import load_config
+from node.engine.home.recovery_words import seed_to_words
+from node.runtime.demo.village import free_ports
+from node.runtime.maintenance.backup_encryption import EncryptingWriter
+from node.views.schemas import Accepted, AddPeer, CouncilAnswer, CouncilLine, NodeAnswer
 from tests.pages.halls import (
     ADA,
     BEN,

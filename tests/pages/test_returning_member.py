@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.demo.village import free_ports
+from node.runtime.demo.village import free_ports
 from tests.pages.halls import Phones, find_barriers
 from tests.pages.test_restored_backup import ANA, ask_to_join, create_invitation, leave_council, lets_in
 from tests.support.pages.local_browser import run_empty_node

@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from node.client import Client
-from node.home.config import load_config
+from node.engine.home.config import load_config
 from protocol.council.voting.certificate import read_certificate, verify_certificate
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, decode_envelope

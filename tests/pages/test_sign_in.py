@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 import pytest
 from playwright.sync_api import Page, expect
 
-from node.home.recovery_words import seed_to_words
+from node.engine.home.recovery_words import seed_to_words
 from node.web.error_messages import REFUSAL_MESSAGES
 from protocol.ids import OperationId, format_operation_id, parse_operation_id
 from protocol.log.operation import Draft

@@ -5,7 +5,7 @@ import time
 import pytest
 from playwright.sync_api import expect
 
-from node.parsing.effect_sheet import EffectSheet, format_sheet
+from node.formats.parsing.effect_sheet import EffectSheet, format_sheet
 from protocol.codec import encode
 from protocol.council.operations.kinds import CharterChange
 from protocol.ids import format_operation_id

@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
-from node.api.messages.phrases import format_epoch_code
-from node.serialization.key_offers import CouncilAddress
+from node.engine.serialization.key_offers import CouncilAddress
+from node.views.messages.phrases import format_epoch_code
 from tests.pages.halls import Phones, find_barriers, run_hall
 from tests.support.councils.restored_councils import back_up, build_resume, carry_all, replace_teller
 from tests.support.federations.federation_ballots import FederationBallot

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.api.schemas.ballots import BallotAnswer
 from node.client import Client
-from node.home.config import load_config
+from node.engine.home.config import load_config
+from node.views.schemas.ballots import BallotAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import Phones, admit_member, find_barriers, put_phone_away, run_hall, wait_until_idle
 from tests.pages.tabs import open_tab, open_us_row

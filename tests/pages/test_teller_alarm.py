@@ -9,10 +9,10 @@ import time
 import pytest
 from playwright.sync_api import expect
 
-from node.api.schemas import CouncilAnswer
 from node.client import Client
-from node.home.config import load_config
-from node.home.keystore import NodeKeys
+from node.engine.home.config import load_config
+from node.engine.home.keystore import NodeKeys
+from node.views.schemas import CouncilAnswer
 from protocol.ids import format_operation_id
 from tests.pages.halls import SETTINGS, Phones, RunningHall, find_barriers, run_adas_node, store_keys
 from tests.support.councils.former_tellers import BARN, GrownStreet

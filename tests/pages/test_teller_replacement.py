@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.api.schemas import CouncilAnswer, CouncilLine
+from node.views.schemas import CouncilAnswer, CouncilLine
 from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers, open_pending_item, put_phone_away, wait_until_done
 from tests.pages.valleys import (

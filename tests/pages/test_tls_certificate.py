@@ -9,7 +9,7 @@ from playwright.sync_api import Browser, expect
 
 from node.cli.actions.ballots.ballots import find_ballot_url
 from node.client import Client
-from node.home.config import load_config
+from node.engine.home.config import load_config
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from tests.pages.halls import ADA, BEN, Phones, RunningHall

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from node.home.recovery_words import seed_to_words
+from node.engine.home.recovery_words import seed_to_words
 from tests.pages.halls import find_barriers, intercept_next, put_phone_away
 from tests.pages.test_restored_backup import leave_council
 from tests.pages.valleys import DAY, Commune, press_button, run_commune

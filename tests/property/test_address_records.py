@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.p2p.address_record import (
+from node.engine.p2p.address_record import (
     MAX_COUNTER,
     MAX_FRAME_BYTES,
     encode_known,

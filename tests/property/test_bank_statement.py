@@ -6,7 +6,7 @@ from random import Random
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.file_formats.accounts.bank_file import read_bank_file
+from node.formats.file_formats.accounts.bank_file import read_bank_file
 from protocol.errors import Malformed
 
 AMOUNTS = (31000, 31000, 41000, 27550, 5000, 10000, -300, -999, -5000, -8890, -10000, -20925)

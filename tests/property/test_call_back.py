@@ -5,8 +5,8 @@ import contextlib
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.p2p.call_back import decode_answer, decode_request, encode_answer, encode_request
-from node.p2p.reach_findings import CallResult, judge_calls
+from node.engine.p2p.call_back import decode_answer, decode_request, encode_answer, encode_request
+from node.engine.p2p.reach_findings import CallResult, judge_calls
 from protocol.codec import encode
 from protocol.errors import Malformed
 

@@ -10,10 +10,17 @@ from hypothesis import strategies as st
 
 from node.errors import Refused
 from node.features.count.counting import count_file
-from node.file_formats.elections import ElectionFile, read_abif, read_blt, read_cvotes, read_pabulib, read_preflib
-from node.file_formats.elections.tables.election import read_table
-from node.file_formats.spreadsheets.text_tables import parse_rows
-from node.parsing.counting_rules import find_rule
+from node.formats.file_formats.elections import (
+    ElectionFile,
+    read_abif,
+    read_blt,
+    read_cvotes,
+    read_pabulib,
+    read_preflib,
+)
+from node.formats.file_formats.elections.tables.election import read_table
+from node.formats.file_formats.spreadsheets.text_tables import parse_rows
+from node.formats.parsing.counting_rules import find_rule
 from node.support.text_files import load_bytes, split_lines
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.errors import Malformed

@@ -5,8 +5,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
-from node.p2p.sync_messages import JoinFrame, NewOperations, decode_frame, encode_frame
-from node.p2p.sync_session import has_lost_access
+from node.engine.p2p.sync_messages import JoinFrame, NewOperations, decode_frame, encode_frame
+from node.engine.p2p.sync_session import has_lost_access
 from protocol.council.council import Council, Heads
 from protocol.council.operation_outcomes import (
     EpochEntered,

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from node.p2p.sync_messages import Frame, Operations, decode_frame, encode_frame
+from node.engine.p2p.sync_messages import Frame, Operations, decode_frame, encode_frame
 
 from .sync_protocol import SaveStep, SyncReport, SyncResponder, initiate_sync
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Generator, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from node.p2p.sync_messages import (
+from node.engine.p2p.sync_messages import (
     BATCH_BYTES,
     MAX_FRAME,
     MAX_IDS,

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from node.serialization.log_export import LogHead, pack_log
+from node.engine.serialization.log_export import LogHead, pack_log
 from protocol.log.operation import decode_envelope
 from scripts.audit_reference import AUDIT, CHECKS, audit_reference, list_loaded_files, list_named_files
 from scripts.links import ROOT

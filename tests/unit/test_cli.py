@@ -15,9 +15,9 @@ import click
 import pytest
 
 import cli
+from node.engine.home.keystore import HashingCost, Keystore
+from node.engine.home.recovery_words import words_to_seed
 from node.errors import Refused
-from node.home.keystore import HashingCost, Keystore
-from node.home.recovery_words import words_to_seed
 from node.support.hook_registry import feature_files
 from protocol.errors import Malformed
 

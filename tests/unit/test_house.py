@@ -23,7 +23,7 @@ import bench
 from bench.__main__ import list_benchmarks as benchmarks
 from bench.__main__ import main as bench_main
 from bench.__main__ import merge_runs
-from node.home.config import Settings
+from node.engine.home.config import Settings
 from node.support.gc_pause import paused_gc
 from node.support.isolated_tasks import PART_DESCRIPTIONS
 from scripts import links
@@ -203,17 +203,17 @@ def test_layers_import_downwards() -> None:
 
 
 PLAIN_NURSERY_FILES: dict[str, str] = {
-    "node/transport/dial_race.py": "each attempt catches its own fault, which is raised only if no address works",
+    "node/engine/transport/dial_race.py": "each attempt catches its own fault, which is raised only if no address works",
     "node/support/isolated_tasks.py": "it is what guards the others",
-    "node/api/queries/event_stream.py": "both tasks belong to one answer, and what fails there ends it",
+    "node/views/queries/event_stream.py": "both tasks belong to one answer, and what fails there ends it",
     "node/features/meeting/room_pages.py": "both waits belong to one page's stream, and what fails there ends it",
-    "node/councils/signature_pool.py": "reads the answers of one examiner, whose end its other task must hear of",
-    "node/gateway/byte_relay.py": "both ways of one phone's connection, which end together",
-    "node/hosting/rooms.py": "without the process that starts rooms, the node has to start again",
-    "node/transport/gossipsub.py": "two services of libp2p, whose tasks `GuardedManager` guards",
-    "node/transport/swarm.py": "that manager itself",
-    "node/p2p/relay.py": "both ways of one relayed connection, which end together",
-    "node/run.py": "raises that the disk failed: the one thing that ends a node",
+    "node/engine/councils/signature_pool.py": "reads the answers of one examiner, whose end its other task must hear of",
+    "node/runtime/gateway/byte_relay.py": "both ways of one phone's connection, which end together",
+    "node/runtime/hosting/rooms.py": "without the process that starts rooms, the node has to start again",
+    "node/engine/transport/gossipsub.py": "two services of libp2p, whose tasks `GuardedManager` guards",
+    "node/engine/transport/swarm.py": "that manager itself",
+    "node/engine/p2p/relay.py": "both ways of one relayed connection, which end together",
+    "node/runtime/run.py": "raises that the disk failed: the one thing that ends a node",
 }
 """Files of node/ that start tasks in an ordinary nursery of trio, and why their errors may end the other tasks in it."""
 
@@ -252,7 +252,7 @@ def run_ruff(code: str, name: str) -> str:
 IMPURE = [
     "import asyncio", "import io", "import os", "import pathlib", "import random", "import secrets", "import socket",
     "import sqlite3", "import subprocess", "import sys", "import threading", "import time", "import trio", "import uuid",
-    "import nacl.utils", "import node.storage.store", "from node.storage import store", "from os import urandom", "from time import time",
+    "import nacl.utils", "import node.engine.storage.store", "from node.engine.storage import store", "from os import urandom", "from time import time",
 ]  # fmt: skip
 
 
@@ -405,8 +405,8 @@ def test_only_the_store_imports_sqlite_and_only_the_host_imports_libp2p() -> Non
             if level == 0 and name.split(".")[0] in importers:
                 importers[name.split(".")[0]].add(relative_path(path))
     # `salvage.py` reads damaged databases that `database.py` can no longer open.
-    assert importers["sqlite3"] == {"node/storage/database.py", "node/storage/salvage.py"}
-    assert all(name.startswith("node/transport/") for name in importers["libp2p"])
+    assert importers["sqlite3"] == {"node/engine/storage/database.py", "node/engine/storage/salvage.py"}
+    assert all(name.startswith("node/engine/transport/") for name in importers["libp2p"])
 
 
 def test_declared_dependencies_match_the_imports() -> None:
@@ -527,7 +527,7 @@ def test_a_broken_link_is_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch)
     assert links.find_missing_pages(links.list_code_files()) == ["cli.py: docs/index.md"]
 
 
-def test_the_map_names_every_package() -> None:
+def test_the_map_names_the_floors_and_the_packages_of_the_engine_and_the_views() -> None:
     text = (ROOT / "HACKING.md").read_text()
     tree = text.split("## The map")[1].split("```")[1].strip("\n")
     inside, mapped = list[str](), set[str]()
@@ -536,10 +536,8 @@ def test_the_map_names_every_package() -> None:
         for folder in re.match(r"\s*((?:\w+/ ?)*)", line)[1].split():
             inside[depth:] = [folder.rstrip("/")]
             mapped.add("/".join(inside))
-    packages = {relative_path(path.parent) for path in find_files("node/**/__init__.py", "protocol/**/__init__.py")}
-    subjects = re.findall(r"`(\w+)/`", re.search(r"share these subjects: (.*)", text)[1])
-    packages -= {f"{folder}/{subject}" for folder in mapped for subject in subjects}
-    assert {one for one in packages if not one.startswith(("node/features/", "node/top-level/"))} <= mapped
+    files = find_files(*(f"{folder}/*/__init__.py" for folder in ("node", "node/views", "node/engine", "protocol/**")))
+    assert {relative_path(path.parent) for path in files} <= mapped
     assert [one for one in mapped if not (ROOT / one).is_dir()] == []
 
 

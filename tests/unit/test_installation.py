@@ -14,8 +14,8 @@ from packaging.requirements import Requirement
 from packaging.utils import parse_wheel_filename
 
 import cli
+from node.engine.transport.libp2p_import import UNUSED_LIBRARIES
 from node.support.build import COMMIT_FILE, read_commit
-from node.transport.libp2p_import import UNUSED_LIBRARIES
 from scripts.libraries import CONSTRAINTS, PINNED, list_dependencies, list_development_libraries
 from scripts.man_pages import build_man_pages
 from scripts.stand_ins import STAND_INS, write_stand_ins
@@ -70,7 +70,7 @@ def test_stand_ins_satisfy_libp2p(tmp_path: Path) -> None:
     assert set(STAND_INS) <= UNUSED_LIBRARIES
     # Other programs, such as earlier releases, import all of libp2p.
     program = (
-        "import libp2p; from libp2p.crypto import secp256k1; from node.transport import upnp_router as router\n"
+        "import libp2p; from libp2p.crypto import secp256k1; from node.engine.transport import upnp_router as router\n"
         "print(router.has_upnp_library()); secp256k1.create_new_key_pair()"
     )
     path = os.pathsep.join(map(str, tmp_path.iterdir()))

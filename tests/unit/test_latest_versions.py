@@ -6,10 +6,10 @@ from pathlib import Path
 
 NODE = Path(__file__).parents[2] / "node"
 ALLOWED = {
-    "api/messages/discussion/current_text.py": 1,  # the definition
-    "api/queries/discussion/proposals.py": 1,  # the key `latest`
-    "api/queries/discussion/proposal_status.py": 1,  # the key `standing.texts`
-    "api/queries/motions/assent_operations.py": 1,  # `/agreeing/` without a version
+    "views/messages/discussion/current_text.py": 1,  # the definition
+    "views/queries/discussion/proposals.py": 1,  # the key `latest`
+    "views/queries/discussion/proposal_status.py": 1,  # the key `standing.texts`
+    "views/queries/motions/assent_operations.py": 1,  # `/agreeing/` without a version
     "cli/actions/discussion/proposals.py": 2,
     "cli/actions/discussion/seen_versions.py": 1,
 }

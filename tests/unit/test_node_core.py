@@ -46,7 +46,7 @@ def is_everyday(name: str) -> bool:
     if name.startswith("protocol.council.operations."):
         return name.split(".")[3] not in CORE_OPERATIONS
     return name.startswith(
-        ("node.features", "node.file_formats", "protocol.council.household", "protocol.council.accounting")
+        ("node.features", "node.formats.file_formats", "protocol.council.household", "protocol.council.accounting")
     )
 
 

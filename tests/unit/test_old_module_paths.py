@@ -1,9 +1,12 @@
-"""Tests: the library's old module paths still import."""
+"""Tests: the old module paths of `protocol/` and `node/` still import."""
 
+import subprocess
+import sys
 from importlib import import_module
 
 import pytest
 
+from node._moved import MOVED as MOVED_IN_NODE
 from protocol._former_names import MOVED, RENAMED
 
 
@@ -26,6 +29,22 @@ def test_names_can_be_imported_from_an_old_path() -> None:
     assert in_turn.Course is Course
 
 
+@pytest.mark.slow
+def test_old_paths_of_the_node_give_the_one_copy_of_their_modules() -> None:
+    for old, new in (MOVED_IN_NODE | {"node.api.schemas.ballots": "node.views.schemas.ballots"}).items():
+        assert import_module(old) is import_module(new)
+        assert import_module(old).__name__ == new
+
+
+@pytest.mark.slow
+def test_installed_systemd_units_can_still_run_their_module(tmp_path) -> None:
+    """They take any failure for "do not renew early", so only the error output shows a missing module."""
+    command = [sys.executable, "-m", "node.gateway.renewal_info", tmp_path, "https://127.0.0.1:1/directory"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (1, "")
+
+
 def test_unknown_path_is_still_an_error() -> None:
-    with pytest.raises(ModuleNotFoundError):
-        import_module("protocol.council.no_such_module")
+    for name in "protocol.council.no_such_module", "node.home.no_such_module":
+        with pytest.raises(ModuleNotFoundError):
+            import_module(name)

@@ -10,11 +10,11 @@ from folkmoot import Program, Refused
 from folkmoot.testing import hall_at
 from msgspec import inspect
 
-from node.api.schemas.votes import CastAsked, CastDraft
 from node.cli.commands.subcommands._ballot_cast import _wait_for_vote_state
 from node.client.fields import read_body
-from node.parsing.ballot_question import parse_question
-from node.parsing.choice import parse_choice, read_choice
+from node.formats.parsing.ballot_question import parse_question
+from node.formats.parsing.choice import parse_choice, read_choice
+from node.views.schemas.votes import CastAsked, CastDraft
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect
 from protocol.counting.rules import COUNTING_RULES
 from protocol.ids import format_did_key, format_node_key, format_operation_id

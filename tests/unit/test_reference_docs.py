@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from node.api.schemas.base import Answer
 from node.client.person import Person
 from node.client.program import Program
+from node.views.schemas.base import Answer
 from scripts import api
 from scripts.command_reference import format_description
 from scripts.docstrings import format_docstring
@@ -56,7 +56,7 @@ def test_every_answer_is_described() -> None:
 
 def test_every_key_of_councils_ballots_motions_and_mandates_is_described() -> None:
     sections = dict(read_type_sections())
-    main = re.compile(r"node\.api\.schemas\.(council|ballot|vote|motion|mandate)")
+    main = re.compile(r"node\.views\.schemas\.(council|ballot|vote|motion|mandate)")
     names = [name for name, answer in api._list_answer_types() if main.match(answer.__module__)]
     assert {"CouncilAnswer", "BallotAnswer", "MandateAnswer"} <= set(names)
     names += ["CouncilLine", "MemberAnswer", "MotionAnswer", "AgreeingAnswer"]

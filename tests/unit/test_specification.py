@@ -2,7 +2,7 @@
 
 import re
 
-from node.documents.specification import list_specification_pages, read_specification
+from node.formats.documents.specification import list_specification_pages, read_specification
 from protocol.council.rules import NEWEST_RULES
 from scripts.links import ROOT, find_broken_links
 

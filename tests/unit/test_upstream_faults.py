@@ -28,7 +28,7 @@ from libp2p.io.exceptions import IncompleteReadError
 from trio.testing import wait_all_tasks_blocked
 
 from scripts.audit_reference import AUDIT
-from tests.unit.transport.test_libp2p_patches import ChunkedConnection
+from tests.unit.engine.transport.test_libp2p_patches import ChunkedConnection
 
 _GET = b"GET / HTTP/1.1\r\nHost: localhost\r\n"
 _HEAD = {"type": "http.response.start", "status": 401, "headers": []}

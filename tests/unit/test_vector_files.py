@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from node.serialization.bundles import NodeLogHeads, parse_slip
-from node.serialization.invitation_ticket import NEWER_RULES_VERSION, format_ticket, parse_ticket
-from node.serialization.key_offers import CouncilAddress, DelegateOffer, DeviceOffer, DevicePass, TellerOffer
+from node.engine.serialization.bundles import NodeLogHeads, parse_slip
+from node.engine.serialization.invitation_ticket import NEWER_RULES_VERSION, format_ticket, parse_ticket
+from node.engine.serialization.key_offers import CouncilAddress, DelegateOffer, DeviceOffer, DevicePass, TellerOffer
 from protocol.errors import Malformed
 from protocol.log.bundle import Bundle, LargeAttachment
 from protocol.log.operation import Envelope

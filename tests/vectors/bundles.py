@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from node.serialization.bundles import NodeLogHeads, format_slip
+from node.engine.serialization.bundles import NodeLogHeads, format_slip
 from protocol.codec import encode
 from protocol.council.charter import FIRST_RULES
 from protocol.errors import Malformed

@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from node.serialization.bundles import NodeLogHeads
-from node.serialization.key_offers import CouncilAddress, DelegateOffer, DeviceOffer, DevicePass, TellerOffer
+from node.engine.serialization.bundles import NodeLogHeads
+from node.engine.serialization.key_offers import CouncilAddress, DelegateOffer, DeviceOffer, DevicePass, TellerOffer
 from protocol.codec import decode
 from protocol.council.operations.kinds import TellerKeys, enrolment_message
 from protocol.ids import b58decode

@@ -14,7 +14,7 @@ from random import Random
 from typing import Any
 from unittest import mock
 
-from node.serialization.invitation_ticket import (
+from node.engine.serialization.invitation_ticket import (
     NEWER_RULES_VERSION,
     Ticket,
     TicketNode,

@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from node.api.schemas import CouncilLine, JoinAnswer, MemberAnswer, NodeAnswer
-from node.api.schemas.maintenance import HeadsAnswer
 from node.client import Client
-from node.home.config import Config
+from node.engine.home.config import Config
 from node.testing import LOOPBACK
+from node.views.schemas import CouncilLine, JoinAnswer, MemberAnswer, NodeAnswer
+from node.views.schemas.maintenance import HeadsAnswer
 from tests.support.harness.clocks import Clock
 from tests.warm_moot import PreloadedMoot
 

@@ -14,8 +14,8 @@ import pytest
 
 from node.client import Client
 from node.client.program import Program
-from node.home.config import load_config
-from node.home.recovery_words import seed_to_words
+from node.engine.home.config import load_config
+from node.engine.home.recovery_words import seed_to_words
 from node.testing import hall_at, people
 from protocol.council.voting.certificate import WHOSE_TELLERS
 from protocol.ids import format_operation_id

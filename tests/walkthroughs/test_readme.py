@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from folkmoot.testing import people
 
-from node.demo.village import PASSPHRASE
-from node.home.config import load_config
+from node.engine.home.config import load_config
+from node.runtime.demo.village import PASSPHRASE
 from tests.warm_moot import PreloadedMoot
 
 from .terminal import Step, Terminal, parse_steps

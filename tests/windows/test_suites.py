@@ -10,10 +10,10 @@ SUITES = {
     "vectors": ["tests/unit/test_vectors.py", "tests/unit/secret_ballots/test_vectors.py", "-k", "not written_vectors"],
     "system": [
         "tests/windows/inside",
-        "tests/unit/home/test_replace_home.py",
-        "tests/unit/storage/test_snapshot_store.py",
+        "tests/unit/engine/home/test_replace_home.py",
+        "tests/unit/engine/storage/test_snapshot_store.py",
         # That test fills the disk with a limit on the size of files, which Windows does not have.
-        "--deselect=tests/unit/storage/test_snapshot_store.py::test_a_log_without_its_index_is_read_on_a_full_disk",
+        "--deselect=tests/unit/engine/storage/test_snapshot_store.py::test_a_log_without_its_index_is_read_on_a_full_disk",
     ],
 }
 

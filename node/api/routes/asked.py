@@ -3,14 +3,14 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.queries.federation.asked import fetch_asked, fetch_asked_lines
-from node.api.queries.federation.federation_state import find_progress
-from node.api.queries.federation.foreign_debates import list_received_arguments
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments
-from node.api.schemas.federation_state import QuestionProgress
 from node.errors import Refused
 from node.support.name_matching import find_by_title
+from node.views.queries.federation.asked import fetch_asked, fetch_asked_lines
+from node.views.queries.federation.federation_state import find_progress
+from node.views.queries.federation.foreign_debates import list_received_arguments
+from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments
+from node.views.schemas.federation_state import QuestionProgress
 from protocol.ids import parse_operation_id
 
 _BASE = "/v1/councils/{council:str}"

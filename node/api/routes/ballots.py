@@ -4,18 +4,18 @@ from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 from msgspec.structs import replace
 
-from node.api.messages.ballots.shown_question import build_shown_question
-from node.api.messages.people import PeopleNames
-from node.api.pending.registry import get_member_actions
-from node.api.queries.ballots import ballots
-from node.api.queries.ballots.ballot_drafts import build_ballot_draft
-from node.api.queries.ballots.secret_ballots import build_secrecy_answer
-from node.api.queries.ballots.short_notice import list_notice_warnings
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
-from node.api.schemas.ballots import BallotAnswer, BallotLine, SettledAnswer, SupportAnswer, VoterAnswer
-from node.api.schemas.votes import CastAsked, CastDraft, SecrecyAnswer
-from node.parsing.choice import read_choice
+from node.formats.parsing.choice import read_choice
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.people import PeopleNames
+from node.views.pending.registry import get_member_actions
+from node.views.queries.ballots import ballots
+from node.views.queries.ballots.ballot_drafts import build_ballot_draft
+from node.views.queries.ballots.secret_ballots import build_secrecy_answer
+from node.views.queries.ballots.short_notice import list_notice_warnings
+from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft
+from node.views.schemas.ballots import BallotAnswer, BallotLine, SettledAnswer, SupportAnswer, VoterAnswer
+from node.views.schemas.votes import CastAsked, CastDraft, SecrecyAnswer
 from protocol.council.council import Council
 from protocol.council.teller_tasks.accepting_ballots import is_roll_settled
 from protocol.ids import parse_operation_id

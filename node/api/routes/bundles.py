@@ -8,19 +8,19 @@ from litestar.params import FromPath, FromQuery, RawBody
 from litestar.response import Stream
 from msgspec.structs import replace
 
-from node.api.queries.ineffective_operations import reason_without_effect
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, build_outcome, get_cbor_body
 from node.api.routes.signed_operations import submit_signed
 from node.api.routes.strict_errors import PreferHeader, prefers_strict
-from node.api.schemas import Outcome
-from node.api.schemas.maintenance import BundleTaken, HeadsAnswer
 from node.api.streaming import build_stream, stream_in_chunks
-from node.councils.council_service import CouncilService
-from node.councils.submission_result import Accepted, AlreadyStored, WaitingForDependencies
-from node.councils.submission_result import Outcome as Came
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.submission_result import Accepted, AlreadyStored, WaitingForDependencies
+from node.engine.councils.submission_result import Outcome as Came
+from node.engine.serialization import bundle_packing, bundles
 from node.errors import Refused
-from node.serialization import bundle_packing, bundles
+from node.views.queries.ineffective_operations import reason_without_effect
+from node.views.schemas import Outcome
+from node.views.schemas.maintenance import BundleTaken, HeadsAnswer
 from protocol.codec import decode
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id, parse_operation_id

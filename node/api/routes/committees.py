@@ -3,9 +3,9 @@
 from litestar import get
 from litestar.params import FromPath
 
-from node.api.queries.motions import committees
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.committees import ComingAnswer, CommitteeAnswer
+from node.views.queries.motions import committees
+from node.views.schemas.committees import ComingAnswer, CommitteeAnswer
 
 
 @get("/v1/councils/{council:str}/committees", sync_to_thread=False)

@@ -5,9 +5,9 @@ from typing import Final
 from litestar import post
 from litestar.params import JSONBody
 
-from node.api.queries.comparisons import compare_claims, list_own_councils
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.comparisons import ComparisonAsked, CouncilComparison
+from node.views.queries.comparisons import compare_claims, list_own_councils
+from node.views.schemas.comparisons import ComparisonAsked, CouncilComparison
 from protocol.ids import parse_did_key
 
 _MAX_BYTES: Final = 16 << 20

@@ -2,6 +2,6 @@
 
 from litestar.di import NamedDependency
 
-from node.api.context import NodeContext
+from node.engine.context import NodeContext
 
 NodeDependency = NamedDependency[NodeContext]

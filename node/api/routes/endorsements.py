@@ -4,13 +4,13 @@ from litestar import get, post
 from litestar.params import FromPath, JSONBody
 from msgspec.structs import replace
 
-from node.api.messages.federation.waiting_details import word_question
-from node.api.queries.federation import endorsements, matters
-from node.api.queries.federation.answer_drafts import plan_answer_votes
-from node.api.queries.federation.endorsement_drafts import parse_subject
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked
-from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer, MattersAnswer
+from node.views.messages.federation.waiting_details import word_question
+from node.views.queries.federation import endorsements, matters
+from node.views.queries.federation.answer_drafts import plan_answer_votes
+from node.views.queries.federation.endorsement_drafts import parse_subject
+from node.views.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked
+from node.views.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer, MattersAnswer
 
 _BASE = "/v1/councils/{council:str}/endorsements"
 

@@ -6,14 +6,14 @@ from typing import Any, Final
 from litestar import Request, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
-from node.api.context import NodeContext
-from node.api.queries.federation.federation_start import plan_start
-from node.api.queries.federation.start_checks import check_start
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
 from node.api.routes.signed_operations import check_signed, raise_if_rejected
-from node.api.schemas import Accepted
-from node.api.schemas.federation_start import StartPlan
+from node.engine.context import NodeContext
+from node.views.queries.federation.federation_start import plan_start
+from node.views.queries.federation.start_checks import check_start
+from node.views.schemas import Accepted
+from node.views.schemas.federation_start import StartPlan
 from protocol.codec import decode
 from protocol.council.council import Council
 from protocol.errors import Malformed

@@ -4,7 +4,7 @@ from litestar import Response, get
 
 from node.api.metrics import CONTENT_TYPE, format_metrics
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.maintenance import HealthAnswer
+from node.views.schemas.maintenance import HealthAnswer
 
 
 @get("/health", sync_to_thread=False, security=[{}])

@@ -5,11 +5,12 @@ from urllib.parse import urlsplit
 from litestar import post
 from litestar.params import JSONBody
 
-from node.api.context import HostInterface, NodeContext
-from node.api.queries.hosting import build_hosted_council
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas import Accepted
-from node.api.schemas.hosting import (
+from node.engine.context import HostInterface, NodeContext
+from node.errors import Refused
+from node.views.queries.hosting import build_hosted_council
+from node.views.schemas import Accepted
+from node.views.schemas.hosting import (
     ConfirmedTime,
     HostedCouncil,
     HostedCouncilName,
@@ -17,7 +18,6 @@ from node.api.schemas.hosting import (
     ShutRequest,
     StartLinkAnswer,
 )
-from node.errors import Refused
 
 
 @post("/v1/host/link", status_code=200, sync_to_thread=False)

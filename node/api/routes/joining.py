@@ -3,20 +3,20 @@
 from litestar import delete, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 
-from node.api.context import NodeContext
-from node.api.messages.audience_language import audience_language
-from node.api.queries.members.join_requests import build_join_answer, check_name
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import build_outcome
 from node.api.routes.signed_operations import check_signed, raise_if_rejected
 from node.api.routes.strict_errors import PreferHeader, prefers_strict
-from node.api.schemas import Accepted, FollowAsked, JoinAnswer, JoinAsked, JoinNode
-from node.api.schemas.joining import NameAnswer, ReturnAsked
-from node.councils.scheduled_returns import schedule_return
+from node.engine.context import NodeContext
+from node.engine.councils.scheduled_returns import schedule_return
+from node.engine.p2p.join_requests import check_join_request
+from node.engine.storage.metadata import PendingJoin
 from node.errors import Refused
-from node.p2p.join_requests import check_join_request
-from node.storage.metadata import PendingJoin
 from node.support.peer_addresses import parse_address
+from node.views.messages.audience_language import audience_language
+from node.views.queries.members.join_requests import build_join_answer, check_name
+from node.views.schemas import Accepted, FollowAsked, JoinAnswer, JoinAsked, JoinNode
+from node.views.schemas.joining import NameAnswer, ReturnAsked
 from protocol.ids import format_operation_id, parse_did_key, parse_node_key, parse_operation_id
 from protocol.log.operation import decode_envelope
 

@@ -9,26 +9,26 @@ from litestar.openapi.spec import OpenAPIMediaType, Operation, RequestBody
 from litestar.params import FromPath, FromQuery, HeaderParameter, RawBody
 from litestar.response import ServerSentEvent, Stream
 
-from node.api.queries import operations
-from node.api.queries.ballots.withdrawals import find_shown_refusal
-from node.api.queries.event_stream import LIVE_EVENTS, EventPosition, stream_changes, stream_events
-from node.api.queries.motions.redundant_actions import find_redundant_reason, predict_redundant_reason
-from node.api.queries.progress import build_progress
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.openapi import EVENT_RESPONSE, EVENT_STREAM
 from node.api.routes.signed_operations import check_signed, submit_signed
 from node.api.routes.strict_errors import PreferHeader, prefers_strict
-from node.api.schemas import Accepted, OperationAnswer, Outcome, Resolved
-from node.api.schemas.log import ProgressAnswer
 from node.api.streaming import build_event_stream, build_stream, stream_attachment, stream_in_chunks
-from node.councils.council_service import CouncilService
-from node.councils.cursors import parse_cursor
-from node.councils.submission_result import Accepted as Taken
-from node.councils.submission_result import AlreadyStored, OnOtherBranch, Rejected, WaitingForDependencies
-from node.councils.submission_result import Outcome as Came
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.cursors import parse_cursor
+from node.engine.councils.submission_result import Accepted as Taken
+from node.engine.councils.submission_result import AlreadyStored, OnOtherBranch, Rejected, WaitingForDependencies
+from node.engine.councils.submission_result import Outcome as Came
+from node.engine.councils.visitor_view import CouncilSource
+from node.engine.serialization.council_export import pack_council
 from node.errors import Refused
-from node.serialization.council_export import pack_council
+from node.views.queries import operations
+from node.views.queries.ballots.withdrawals import find_shown_refusal
+from node.views.queries.event_stream import LIVE_EVENTS, EventPosition, stream_changes, stream_events
+from node.views.queries.motions.redundant_actions import find_redundant_reason, predict_redundant_reason
+from node.views.queries.progress import build_progress
+from node.views.schemas import Accepted, OperationAnswer, Outcome, Resolved
+from node.views.schemas.log import ProgressAnswer
 from protocol.codec import decode
 from protocol.council.voting.all_ballots import REQUESTS_TO_TELLERS
 from protocol.errors import Malformed, Refusal

@@ -3,16 +3,17 @@
 from litestar import get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 
-from node.api.queries.federation import mandates
-from node.api.queries.federation.answer_totals import get_answer_totals
-from node.api.queries.federation.delegate_assents import list_delegate_assents
-from node.api.queries.federation.requested_instructions import list_requested_instructions
-from node.api.queries.federation.seat_status import list_seat_standings
-from node.api.queries.federation.tier_drafts import plan_tier_votes
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.answer_totals import AnswerTotals
-from node.api.schemas.ballot_drafts import TierAnswerAsked, TierVotes
-from node.api.schemas.mandates import (
+from node.engine.councils.representation import limit_mandate_end
+from node.views.queries.federation import mandates
+from node.views.queries.federation.answer_totals import get_answer_totals
+from node.views.queries.federation.delegate_assents import list_delegate_assents
+from node.views.queries.federation.requested_instructions import list_requested_instructions
+from node.views.queries.federation.seat_status import list_seat_standings
+from node.views.queries.federation.tier_drafts import plan_tier_votes
+from node.views.schemas.answer_totals import AnswerTotals
+from node.views.schemas.ballot_drafts import TierAnswerAsked, TierVotes
+from node.views.schemas.mandates import (
     DelegateAssentAnswer,
     MandateAnswer,
     MandateEndAnswer,
@@ -20,7 +21,6 @@ from node.api.schemas.mandates import (
     VoiceAnswer,
     WordAnswer,
 )
-from node.councils.representation import limit_mandate_end
 from protocol.ids import parse_did_key, parse_operation_id
 
 _BASE = "/v1/councils/{council:str}"

@@ -5,16 +5,22 @@ import os
 from litestar import delete, get, post, put
 from litestar.params import FromPath, JSONBody
 
-from node.api.context import NodeContext, ReachInterface
-from node.api.messages.people import PeopleNames
-from node.api.queries.councils import build_council_line, list_unsynced_councils
-from node.api.queries.node_key_proofs import build_key_proofs
-from node.api.queries.peers import build_peer_names, build_reach
-from node.api.queries.tellers.paused_teller import describe_resuming
-from node.api.queries.tellers.teller_silence import list_untried_nodes
-from node.api.queries.ways import survey_ways
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas import (
+from node.engine.context import NodeContext, ReachInterface
+from node.engine.councils.program_limits import limit_program
+from node.engine.federation.teller_offers import get_stays_on, set_stays_on
+from node.errors import Refused
+from node.plugins.loading import load_plugins
+from node.support.build import COMMIT, get_version
+from node.support.peer_addresses import parse_address
+from node.views.messages.people import PeopleNames
+from node.views.queries.councils import build_council_line, list_unsynced_councils
+from node.views.queries.node_key_proofs import build_key_proofs
+from node.views.queries.peers import build_peer_names, build_reach
+from node.views.queries.tellers.paused_teller import describe_resuming
+from node.views.queries.tellers.teller_silence import list_untried_nodes
+from node.views.queries.ways import survey_ways
+from node.views.schemas import (
     Accepted,
     AddPeer,
     AwayAsked,
@@ -25,7 +31,7 @@ from node.api.schemas import (
     PeerAnswer,
     PetnameAsked,
 )
-from node.api.schemas.nodes import (
+from node.views.schemas.nodes import (
     PluginLine,
     PortAsked,
     ProgramAnswer,
@@ -34,13 +40,7 @@ from node.api.schemas.nodes import (
     StaysOnAnswer,
     StaysOnAsked,
 )
-from node.api.schemas.ways import WaysAnswer, WaysAsked
-from node.councils.program_limits import limit_program
-from node.errors import Refused
-from node.federation.teller_offers import get_stays_on, set_stays_on
-from node.plugins.loading import load_plugins
-from node.support.build import COMMIT, get_version
-from node.support.peer_addresses import parse_address
+from node.views.schemas.ways import WaysAnswer, WaysAsked
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_node_key, parse_did_key, parse_node_key
 from protocol.keys import derive_public_key

@@ -5,7 +5,7 @@ from typing import Any, Final, Union
 from litestar.openapi.datastructures import ResponseSpec
 
 from node.api.routes.operation_names import name_operation
-from node.api.schemas.events import EVENTS
+from node.views.schemas.events import EVENTS
 
 EVENT_STREAM: Final = "text/event-stream"
 EVENT_RESPONSE: Final = ResponseSpec(

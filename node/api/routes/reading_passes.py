@@ -5,11 +5,11 @@ from typing import Any
 from litestar import Request, get, post
 from litestar.params import FromQuery, RawBody
 
-from node.api.queries.federation.reading_passes import list_readings
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
-from node.api.schemas.reading_passes import ReadingAnswer
 from node.support.reading_pass import parse_pass
+from node.views.queries.federation.reading_passes import list_readings
+from node.views.schemas.reading_passes import ReadingAnswer
 from protocol.ids import parse_did_key
 
 

@@ -3,9 +3,9 @@
 from litestar import get
 from litestar.params import FromPath
 
-from node.api.queries.federation import reviews
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.reviews import ReviewAnswer
+from node.views.queries.federation import reviews
+from node.views.schemas.reviews import ReviewAnswer
 
 
 @get("/v1/councils/{council:str}/reviews", sync_to_thread=False)

@@ -5,20 +5,20 @@ from typing import Any, Final
 from litestar import Request, Response, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
-from node.api.queries.federation import seats
-from node.api.queries.federation.federation_state import build_activity, list_instructions
-from node.api.queries.federation.federation_warnings import build_federation_margins, list_federations
-from node.api.queries.federation.seat_repair import build_repair
-from node.api.queries.node_key_proofs import build_application_file
-from node.api.queries.tellers.teller_silence import wait_for_tellers
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
-from node.api.schemas.federation_margin import FederationMarginAnswer
-from node.api.schemas.federation_state import FederationActivity, InstructionAnswer
-from node.api.schemas.seats import ApplicationReceipt, BranchLine, RepairAnswer, SeatsAnswer
+from node.engine.federation.seat_applications import keep_application, verify_application
+from node.engine.serialization.seat_application import MAX_APPLICATION_BYTES
 from node.errors import Refused
-from node.federation.seat_applications import keep_application, verify_application
-from node.serialization.seat_application import MAX_APPLICATION_BYTES
+from node.views.queries.federation import seats
+from node.views.queries.federation.federation_state import build_activity, list_instructions
+from node.views.queries.federation.federation_warnings import build_federation_margins, list_federations
+from node.views.queries.federation.seat_repair import build_repair
+from node.views.queries.node_key_proofs import build_application_file
+from node.views.queries.tellers.teller_silence import wait_for_tellers
+from node.views.schemas.federation_margin import FederationMarginAnswer
+from node.views.schemas.federation_state import FederationActivity, InstructionAnswer
+from node.views.schemas.seats import ApplicationReceipt, BranchLine, RepairAnswer, SeatsAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 
 _BASE: Final = "/v1/councils/{council:str}"

@@ -3,16 +3,16 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.discussion.attachments import list_operation_files
-from node.api.messages.people import PeopleNames
-from node.api.queries.discussion.comments import is_withdrawn_question, list_comments
-from node.api.queries.discussion.discussions import find_discussion, list_contributions
-from node.api.queries.discussion.hidden_comments import is_hidden
-from node.api.queries.discussion.talk_answers import build_talk_answer, list_talk_lines
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas import CommentAnswer, FileAnswer
-from node.api.schemas.talks import TalkAnswer, TalkLine
 from node.errors import Refused
+from node.views.messages.discussion.attachments import list_operation_files
+from node.views.messages.people import PeopleNames
+from node.views.queries.discussion.comments import is_withdrawn_question, list_comments
+from node.views.queries.discussion.discussions import find_discussion, list_contributions
+from node.views.queries.discussion.hidden_comments import is_hidden
+from node.views.queries.discussion.talk_answers import build_talk_answer, list_talk_lines
+from node.views.schemas import CommentAnswer, FileAnswer
+from node.views.schemas.talks import TalkAnswer, TalkLine
 from protocol.ids import format_operation_id, parse_operation_id
 
 _BASE = "/v1/councils/{council:str}"

@@ -5,12 +5,12 @@ from typing import Any, Final
 from litestar import Request, Response, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
-from node.api.queries.ballots import ballots
-from node.api.queries.federation import traces
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
-from node.api.schemas.traces import AboveLine
-from node.federation import tracing
+from node.engine.federation import tracing
+from node.views.queries.ballots import ballots
+from node.views.queries.federation import traces
+from node.views.schemas.traces import AboveLine
 from protocol.ids import parse_did_key, parse_operation_id
 from protocol.light_client.trace import MAX_TRACE, read_trace
 

@@ -3,10 +3,10 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.queries.federation.destinations import map_destinations
-from node.api.queries.federation.upward_proposals import add_same_title, build_upward_plan, list_upward_proposals
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.upward_proposals import DestinationAnswer, UpwardPlanAnswer, UpwardProposalAnswer
+from node.views.queries.federation.destinations import map_destinations
+from node.views.queries.federation.upward_proposals import add_same_title, build_upward_plan, list_upward_proposals
+from node.views.schemas.upward_proposals import DestinationAnswer, UpwardPlanAnswer, UpwardProposalAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 
 _BASE = "/v1/councils/{council:str}/upward-proposals"

@@ -6,8 +6,6 @@ from typing import Final
 
 import click
 
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.pending import TurnAnswer
 from node.cli.actions.open_questions import OpenQuestion, QuestionFinder
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.advice import is_read_at_terminal
@@ -15,6 +13,8 @@ from node.cli.terminal.context import CommandContext, list_home_people
 from node.cli.terminal.formatting import short_id
 from node.cli.terminal.selection import TYPEABLE_TITLE, format_council_argument
 from node.support.name_matching import LATEST_WORDS, normalized_name
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.pending import TurnAnswer
 
 _FINDER_KEY: Final = "folkmoot.questions"
 _SCRIPT_COMMANDS: Final = {

@@ -5,17 +5,17 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from node.api.messages.motions.effect_sentences import word_rows
-from node.api.schemas import MotionAnswer, OperationAnswer
-from node.api.schemas.news import EffectAsked, EffectWords
 from node.cli.actions.motions.charter_prices import fetch_effect_warnings
 from node.cli.actions.operation_fields import FieldReader
 from node.cli.terminal.consent import ShownEffect, Summary
 from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.field_values import format_field
 from node.client.signer import MemberSigner
-from node.i18n.english import TERMINAL_LANGUAGE
-from node.serialization.effect_code import format_effect_code
+from node.engine.serialization.effect_code import format_effect_code
+from node.formats.i18n.english import TERMINAL_LANGUAGE
+from node.views.messages.motions.effect_sentences import word_rows
+from node.views.schemas import MotionAnswer, OperationAnswer
+from node.views.schemas.news import EffectAsked, EffectWords
 from protocol.codec import encode
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.base import Body

@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
-from node.api.schemas import MemberAnswer
-from node.api.schemas.terminal import PlannedOperation
 from node.cli.actions.operation_fields import FieldReader
 from node.cli.terminal.dry_run import DryRunEnd, Plan, get_plan
 from node.client import Client
-from node.home.keystore import Person, Secrets
+from node.engine.home.keystore import Person, Secrets
+from node.views.schemas import MemberAnswer
+from node.views.schemas.terminal import PlannedOperation
 from protocol.ids import format_operation_id, parse_did_key
 
 if TYPE_CHECKING:

@@ -3,10 +3,10 @@
 import time
 from typing import Final
 
-from node.api.schemas import NodeAnswer
 from node.cli.terminal.formatting import one_line, print_notes
 from node.client import Client
 from node.support.name_matching import find_by_name
+from node.views.schemas import NodeAnswer
 
 _POLL_SECONDS: Final = 0.1
 """The pause between two requests. A sync that brings nothing new causes no event to wait for."""

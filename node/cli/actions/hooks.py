@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 from node.support.hook_registry import function_hook
 
 if TYPE_CHECKING:
-    from node.api.schemas.nodes import CouncilLine
     from node.client import Client
+    from node.views.schemas.nodes import CouncilLine
 
 
 @function_hook("sheet_command")

@@ -13,8 +13,8 @@ from typing import Final
 from node.cli.terminal.formatting import print_notes, use_status_line
 from node.client import start
 from node.client.connection import find_start_progress
-from node.home.config import Config
-from node.home.start_progress import StartProgress
+from node.engine.home.config import Config
+from node.engine.home.start_progress import StartProgress
 
 _POLL_SECONDS: Final = 0.1
 

@@ -19,11 +19,11 @@ from node.api.app import build_application
 from node.api.server import open_listener, serve
 from node.cli.actions.node_start import show_log_check
 from node.client import Client
-from node.councils import state_cache
+from node.engine.councils import state_cache
+from node.engine.home.config import Config
+from node.engine.home.snapshot import create_snapshot_folder, write_snapshot
 from node.errors import NeedsWriting, Refused
-from node.home.config import Config
-from node.home.snapshot import create_snapshot_folder, write_snapshot
-from node.run import open_node
+from node.runtime.run import open_node
 
 _T = TypeVar("_T")
 

@@ -5,18 +5,18 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import TYPE_CHECKING, Literal
 
-from node.api.schemas import CharterAnswer, CouncilLine, MemberAnswer, MotionAnswer, ProposalAnswer, Resolved
-from node.api.schemas.asked import AskedItem
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer
-from node.api.schemas.mandates import MandateAnswer, VoiceAnswer
 from node.cli.terminal.selection import PROPOSAL_KINDS
 from node.client import Client
 from node.errors import Refused
 from node.support.name_matching import find_by_name, find_by_title, is_copied_id, is_whole_title
+from node.views.schemas import CharterAnswer, CouncilLine, MemberAnswer, MotionAnswer, ProposalAnswer, Resolved
+from node.views.schemas.asked import AskedItem
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer
+from node.views.schemas.mandates import MandateAnswer, VoiceAnswer
 
 if TYPE_CHECKING:
-    from node.home.keystore import Person
+    from node.engine.home.keystore import Person
 
 QuestionKind = Literal["vote", "agreement", "approval", "instruction", "tier vote"]
 """How a question is answered. The last three are answers of a council to the federation above it.

@@ -4,10 +4,10 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from node.api.messages.json_data import ID_FIELDS, KEY_FORMATS
-from node.api.schemas import MemberAnswer, MotionAnswer, Resolved
 from node.cli.terminal.formatting import format_size, short_id
 from node.client import Client
+from node.views.messages.json_data import ID_FIELDS, KEY_FORMATS
+from node.views.schemas import MemberAnswer, MotionAnswer, Resolved
 from protocol.ids import format_did_key, format_operation_id
 
 if TYPE_CHECKING:

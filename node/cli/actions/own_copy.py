@@ -3,12 +3,18 @@
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias, Union
 
-from node.api.schemas.comparisons import ClaimedEpoch, ClaimedResult, ComparisonAsked, CouncilClaims, CouncilComparison
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text
+from node.engine.home.config import locate_home
 from node.errors import Refused
-from node.home.config import locate_home
+from node.views.schemas.comparisons import (
+    ClaimedEpoch,
+    ClaimedResult,
+    ComparisonAsked,
+    CouncilClaims,
+    CouncilComparison,
+)
 from protocol.codec import decode
 from protocol.council.assembly.assembly_file import AssemblyFile
 from protocol.council.voting.certificate import Certificate, read_certificate

@@ -1,15 +1,15 @@
 """Tell the user on which homes and gates a council depends after a command."""
 
-from node.api.schemas.ways import WaysAnswer, WaysAsked
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import clean_text, print_notes
 from node.client import Client
 from node.client.connection import UnknownPath
+from node.views.schemas.ways import WaysAnswer, WaysAsked
 
 
 def show_single_points(client: Client, council: str, change: WaysAsked) -> None:
     """Test a council's ways in, and print to stderr what would stop it after `change`."""
-    from node.api.messages.ways import advise_on_ways, describe_failed_ways, describe_single_points
+    from node.views.messages.ways import advise_on_ways, describe_failed_ways, describe_single_points
 
     if is_dry_run():
         return

@@ -7,16 +7,16 @@ import sys
 from collections.abc import Callable
 from typing import TypeVar
 
-from node.api.messages.failure_reasons import describe_failure
-from node.api.messages.status import describe_lacking_classes, is_short_of_shares
-from node.api.messages.tellers.tellers import describe_unreachable_tellers
-from node.api.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer
-from node.api.schemas.log import ProgressAnswer
 from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.cli.terminal.page_terms import use_page_terms
 from node.client import Client
 from node.errors import Refused
-from node.i18n.languages import TERMINAL_LANGUAGE
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
+from node.views.messages.failure_reasons import describe_failure
+from node.views.messages.status import describe_lacking_classes, is_short_of_shares
+from node.views.messages.tellers.tellers import describe_unreachable_tellers
+from node.views.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer
+from node.views.schemas.log import ProgressAnswer
 
 _T = TypeVar("_T")
 

@@ -19,7 +19,7 @@ def offer_node(root: click.Context) -> bool:
     caller: CommandContext | None = root.meta.get(MAY_OFFER_NODE)
     if caller is None:
         return False
-    from node.maintenance.systemd import find_unit
+    from node.runtime.maintenance.systemd import find_unit
 
     config = caller.config()
     if find_unit(config.home) is not None:

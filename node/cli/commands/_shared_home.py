@@ -3,9 +3,9 @@
 import os
 
 from node.cli.terminal.formatting import print_notes
+from node.engine.home import config as configs
 from node.errors import Refused
-from node.home import config as configs
-from node.maintenance import systemd
+from node.runtime.maintenance import systemd
 
 
 def use_shared_home(*args: str, root: bool = False) -> None:

@@ -4,7 +4,6 @@ from collections.abc import Sequence
 
 import click
 
-from node.api.schemas import MemberAnswer, MotionAnswer, RequestAnswer
 from node.cli.actions.members.group_admission import admit_applicants, assent_to_admissions
 from node.cli.actions.motions.motions import wait_for_decision, withdraw_duplicate_assents
 from node.cli.actions.motions.sole_decisions import alone_option, explain_missing_say
@@ -25,6 +24,7 @@ from node.client import Client
 from node.errors import Refused
 from node.support.name_matching import is_copied_id, match_whole_names
 from node.support.system.shell import quote_argument
+from node.views.schemas import MemberAnswer, MotionAnswer, RequestAnswer
 
 
 @click.command("admit", short_help="List requests to join, and let people in.")

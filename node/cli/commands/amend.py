@@ -6,7 +6,6 @@ from typing import Any, NamedTuple
 
 import click
 
-from node.api.schemas import ProposalAnswer, VersionAnswer
 from node.cli.actions.discussion.proposals import (
     check_not_withdrawn,
     file_name,
@@ -45,7 +44,8 @@ from node.cli.terminal.photo_metadata import read_attachment
 from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
-from node.texts.paragraphs import normalize_line_breaks
+from node.formats.texts.paragraphs import normalize_line_breaks
+from node.views.schemas import ProposalAnswer, VersionAnswer
 
 
 class _Amendment(NamedTuple):

@@ -46,8 +46,8 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
 
     from node.cli.commands._shared_home import use_shared_home
     from node.cli.terminal.passphrase import choose_passphrase
-    from node.home.backup_reminder import record_backup, record_copy
-    from node.maintenance.backup import create_backup
+    from node.engine.home.backup_reminder import record_backup, record_copy
+    from node.runtime.maintenance.backup import create_backup
 
     if caller.passphrase_fd is not None and not encrypt:
         raise click.UsageError("Add --encrypt to use --passphrase-fd.")

@@ -5,10 +5,6 @@ from typing import Any
 
 import click
 
-from node.api.messages import status
-from node.api.schemas import CharterAnswer, ProposalAnswer, Resolved
-from node.api.schemas.ballots import BallotAnswer, BallotLine, SupportAnswer
-from node.api.schemas.mandates import StandAnswer
 from node.cli.actions.ballots.ballot_report import show_ballot_report
 from node.cli.actions.ballots.ballot_subject import filter_supports
 from node.cli.actions.ballots.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
@@ -31,6 +27,10 @@ from node.cli.terminal.selection import (
     pick_operation,
     wait_options,
 )
+from node.views.messages import status
+from node.views.schemas import CharterAnswer, ProposalAnswer, Resolved
+from node.views.schemas.ballots import BallotAnswer, BallotLine, SupportAnswer
+from node.views.schemas.mandates import StandAnswer
 
 
 @click.group("ballot", short_help="Start a vote, take part in it, and see its result.")

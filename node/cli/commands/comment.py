@@ -2,9 +2,6 @@
 
 import click
 
-from node.api.schemas import OperationAnswer, ProposalAnswer, Resolved, VersionAnswer
-from node.api.schemas.asked import AskedItem
-from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.discussion.proposals import get_named_version, sign_file_names
 from node.cli.actions.federation.asked import find_asked
 from node.cli.actions.federation.passed_arguments import ensure_anchor, pass_comment, pass_option, pick_question_to_pass
@@ -18,8 +15,11 @@ from node.cli.terminal.text_options import read_text_option, text_options
 from node.cli.terminal.titles import check_one_title
 from node.client.signer import build_body
 from node.errors import Refused
+from node.formats.texts.quotes import QuotedText
 from node.support.name_matching import LATEST_WORDS, is_copied_id, is_whole_title, normalized_name
-from node.texts.quotes import QuotedText
+from node.views.schemas import OperationAnswer, ProposalAnswer, Resolved, VersionAnswer
+from node.views.schemas.asked import AskedItem
+from node.views.schemas.ballots import BallotAnswer
 from protocol.ids import format_operation_id
 
 _MAX_FILES = 16

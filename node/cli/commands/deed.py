@@ -4,10 +4,6 @@ from typing import Any, Literal
 
 import click
 
-from node.api.messages.motions.assignments import describe_assignment
-from node.api.schemas import ProposalAnswer
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.news import DecidedAnswer
 from node.cli.actions.ballots.ballots import quoted_title
 from node.cli.actions.motions.decisions import is_open_task
 from node.cli.actions.signing import connect_to_node, unlock_signer
@@ -19,7 +15,11 @@ from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_council, pick_operation
 from node.client import Client
 from node.errors import Refused
-from node.parsing.dates import parse_future_day
+from node.formats.parsing.dates import parse_future_day
+from node.views.messages.motions.assignments import describe_assignment
+from node.views.schemas import ProposalAnswer
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.news import DecidedAnswer
 
 _CLEAR_DATE = "none"
 

@@ -2,8 +2,6 @@
 
 import click
 
-from node.api.schemas import OperationAnswer, ProposalAnswer
-from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.ballots.ballot_withdrawal import withdraw_ballot
 from node.cli.actions.ballots.ballots import quoted_title
 from node.cli.actions.members.consequences import confirm_consequences
@@ -15,6 +13,8 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import pluralize, print_json, print_lines, print_notes, short_id
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
 from node.errors import Refused
+from node.views.schemas import OperationAnswer, ProposalAnswer
+from node.views.schemas.ballots import BallotAnswer
 from protocol.ids import parse_operation_id
 
 

@@ -4,8 +4,6 @@ import sys
 
 import click
 
-from node.api.schemas import CouncilLine
-from node.api.schemas.seats import BranchLine
 from node.cli.actions.federation.federation_output import fetch_activity, show_applications, show_federation
 from node.cli.actions.signing import connect_to_node, is_node_stopped
 from node.cli.commands.subcommands._federation_found import found
@@ -15,6 +13,8 @@ from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, print_notes, print_tree
 from node.cli.terminal.selection import is_council_typed, pick_council
+from node.views.schemas import CouncilLine
+from node.views.schemas.seats import BranchLine
 
 
 @click.group("federation", short_help="Found, join or look at a federation of councils.")

@@ -10,8 +10,8 @@ from node.cli.terminal import passphrase
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option, print_json
 from node.cli.terminal.formatting import print_columns, print_lines, print_notes
 from node.cli.terminal.recovery_input import read_person_seed, words_language_option, words_option
+from node.engine.home.keystore import FIRST_KEY_ADVICE, Person
 from node.errors import Refused
-from node.home.keystore import FIRST_KEY_ADVICE, Person
 from node.support.system import refuse_on_windows
 from node.support.text_width import measure_width, pad_text, terminal_width
 
@@ -151,7 +151,7 @@ def unlock(caller: CommandContext, name: str | None, span: str) -> None:
     Arguments:
         NAME: The name of the key. You can leave out NAME if this computer has only one key, or if you add `--as NAME`.
     """
-    from node.parsing.durations import format_duration, parse_duration
+    from node.formats.parsing.durations import format_duration, parse_duration
 
     refuse_on_windows("keep a key unlocked", "type your passphrase each time")
     seconds = parse_duration(span)
@@ -214,7 +214,7 @@ def export(caller: CommandContext, name: str | None, language: str, numbers: boo
         person: The person's public key. It begins with "did:key:".
         words: The recovery words.
     """
-    from node.home import recovery_words
+    from node.engine.home import recovery_words
 
     keystore = caller.keystore()
     name = keystore.pick_name(name or caller.name)

@@ -5,11 +5,6 @@ from typing import Any
 
 import click
 
-from node.api.messages.ballots.missing_voters import list_missing_voters
-from node.api.messages.rule_versions import join_english_names
-from node.api.schemas import CouncilLine, MemberAnswer
-from node.api.schemas.ballots import BallotAnswer, BallotLine
-from node.api.schemas.endorsements import EndorsementsAnswer
 from node.cli.actions.answer_hints import suggest_answer, suggest_vote
 from node.cli.actions.ballots.ballots import find_ballot_url, pick_ballot, quoted_title
 from node.cli.actions.federation.endorsement_output import describe_answer_command, select_actionable, show_endorsements
@@ -34,6 +29,11 @@ from node.cli.terminal.formatting import (
 from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import pick_council
 from node.client import Client
+from node.views.messages.ballots.missing_voters import list_missing_voters
+from node.views.messages.rule_versions import join_english_names
+from node.views.schemas import CouncilLine, MemberAnswer
+from node.views.schemas.ballots import BallotAnswer, BallotLine
+from node.views.schemas.endorsements import EndorsementsAnswer
 
 
 @click.command("remind", short_help="Show who has not voted yet, and draft a reminder for them.")

@@ -8,7 +8,7 @@ from node.cli.terminal.context import CommandContext, json_option, pass_command_
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, short_id
 
 if TYPE_CHECKING:
-    from node.maintenance.repair import RepairedCouncil
+    from node.runtime.maintenance.repair import RepairedCouncil
 
 
 @click.command("repair", short_help="Repair a damaged database.")
@@ -46,7 +46,7 @@ def command(caller: CommandContext, anew: bool) -> None:
         lost: How many records were lost.
         unplaced: How many records are intact, but depend on lost ones.
     """
-    from node.maintenance.repair import describe_repair, repair_database
+    from node.runtime.maintenance.repair import describe_repair, repair_database
     from protocol.ids import format_operation_id
 
     report = repair_database(caller.config(), anew=anew)

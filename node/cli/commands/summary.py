@@ -2,13 +2,13 @@
 
 import click
 
-from node.api.schemas import ProposalAnswer
 from node.cli.actions.signing import unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import one_line
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
+from node.views.schemas import ProposalAnswer
 
 
 @click.command("summary", short_help="Summarise the reasons for and against a proposal.")

@@ -2,8 +2,6 @@
 
 import click
 
-from node.api.schemas import ProposalAnswer
-from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.ballots.ballots import quoted_title
 from node.cli.actions.discussion.proposals import check_not_withdrawn, get_named_version
 from node.cli.actions.signing import unlock_signer
@@ -13,6 +11,8 @@ from node.cli.terminal.formatting import print_json, print_lines, short_id
 from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
+from node.views.schemas import ProposalAnswer
+from node.views.schemas.ballots import BallotAnswer
 
 
 @click.command("touched", short_help="Tell the others that a proposal or a vote strongly affects you.")

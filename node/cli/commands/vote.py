@@ -6,9 +6,6 @@ from typing import Any, Final
 
 import click
 
-from node.api.schemas import ProposalAnswer
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.log import ProgressAnswer
 from node.cli.actions.answer_hints import format_vote_command
 from node.cli.actions.open_questions import OpenQuestion, QuestionFinder, QuestionKind
 from node.cli.actions.signing import check_can_sign, connect_to_node, unlock_signer
@@ -29,6 +26,9 @@ from node.cli.terminal.selection import (
 )
 from node.errors import Refused
 from node.support.name_matching import LATEST_WORDS, normalized_name
+from node.views.schemas import ProposalAnswer
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.log import ProgressAnswer
 
 _MAX_OTHERS: Final = 3
 _KIND_NAMES: Final[dict[QuestionKind, str]] = {

@@ -11,7 +11,7 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.script_detection import is_run_by_script
 
 if TYPE_CHECKING:
-    from node.api.schemas.effects import EffectRow
+    from node.views.schemas.effects import EffectRow
 
 _CONSENT_KEY: Final = "folkmoot.consent"
 _QUESTION: Final = "Sign this?"

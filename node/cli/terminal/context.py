@@ -15,8 +15,8 @@ from node.cli.terminal.dry_run import dry_run_option, is_dry_run
 if TYPE_CHECKING:
     import msgspec
 
-    from node.home.config import Config
-    from node.home.keystore import Keystore, Person
+    from node.engine.home.config import Config
+    from node.engine.home.keystore import Keystore, Person
 
 OFFLINE = "folkmoot.offline"
 """The key in click's context for the file that `--offline` names."""
@@ -49,15 +49,15 @@ class CommandContext:
 
     def config(self) -> "Config":
         """Return the configuration of the node's data folder. Raise `Refused` if its settings are wrong."""
-        from node.home import config
+        from node.engine.home import config
 
         return config.load_config()
 
     def config_or_defaults(self) -> "Config":
         """Return the configuration. If its settings are wrong, print a warning, and use the default ones."""
         from node.cli.terminal.formatting import print_notes
+        from node.engine.home.config import locate_home
         from node.errors import Refused
-        from node.home.config import locate_home
 
         defaults = locate_home()
         try:
@@ -68,7 +68,7 @@ class CommandContext:
 
     def keystore(self) -> "Keystore":
         """Return the keys of the people who use this node's data folder."""
-        from node.home.keystore import Keystore
+        from node.engine.home.keystore import Keystore
 
         return Keystore(self.config().keys_dir)
 

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast
 import click
 
 if TYPE_CHECKING:
-    from node.api.schemas.terminal import PlannedOperation
+    from node.views.schemas.terminal import PlannedOperation
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 _PLAN_KEY = "folkmoot.dry-run"
@@ -97,9 +97,9 @@ def dry_run_option(function: _F) -> _F:
 
 
 def _print_plan(plan: Plan, *, as_json: bool, is_complete: bool) -> None:
-    from node.api.schemas.terminal import DryRunAnswer
     from node.cli.terminal.field_values import format_field
     from node.cli.terminal.formatting import clean_text, indent, print_json, print_lines
+    from node.views.schemas.terminal import DryRunAnswer
 
     if as_json:
         return print_json(DryRunAnswer(True, list(plan.operations.values()), plan.also, plan.counts, plan.instructed))

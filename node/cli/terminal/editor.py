@@ -14,7 +14,7 @@ from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import print_notes
 from node.cli.terminal.text_options import decode_text
 from node.errors import Refused
-from node.texts.paragraphs import normalize_line_breaks
+from node.formats.texts.paragraphs import normalize_line_breaks
 
 
 def can_open_editor(caller: CommandContext, *, yes: bool = False) -> bool:

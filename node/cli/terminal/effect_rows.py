@@ -2,9 +2,9 @@
 
 from collections.abc import Iterable, Iterator
 
-from node.api.schemas.effects import EffectRow
 from node.cli.terminal.formatting import clean_text, print_lines, print_notes, reveal_text
-from node.i18n.english import TERMINAL_LANGUAGE
+from node.formats.i18n.english import TERMINAL_LANGUAGE
+from node.views.schemas.effects import EffectRow
 
 _COLOURS = {"- ": "red", "+ ": "green", "! ": "yellow"}
 
@@ -35,8 +35,8 @@ def print_rows(rows: Iterable[EffectRow], notes: Iterable[str] = (), *, err: boo
 
 def format_title(kind: str, **values: object) -> str:
     """Return the table's title for an effect that the node cannot word, such as that of a text that is not sent yet."""
-    from node.api.messages.motions.charter_sentences import quote_words
-    from node.api.messages.motions.effect_sentences import word_title
+    from node.views.messages.motions.charter_sentences import quote_words
+    from node.views.messages.motions.effect_sentences import word_title
 
     if "title" in values:
         values["title"] = quote_words(str(values["title"]), TERMINAL_LANGUAGE)

@@ -4,9 +4,9 @@ import json
 import re
 from typing import Any, Final
 
-from node.api.messages.json_data import ID_FIELDS, KEY_FORMATS
 from node.cli.terminal.formatting import format_deadline
-from node.home.ssh_agent import AgentKey, format_fingerprint
+from node.engine.home.ssh_agent import AgentKey, format_fingerprint
+from node.views.messages.json_data import ID_FIELDS, KEY_FORMATS
 from protocol.ids import format_operation_id
 
 _TIME_FIELDS: Final = frozenset({"at", "begins", "begun", "deadline", "ended", "expires", "since", "until"})

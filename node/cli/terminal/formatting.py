@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING, Any, TextIO, TypeVar
 
 import click
 
-from node.parsing.durations import ZONED_TIME_FORMAT, format_duration, format_local_time
+from node.formats.parsing.durations import ZONED_TIME_FORMAT, format_duration, format_local_time
+from node.formats.texts.invisible import reveal_invisible
+from node.formats.texts.paragraphs import normalize_line_breaks
 from node.support.text_width import measure_width, pad_text, terminal_width, wrap_text
-from node.texts.invisible import reveal_invisible
-from node.texts.paragraphs import normalize_line_breaks
 
 if TYPE_CHECKING:
     import msgspec
 
-    from node.api.messages.ballots.ballot_ends import Ending
+    from node.views.messages.ballots.ballot_ends import Ending
 
 _T = TypeVar("_T")
 _ID_PREFIX = "bafyrei"

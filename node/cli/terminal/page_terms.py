@@ -4,7 +4,7 @@ import re
 from typing import Final
 
 from node.cli.terminal.advice import is_read_at_terminal
-from node.i18n.terminal_texts import replace_protocol_terms
+from node.formats.i18n.terminal_texts import replace_protocol_terms
 
 _COUNCILS_IN_TALLY: Final = re.compile(
     r"(?<=\d )councils(?= agree, with \d| with \d+ people are needed)|(?<=\d of the )councils(?= other than)"

@@ -4,11 +4,11 @@ import os
 from copy import copy
 from typing import Final
 
-from node.api.messages.reader_context import Reader
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import now_ms
-from node.i18n.english import PRINTED_LANGUAGE, SCREEN_LANGUAGE, SOURCE_LANGUAGE
-from node.i18n.languages import Language, load_language, parse_accept_language
+from node.formats.i18n.english import PRINTED_LANGUAGE, SCREEN_LANGUAGE, SOURCE_LANGUAGE
+from node.formats.i18n.languages import Language, load_language, parse_accept_language
+from node.views.messages.reader_context import Reader
 
 _LOCALE_VARIABLES: Final = ("LC_ALL", "LC_MESSAGES", "LANG")
 """The environment variables for the language of messages in POSIX. The first one that is set counts."""

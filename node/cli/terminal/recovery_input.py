@@ -23,7 +23,7 @@ words_language_option = click.option(
 
 def read_person_seed(words_fd: int | None, passphrase_fd: int | None, language: str | None) -> bytes:
     """Return the secret key that the words stand for. If the passphrase is piped, they come before it in that pipe."""
-    from node.home import recovery_words
+    from node.engine.home import recovery_words
 
     if words_fd is None and passphrase.is_passphrase_piped(passphrase_fd):
         words_fd = passphrase_fd
@@ -39,7 +39,7 @@ def _read_words(descriptor: int) -> str:
 
     No further line is read, since the next one may be a passphrase.
     """
-    from node.home import recovery_words
+    from node.engine.home import recovery_words
 
     phrase = _read_text_line(descriptor)
     rows, rest = divmod(recovery_words.WORD_COUNT, len(recovery_words.split_words(phrase)) or 1)
@@ -57,7 +57,7 @@ def _read_text_line(descriptor: int) -> str:
 
 
 def _ask_until_valid(language: str | None) -> bytes:
-    from node.home import recovery_words
+    from node.engine.home import recovery_words
 
     phrase = _ask_words()
     while True:
@@ -72,7 +72,7 @@ def _ask_until_valid(language: str | None) -> bytes:
 
 def _ask_correction(phrase: str, language: str | None) -> str:
     """Ask for one word of an invalid phrase, or for all if that cannot help. Return the new phrase."""
-    from node.home.recovery_words import WORD_COUNT, check_words, split_words
+    from node.engine.home.recovery_words import WORD_COUNT, check_words, split_words
 
     checked = check_words(phrase, language)
     words = [word for word, _ in checked]
@@ -96,7 +96,7 @@ def _ask_words() -> str:
 
     People may paste them in several lines, as they are on paper. Lines left unread would be run by the shell.
     """
-    from node.home import recovery_words
+    from node.engine.home import recovery_words
 
     phrase: str = ask("Your 24 recovery words")
     while (count := len(recovery_words.split_words(phrase))) < recovery_words.WORD_COUNT:

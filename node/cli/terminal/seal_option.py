@@ -15,6 +15,6 @@ seal_option = click.option(
 
 def read_seals(texts: Iterable[str]) -> frozenset[str]:
     """Return all seals in the values of `--seal`. Raise `Refused` if one is mistyped."""
-    from node.documents.proof_limits import parse_seals
+    from node.formats.documents.proof_limits import parse_seals
 
     return frozenset(seal for text in texts for seal in parse_seals(text))

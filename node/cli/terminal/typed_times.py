@@ -3,8 +3,8 @@
 from node.cli.terminal.consent import is_typed_by_person
 from node.cli.terminal.formatting import one_line, print_notes
 from node.errors import Refused
-from node.parsing.durations import parse_deadline
-from node.parsing.natural_dates import list_hour_readings
+from node.formats.parsing.durations import parse_deadline
+from node.formats.parsing.natural_dates import list_hour_readings
 
 
 def parse_typed_time(within: str | None, until: str | None, now: int, *, hour: tuple[int, int] = (23, 59)) -> int:

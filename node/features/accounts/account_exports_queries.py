@@ -6,15 +6,15 @@ from typing import Final
 
 import trio
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.messages.people import PeopleNames
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.accounts.derived_values import cached_by_entry
 from node.features.accounts.entry_lines import NamedAccount, NamedEntry, NamedLine
 from node.features.accounts.exports import export_entries, get_export_format
 from node.features.accounts.table_headings_messages import get_headings
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.people import PeopleNames
 from protocol.council.accounting.accounts import COUNCIL_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT, TRANSIT_ACCOUNT
 from protocol.council.accounting.accounts import Account as Of
 from protocol.council.accounting.book import Book

@@ -6,8 +6,8 @@ from fractions import Fraction
 from functools import cache
 from typing import Final, Literal, NamedTuple
 
-from node.i18n.currencies import to_decimal
-from node.parsing.typed_amounts import TypedAmount, split_amount
+from node.formats.i18n.currencies import to_decimal
+from node.formats.parsing.typed_amounts import TypedAmount, split_amount
 from node.support.currency_names import has_currency_sign, identify_currency, is_currency_name
 from node.support.text_files import parse_money
 from protocol.council.units import get_decimal_places

@@ -3,7 +3,7 @@
 from typing import Final
 
 from node.features.accounts.amounts import UnclearAmount
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
 
 _HOUR: Final = 60
 """An hour, in minutes."""

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from node.features.accounts.amounts_messages import format_duration
 from node.features.accounts.opening_debts import OpeningDebt
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
 from protocol.council.units import MINUTES
 
 

@@ -6,8 +6,11 @@ This covers hours of help, money between members, and the common fund.
 from collections.abc import Collection, Iterator
 from typing import Final, NamedTuple
 
-from node.api.pending import hooks
-from node.api.pending.feature import (
+from node.features.accounts.amounts_messages import format_duration
+from node.features.accounts.corrected_entries_queries import find_reversed_entry
+from node.formats.i18n.languages import gettext_noop
+from node.views.pending import hooks
+from node.views.pending.feature import (
     ActionRequest,
     CouncilSnapshot,
     Feature,
@@ -16,9 +19,6 @@ from node.api.pending.feature import (
     QuickAnswer,
     Responsibility,
 )
-from node.features.accounts.amounts_messages import format_duration
-from node.features.accounts.corrected_entries_queries import find_reversed_entry
-from node.i18n.languages import gettext_noop
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.operations.accounts import Entry

@@ -8,22 +8,22 @@ from typing import TYPE_CHECKING, Final
 
 from node.errors import Refused
 from node.features.accounts.entry_lines import NamedEntry
-from node.file_formats.accounts.column_titles import ENGLISH_TITLES, ColumnTitles
-from node.i18n.currencies import to_decimal
+from node.formats.file_formats.accounts.column_titles import ENGLISH_TITLES, ColumnTitles
+from node.formats.i18n.currencies import to_decimal
 from protocol.council.units import MINUTES
 
 if TYPE_CHECKING:
-    from node.file_formats.spreadsheets.writing import Cell
+    from node.formats.file_formats.spreadsheets.writing import Cell
 
 
 def _export_xlsx(items: Sequence[NamedEntry], titles: ColumnTitles) -> bytes:
-    from node.file_formats.spreadsheets.writing import write_xlsx
+    from node.formats.file_formats.spreadsheets.writing import write_xlsx
 
     return write_xlsx(list_table_rows(items, titles))
 
 
 def _export_csv(items: Sequence[NamedEntry], titles: ColumnTitles) -> bytes:
-    from node.file_formats.spreadsheets.writing import write_csv
+    from node.formats.file_formats.spreadsheets.writing import write_csv
 
     return write_csv(list_table_rows(items, titles), titles.point)
 

@@ -23,9 +23,9 @@ from node.features.accounts.opening_debts import (
 )
 from node.features.accounts.schemas import MAX_BANK_FILE_SIZE
 from node.features.accounts.table_headings_messages import list_all_headings
-from node.file_formats.accounts.expense_app_file import ImportedBalances, read_expense_file
-from node.file_formats.spreadsheets.messages import describe_file_error
-from node.parsing.dates import today
+from node.formats.file_formats.accounts.expense_app_file import ImportedBalances, read_expense_file
+from node.formats.file_formats.spreadsheets.messages import describe_file_error
+from node.formats.parsing.dates import today
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency

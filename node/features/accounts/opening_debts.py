@@ -9,7 +9,7 @@ from hashlib import sha256
 from typing import Final, NamedTuple
 
 from node.features.accounts.settlement import settle_balances
-from node.file_formats.accounts.expense_app_file import ImportedBalances
+from node.formats.file_formats.accounts.expense_app_file import ImportedBalances
 from protocol.codec import encode
 
 OPENING_DEBT_HEADING: Final = "from before"

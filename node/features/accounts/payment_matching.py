@@ -10,9 +10,9 @@ from datetime import date
 from types import MappingProxyType
 from typing import Final, NamedTuple
 
-from node.file_formats.accounts.bank_headings import INCOMING_WORDS, OUTGOING_WORDS
-from node.file_formats.accounts.bank_statement import Payment
-from node.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
+from node.formats.file_formats.accounts.bank_headings import INCOMING_WORDS, OUTGOING_WORDS
+from node.formats.file_formats.accounts.bank_statement import Payment
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
 
 _MAX_DAYS_APART: Final = 10
 """The greatest difference, in days, between the date of an entry that was written by hand and the bank's date."""

@@ -7,11 +7,11 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from node.api import observer_hooks
-from node.councils.council_service import CouncilService
-from node.councils.operation_observers import OperationObserver, StoredOperation
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.operation_observers import OperationObserver, StoredOperation
+from node.engine.home.config import Config
 from node.errors import Refused
 from node.features.accounts.receipt_files import list_saved_receipts, save_receipt, zip_receipts
-from node.home.config import Config
 from node.support import private_files
 from protocol.council.accounting.accounts import PLACE_ACCOUNT
 from protocol.council.council import Council

@@ -3,13 +3,13 @@
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.people import PeopleNames
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
 from node.features.accounts.account_exports_queries import export_accounts
 from node.features.accounts.imported_lines_queries import build_imported_marks
 from node.features.accounts.schemas import MarksAnswer
-from node.i18n.languages import load_language, parse_accept_language
+from node.formats.i18n.languages import load_language, parse_accept_language
+from node.views.messages.people import PeopleNames
 
 
 @get("/v1/councils/{council:str}/book/{file:str}", media_type="*/*")

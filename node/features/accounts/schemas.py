@@ -4,7 +4,7 @@ from typing import Final
 
 import msgspec
 
-from node.api.schemas.base import Answer
+from node.views.schemas.base import Answer
 
 MAX_BANK_FILE_SIZE: Final = 1 << 22
 """The largest bank statement, in bytes. A year of a large co-op needs a tenth of it."""

@@ -2,9 +2,9 @@
 
 from collections.abc import Sequence
 
-from node.api.messages.reader_context import Reader, join_names
-from node.api.schemas.people import PersonAnswer
 from node.features.accounts.schemas import SilenceAnswer
+from node.views.messages.reader_context import Reader, join_names
+from node.views.schemas.people import PersonAnswer
 
 
 def describe_objection_time(answer: SilenceAnswer, person: PersonAnswer | None, reader: Reader) -> str:

@@ -2,8 +2,8 @@
 
 from functools import cache
 
-from node.file_formats.accounts.column_titles import ENGLISH_TITLES, ColumnTitles
-from node.i18n.languages import Language, list_languages, load_language
+from node.formats.file_formats.accounts.column_titles import ENGLISH_TITLES, ColumnTitles
+from node.formats.i18n.languages import Language, list_languages, load_language
 
 
 def get_headings(language: Language) -> ColumnTitles:

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
 from node.web import operation_hooks
 from node.web.operation_hooks import MemberTexts
 from protocol.council.council import Council

@@ -7,13 +7,13 @@ from weakref import WeakKeyDictionary
 
 import msgspec
 
-from node.api.messages.audience_language import audience_language
-from node.api.messages.discussion.comment_texts import list_edits
-from node.api.messages.people import PeopleNames
-from node.api.queries.discussion.hidden_comments import is_hidden
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.app.queries import build_app_entry
 from node.features.app.schemas import AppEntryAnswer
+from node.views.messages.audience_language import audience_language
+from node.views.messages.discussion.comment_texts import list_edits
+from node.views.messages.people import PeopleNames
+from node.views.queries.discussion.hidden_comments import is_hidden
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
 from protocol.council.operations.annotations import SayInApp

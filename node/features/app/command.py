@@ -4,7 +4,6 @@ import json
 
 import click
 
-from node.api.schemas import ProposalAnswer
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council, signs_in_council
@@ -15,6 +14,7 @@ from node.errors import Refused
 from node.features.app.schemas import AppEntryAnswer
 from node.features.app.starter_command import example, types
 from node.features.app.try_command import command as try_
+from node.views.schemas import ProposalAnswer
 
 
 @click.group("app", short_help="Use small apps that members have built.")

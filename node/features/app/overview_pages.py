@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.messages.discussion.attachments import title_text
-from node.api.queries.discussion.hidden_comments import is_hidden
 from node.features.app.proposal_apps_queries import App, list_used_apps
+from node.views.messages.discussion.attachments import title_text
+from node.views.queries.discussion.hidden_comments import is_hidden
 from node.web import hooks, operation_hooks
 from node.web.hooks import PastEvent
 from node.web.visits import Visit

@@ -12,12 +12,12 @@ import trio
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 
-from node.api.pending.feature import PendingItem
-from node.api.pending.registry import list_pending_items, load_item_kinds
-from node.api.queries.councils import list_members
 from node.features.app.app_html import build_app_headers, decode_app_html, insert_first_script
 from node.features.app.changes_queries import get_app_changes
 from node.features.app.proposal_apps_queries import App, find_app, list_used_apps, load_app_html
+from node.views.pending.feature import PendingItem
+from node.views.pending.registry import list_pending_items, load_item_kinds
+from node.views.queries.councils import list_members
 from node.web import hooks
 from node.web.cookies import BrowserRequest
 from node.web.hooks import SharedItem

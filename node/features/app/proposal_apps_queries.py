@@ -3,14 +3,14 @@
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
-from node.api.messages.discussion.attachments import format_version_title
-from node.api.messages.discussion.current_text import find_current_text
-from node.api.messages.people import PeopleNames
-from node.api.queries import hooks
-from node.api.queries.cache import cached_by_epochs
-from node.api.schemas import PersonAnswer
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.app.app_html import MAX_APP_BYTES, decode_app_html
+from node.views.messages.discussion.attachments import format_version_title
+from node.views.messages.discussion.current_text import find_current_text
+from node.views.messages.people import PeopleNames
+from node.views.queries import hooks
+from node.views.queries.cache import cached_by_epochs
+from node.views.schemas import PersonAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
 from protocol.ids import format_operation_id

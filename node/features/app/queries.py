@@ -2,12 +2,12 @@
 
 from typing import Final
 
-from node.api.messages.discussion.attachments import attachment_text, content_state, title_text
-from node.api.messages.discussion.comment_texts import comment_text
-from node.api.messages.people import PeopleNames
-from node.api.queries.discussion.hidden_comments import is_hidden
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.app.schemas import AppEntryAnswer, AppRemarkAnswer
+from node.views.messages.discussion.attachments import attachment_text, content_state, title_text
+from node.views.messages.discussion.comment_texts import comment_text
+from node.views.messages.people import PeopleNames
+from node.views.queries.discussion.hidden_comments import is_hidden
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
 from protocol.council.operations.annotations import SayInApp

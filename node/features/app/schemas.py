@@ -5,7 +5,7 @@ An app is an HTML file that is attached to a proposal and runs in members' brows
 
 from typing import Any
 
-from node.api.schemas.base import Answer
+from node.views.schemas.base import Answer
 
 
 class AppRemarkAnswer(Answer, frozen=True):

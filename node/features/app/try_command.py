@@ -35,9 +35,9 @@ def command(caller: CommandContext, file: Path) -> None:
     import tempfile
     import time
 
-    from node.demo.village import DemoNetwork, interrupt_on_termination
     from node.features.app.app_html import MAX_APP_BYTES, decode_app_html
     from node.features.app.trial_demo import AppTrial
+    from node.runtime.demo.village import DemoNetwork, interrupt_on_termination
     from protocol.ids import format_operation_id
 
     if file.stat().st_size > MAX_APP_BYTES:

@@ -4,9 +4,9 @@ from collections.abc import Collection
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.councils.visitor_view import CouncilSource
-from node.file_formats.archives.entry import FileLabel, parse_page
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.file_formats.archives.entry import FileLabel, parse_page
+from node.views.messages.discussion.attachments import attachment_text
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 from protocol.ids import format_operation_id

@@ -13,11 +13,11 @@ from node.features.archive.import_queries import ImportComparison, NewFile, comp
 from node.features.archive.messages import FILE_ERRORS, describe_files, describe_source, join_names
 from node.features.archive.queries import is_day
 from node.features.archive.removal_queries import DraftPage
-from node.file_formats.archives.entry import parse_page
-from node.file_formats.archives.reader import MAX_SOURCE_BYTES, File, read_source
-from node.file_formats.archives.source import Source, SourceGroup
-from node.file_formats.spreadsheets.messages import describe_file_error
-from node.i18n.languages import Language
+from node.formats.file_formats.archives.entry import parse_page
+from node.formats.file_formats.archives.reader import MAX_SOURCE_BYTES, File, read_source
+from node.formats.file_formats.archives.source import Source, SourceGroup
+from node.formats.file_formats.spreadsheets.messages import describe_file_error
+from node.formats.i18n.languages import Language
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency

@@ -16,13 +16,13 @@ import msgspec
 import trio
 from msgspec import structs
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.archive.file_queries import ArchiveFiles, KeptFile
 from node.features.archive.queries import has_posts
 from node.features.archive.removal_queries import DraftPage, draft_removal
-from node.file_formats.archives.entry import FILE_TYPES, ArchiveEntry, FileLabel, parse_page, split_pages
-from node.file_formats.archives.source import Source, SourceFile
+from node.formats.file_formats.archives.entry import FILE_TYPES, ArchiveEntry, FileLabel, parse_page, split_pages
+from node.formats.file_formats.archives.source import Source, SourceFile
+from node.views.messages.discussion.attachments import attachment_text
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 from protocol.ids import Membership, format_operation_id

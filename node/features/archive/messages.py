@@ -7,11 +7,11 @@ import math
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
-from node.file_formats.archives.entry import ArchivedPost
-from node.file_formats.archives.source import Source, SourceFile
-from node.i18n.languages import Language, gettext_noop
+from node.formats.file_formats.archives.entry import ArchivedPost
+from node.formats.file_formats.archives.source import Source, SourceFile
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
 
 SIGNED: Final = hooks.operation_texts.provide(
     {

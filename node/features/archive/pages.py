@@ -23,9 +23,9 @@ from node.features.archive.queries import (
     sort_entries,
 )
 from node.features.archive.removal_queries import DraftPage, draft_removal
-from node.file_formats.archives.entry import FILE_TYPES, ArchivedPost
-from node.file_formats.archives.pdf_text import split_aligned
-from node.texts.invisible import reveal_controls
+from node.formats.file_formats.archives.entry import FILE_TYPES, ArchivedPost
+from node.formats.file_formats.archives.pdf_text import split_aligned
+from node.formats.texts.invisible import reveal_controls
 from node.web import hooks, operation_hooks
 from node.web.attachments import SANDBOX_HEADERS
 from node.web.hooks import Link, LinkPlace, SharedItem

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Sequence
 from datetime import date, datetime, tzinfo
 from typing import Final, NamedTuple
 
-from node.api.messages.discussion.attachments import attachment_text, title_text
-from node.councils.visitor_view import CouncilSource
-from node.file_formats.archives.entry import ArchiveEntry, parse_page
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.file_formats.archives.entry import ArchiveEntry, parse_page
+from node.views.messages.discussion.attachments import attachment_text, title_text
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 

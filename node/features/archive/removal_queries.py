@@ -5,10 +5,10 @@ from collections.abc import Collection, Sequence
 import msgspec
 from msgspec import structs
 
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.archive.file_queries import ArchiveFiles
 from node.features.archive.queries import read_page
-from node.file_formats.archives.entry import ArchivedPost, ArchiveEntry
+from node.formats.file_formats.archives.entry import ArchivedPost, ArchiveEntry
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 from protocol.ids import format_operation_id

@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from typing import Final
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.messages.reader_context import Reader
-from node.councils.visitor_view import CouncilSource
-from node.file_formats.archives.entry import format_plain_text, parse_page
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.file_formats.archives.entry import format_plain_text, parse_page
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.reader_context import Reader
 from node.web import operation_hooks
 from node.web.member_texts import find_body
 from node.web.operation_hooks import ImportedTexts, MemberTexts, TextSource

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterable, Sequence
 
-from node.api.messages.people import PeopleNames
-from node.api.messages.phrases import format_task
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.people import PeopleNames
+from node.views.messages.phrases import format_task
 from protocol.council.assembly.agenda import AgendaItem
 from protocol.council.assembly.rounds import ItemProgress
 from protocol.council.council import Council

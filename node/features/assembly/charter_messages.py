@@ -5,8 +5,8 @@ docs/guides/assembly.md has a table of them. They are not legal advice: a group'
 
 from typing import Any, Final, NamedTuple
 
-from node.documents.assembly_notice import compute_notice_seconds
-from node.i18n.languages import gettext_noop
+from node.formats.documents.assembly_notice import compute_notice_seconds
+from node.formats.i18n.languages import gettext_noop
 from protocol.council.assembly.charter_rules import Counted
 
 _HALF_HOUR: Final = 1800

@@ -7,30 +7,30 @@ from litestar import post
 from litestar.params import FromPath, JSONBody
 from msgspec import Struct
 
-from node.api.messages.ballots.ballot_status import describe_extension
-from node.api.messages.ballots.door_needs import count_effective_turnout, describe_effective_turnout
-from node.api.messages.ballots.fate_lines import FateSetting
-from node.api.messages.ballots.shown_question import build_shown_question
-from node.api.queries.ballots import proxies
-from node.api.queries.ballots.ballot_texts import build_pinned_text
-from node.api.queries.ballots.ballots import build_ballot_line, build_vote_draft
-from node.api.queries.ballots.turnout import count_needed_voters, count_share_turnout
-from node.api.queries.ballots.vote_fate import (
+from node.errors import Refused
+from node.features.assembly import queries
+from node.features.assembly.agenda_messages import describe_round
+from node.features.assembly.queries import ItemStatus
+from node.features.assembly.share_messages import describe_needed_shares, is_quorate
+from node.views.messages.ballots.ballot_status import describe_extension
+from node.views.messages.ballots.door_needs import count_effective_turnout, describe_effective_turnout
+from node.views.messages.ballots.fate_lines import FateSetting
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.queries.ballots import proxies
+from node.views.queries.ballots.ballot_texts import build_pinned_text
+from node.views.queries.ballots.ballots import build_ballot_line, build_vote_draft
+from node.views.queries.ballots.turnout import count_needed_voters, count_share_turnout
+from node.views.queries.ballots.vote_fate import (
     BallotFacts,
     build_last_answer,
     build_proxy_answer,
     list_proxy_votes,
     list_settling_needs,
 )
-from node.api.queries.motions.redundant_actions import list_absent_members
-from node.api.schemas.ballots import PinnedText
-from node.api.schemas.people import PersonAnswer
-from node.api.schemas.votes import SealingAnswer
-from node.errors import Refused
-from node.features.assembly import queries
-from node.features.assembly.agenda_messages import describe_round
-from node.features.assembly.queries import ItemStatus
-from node.features.assembly.share_messages import describe_needed_shares, is_quorate
+from node.views.queries.motions.redundant_actions import list_absent_members
+from node.views.schemas.ballots import PinnedText
+from node.views.schemas.people import PersonAnswer
+from node.views.schemas.votes import SealingAnswer
 from node.web import hooks
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
 from node.web.components.ballots.ballot_notes import list_ballot_notes

@@ -3,7 +3,7 @@
 from typing import Any
 
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
 from node.web import hooks
 
 

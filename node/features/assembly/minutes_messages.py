@@ -2,8 +2,8 @@
 
 from typing import Any, NamedTuple
 
-from node.api.schemas.ballots import PinnedText
 from node.features.assembly.messages import ResultText
+from node.views.schemas.ballots import PinnedText
 from protocol.ids import Membership
 
 

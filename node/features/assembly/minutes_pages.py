@@ -5,12 +5,12 @@ from urllib.parse import urlencode
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.reader_context import Reader
-from node.api.schemas.ballots import PinnedText
 from node.features.assembly import queries
 from node.features.assembly.messages import ResultText, build_paper_reader
 from node.features.assembly.minutes_queries import MinutesSource, build_minutes, describe_vote, find_text
 from node.features.assembly.queries import ItemStatus
+from node.views.messages.reader_context import Reader
+from node.views.schemas.ballots import PinnedText
 from node.web import hooks
 from node.web.components.tellers.counting_status import get_counting_status
 from node.web.rendering import get_reader, render_page

@@ -3,21 +3,7 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from node.api.messages.ballots.count_rounds import describe_count
-from node.api.messages.ballots.shown_question import build_shown_question
-from node.api.messages.ballots.vote_counts import format_choice
-from node.api.messages.motions.effect_lines import list_row_lines
-from node.api.messages.motions.effect_wording import word_entry
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
-from node.api.messages.status import describe_ballot_status
-from node.api.queries.ballots.ballot_results import build_result_line, find_counted_votes, find_epoch_effect
-from node.api.queries.ballots.ballot_texts import build_pinned_text
-from node.api.queries.ballots.ballots import build_ballot_line, build_question
-from node.api.queries.ballots.turnout import count_share_turnout
-from node.api.queries.tellers.seals import compute_ballot_seal, compute_council_seal
-from node.api.schemas.ballots import PinnedText
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.assembly import queries
 from node.features.assembly.agenda_messages import describe_election, describe_terms
 from node.features.assembly.messages import (
@@ -32,10 +18,24 @@ from node.features.assembly.minutes_messages import AssemblyMinutes, CountedVote
 from node.features.assembly.queries import ItemStatus
 from node.features.assembly.round_queries import get_vote_state, list_office_changes
 from node.features.assembly.share_messages import add_shares, count_answers, describe_share_changes, format_counts
-from node.i18n.languages import Language
-from node.parsing.dates import today
-from node.parsing.elections import is_election
-from node.parsing.opened_ballots import opens_election
+from node.formats.i18n.languages import Language
+from node.formats.parsing.dates import today
+from node.formats.parsing.elections import is_election
+from node.formats.parsing.opened_ballots import opens_election
+from node.views.messages.ballots.count_rounds import describe_count
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.ballots.vote_counts import format_choice
+from node.views.messages.motions.effect_lines import list_row_lines
+from node.views.messages.motions.effect_wording import word_entry
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.messages.status import describe_ballot_status
+from node.views.queries.ballots.ballot_results import build_result_line, find_counted_votes, find_epoch_effect
+from node.views.queries.ballots.ballot_texts import build_pinned_text
+from node.views.queries.ballots.ballots import build_ballot_line, build_question
+from node.views.queries.ballots.turnout import count_share_turnout
+from node.views.queries.tellers.seals import compute_ballot_seal, compute_council_seal
+from node.views.schemas.ballots import PinnedText
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.assembly.charter_rules import AssemblyRules
 from protocol.council.assembly.item_ballot import ItemBallot

@@ -5,7 +5,7 @@ from datetime import date
 
 from node.features.assembly import queries
 from node.features.assembly.messages import format_time
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
 from node.web import hooks, operation_hooks
 from node.web.hooks import DayEntry, DayEntryDetail, Gathering, Link, LinkPlace, PastEvent
 from node.web.rendering import get_reader

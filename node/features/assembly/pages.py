@@ -6,11 +6,6 @@ from litestar import Response, get
 from litestar.params import FromPath
 from litestar.response import Redirect
 
-from node.api.messages.ballots.vote_counts import ANSWER_LABELS
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.messages.reader_context import Reader
-from node.api.queries.ballots import proxies
-from node.api.queries.tellers.seals import compute_council_seal
 from node.features.assembly import queries
 from node.features.assembly.agenda_messages import describe_election, describe_next_round, describe_terms
 from node.features.assembly.evening_pages import USUAL_MINUTES, list_open_votes, list_vote_minutes, list_winners
@@ -19,6 +14,11 @@ from node.features.assembly.minutes_pages import build_result_text, find_voted_t
 from node.features.assembly.queries import ItemStatus
 from node.features.assembly.round_queries import list_office_changes
 from node.features.assembly.text_pages import build_item_text
+from node.views.messages.ballots.vote_counts import ANSWER_LABELS
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.reader_context import Reader
+from node.views.queries.ballots import proxies
+from node.views.queries.tellers.seals import compute_council_seal
 from node.web import hooks
 from node.web.components.ballots.voted_texts import make_impersonal
 from node.web.components.discussion.change import ChangeView, build_quick_change

@@ -6,10 +6,10 @@ from litestar import Response, get, post
 from litestar.params import FromPath, JSONBody
 from markupsafe import Markup
 
-from node.api.queries.comparisons import compare_claims, list_own_councils
-from node.api.schemas.comparisons import ClaimsList, CouncilComparison
 from node.errors import Refused
 from node.features.assembly import queries
+from node.views.queries.comparisons import compare_claims, list_own_councils
+from node.views.schemas.comparisons import ClaimsList, CouncilComparison
 from node.web import hooks
 from node.web.cookies import BrowserRequest
 from node.web.rendering import render_public_page

@@ -9,14 +9,14 @@ from typing import NamedTuple
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.queries.ballots import proxies
-from node.api.queries.ballots.appointment_fate import (
+from node.features.assembly import queries
+from node.features.assembly.messages import format_time
+from node.views.queries.ballots import proxies
+from node.views.queries.ballots.appointment_fate import (
     describe_last_appointment,
     find_last_appointment,
     list_appointment_needs,
 )
-from node.features.assembly import queries
-from node.features.assembly.messages import format_time
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency

@@ -6,17 +6,17 @@ from itertools import chain
 from litestar import get
 from litestar.params import FromPath
 
-from node.api.messages.people import PeopleNames
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.ballots import PinnedText
-from node.councils.visitor_view import VisitorView
+from node.engine.councils.visitor_view import VisitorView
 from node.features.assembly import queries
 from node.features.assembly.messages import build_paper_reader
 from node.features.assembly.minutes_messages import CountedVote, ItemMinutes, VoteMinutes
 from node.features.assembly.minutes_queries import MinutesSource, build_minutes
 from node.features.assembly.schemas import AssemblyItemAnswer, AssemblyLine, AssemblyMinutesAnswer
-from node.i18n.english import PRINTED_LANGUAGE
+from node.formats.i18n.english import PRINTED_LANGUAGE
+from node.views.messages.people import PeopleNames
+from node.views.schemas.ballots import PinnedText
 from protocol.council.assembly.assemblies import Assembly
 from protocol.ids import format_operation_id, parse_operation_id
 

@@ -5,7 +5,6 @@ from typing import Any, Final
 
 from litestar import Response, get
 
-from node.api.messages.motions.charter_sentences import format_share
 from node.errors import Refused
 from node.features.assembly.charter_messages import (
     COUNTED,
@@ -15,7 +14,8 @@ from node.features.assembly.charter_messages import (
     SuggestedRules,
     build_assembly_rules,
 )
-from node.i18n.english import Language
+from node.formats.i18n.english import Language
+from node.views.messages.motions.charter_sentences import format_share
 from node.web import hooks
 from node.web.components.first_evening import build_base_charter
 from node.web.components.motions.rule_controls import Control, Option, read_number

@@ -2,7 +2,7 @@
 
 from typing import Literal
 
-from node.api.schemas.base import Answer
+from node.views.schemas.base import Answer
 
 
 class AssemblyLine(Answer, frozen=True):

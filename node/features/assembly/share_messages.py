@@ -3,10 +3,10 @@
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any, Literal, NamedTuple
 
-from node.api.messages.people import PeopleNames
-from node.api.schemas.ballots import ResultLine, ShareTurnout
 from node.features.assembly.messages import VOTE_LABELS, ResultText, format_figures
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.people import PeopleNames
+from node.views.schemas.ballots import ResultLine, ShareTurnout
 from protocol.council.assembly.charter_rules import MajoritySettings
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council

@@ -2,8 +2,8 @@
 
 from litestar import Response, get
 
-from node.api.messages.ballots.assembly_rules import describe_share_risk
-from node.api.queries.councils import count_voters
+from node.views.messages.ballots.assembly_rules import describe_share_risk
+from node.views.queries.councils import count_voters
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import VisitDependency

@@ -2,8 +2,8 @@
 
 from typing import NamedTuple
 
-from node.api.queries.discussion.text_changes import compare_in_thread
-from node.texts.changes import Differences
+from node.formats.texts.changes import Differences
+from node.views.queries.discussion.text_changes import compare_in_thread
 from node.web.components.ballots.voted_texts import make_impersonal
 from node.web.components.discussion.change import ChangeView, build_change
 from node.web.visits import Visit

@@ -10,8 +10,8 @@ from typing import Any
 
 from node.errors import Refused
 from node.features.count.weight_shares import has_only_fractions, scale_weights, to_votes
-from node.file_formats.elections.election_file import ElectionFile
-from node.parsing.counting_rules import join_names
+from node.formats.file_formats.elections.election_file import ElectionFile
+from node.formats.parsing.counting_rules import join_names
 from node.support.text_files import make_printable
 from protocol.counting.elections import (
     ApprovalElection,

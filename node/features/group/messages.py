@@ -2,9 +2,9 @@
 
 from typing import Final
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
 
 SIGNED: Final = hooks.operation_texts.provide(
     {

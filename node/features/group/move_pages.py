@@ -4,11 +4,11 @@ from collections.abc import Iterator
 
 from litestar import post
 
-from node.api.messages.people import PeopleNames
-from node.api.queries import group_moves
-from node.api.queries.group_moves import PlannedMove
-from node.api.schemas import Accepted
 from node.errors import Refused
+from node.views.messages.people import PeopleNames
+from node.views.queries import group_moves
+from node.views.queries.group_moves import PlannedMove
+from node.views.schemas import Accepted
 from node.web import hooks
 from node.web.components.tellers.tellers import NodeKeyProof, find_teller_motion, is_signing_unfinished
 from node.web.council_move import find_replacement

@@ -8,13 +8,13 @@ import trio
 from litestar import Response, get, post
 from litestar.params import JSONBody, RawBody
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.federation.seats import is_common_council
-from node.api.queries.members.invitations import may_withdraw_invitation
 from node.api.routes.signed_operations import raise_if_rejected
-from node.api.schemas import Accepted
 from node.errors import Refused
 from node.features.group import queries
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.seats import is_common_council
+from node.views.queries.members.invitations import may_withdraw_invitation
+from node.views.schemas import Accepted
 from node.web import hooks
 from node.web.admin.founding_draft import build_founding_body
 from node.web.hooks import AnswerForm

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from typing import Final, Literal, NamedTuple
 
-from node.api.messages.people import PeopleNames
-from node.api.queries import hooks
-from node.api.queries.group_moves import find_planned_move, has_answered
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.people import PeopleNames
+from node.views.queries import hooks
+from node.views.queries.group_moves import find_planned_move, has_answered
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Accept, Choose, parse_body
 from protocol.ids import Membership, format_operation_id

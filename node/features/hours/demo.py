@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Final
 
-from node.demo import hooks
-from node.demo.people import Neighbour, OperationBatch
+from node.runtime.demo import hooks
+from node.runtime.demo.people import Neighbour, OperationBatch
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT
 from protocol.council.operations.accounts import Entry, Sign
 from protocol.council.units import MINUTES

@@ -5,10 +5,10 @@ The parent council's accounts record these hours, and so do each council's own.
 
 from typing import Final
 
-from node.api.messages.reader_context import Reader, join_names
 from node.features.accounts.amounts_messages import format_duration
 from node.features.hours.intercouncil_schemas import AboveHours, ApartAnswer, BesideAnswer
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages.reader_context import Reader, join_names
 
 INSTRUCTIONS: Final = gettext_noop(
     "Did someone from another commune help one of us, or one of us help there? Record it like any other help. Communes that help each other in a circle owe nothing."

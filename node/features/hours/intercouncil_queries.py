@@ -5,12 +5,12 @@ A seat is a council's membership in its parent council.
 
 from collections.abc import Iterator
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.federation.mandates import get_delegate_name, list_delegate_seats
-from node.api.queries.federation.seats import find_seat
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.book_comparison import InterCouncilEntry, list_unmatched
 from node.features.hours.intercouncil_schemas import AboveHours, ApartAnswer, BesideAnswer
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.mandates import get_delegate_name, list_delegate_seats
+from node.views.queries.federation.seats import find_seat
 from protocol.council.accounting.accounts import COUNCIL_ACCOUNT, MEMBER_ACCOUNT, Account
 from protocol.council.council import Council
 from protocol.council.units import MINUTES

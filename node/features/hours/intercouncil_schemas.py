@@ -3,7 +3,7 @@
 They hold the balances, and the entries that are missing from either our accounts or the parent's.
 """
 
-from node.api.schemas.base import Answer
+from node.views.schemas.base import Answer
 
 
 class ApartAnswer(Answer, frozen=True):

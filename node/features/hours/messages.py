@@ -4,13 +4,13 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
-from node.api.messages.reader_context import Reader, join_names
 from node.features.accounts.amounts_messages import format_duration
 from node.features.accounts.silent_entries_messages import describe_objection_time, describe_unconfirmed
 from node.features.hours.schemas import EntryAnswer, HoursAnswer, SeveralAnswer
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
+from node.views.messages.reader_context import Reader, join_names
 
 HOURS_NOTICE: Final = gettext_noop("An hour here is a promise among us. It is not money, and no one can demand it.")
 MAX_ENTRY_MINUTES: Final = 780

@@ -13,7 +13,7 @@ from node.features.accounts.corrected_entries_queries import list_corrected_entr
 from node.features.hours import messages, queries
 from node.features.hours.intercouncil_queries import list_parent_hours as beyond
 from node.features.hours.schemas import EntryAnswer
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
 from node.web import hooks
 from node.web.components.discussion.discussion import build_discussion
 from node.web.hooks import SharedItem

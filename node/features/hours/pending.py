@@ -6,8 +6,14 @@ from hashlib import sha256
 from heapq import nsmallest
 from typing import Final
 
-from node.api.pending import hooks
-from node.api.pending.feature import (
+from node.features.accounts.amounts_messages import format_duration
+from node.features.accounts.entries_pending import ENTRY_DISPUTED, UnconfirmedEntry, list_unconfirmed_entries
+from node.features.hours.intercouncil_queries import list_parent_hours
+from node.features.hours.queries import compute_balances, is_undo
+from node.formats.i18n.languages import gettext_noop
+from node.formats.parsing.dates import day_start
+from node.views.pending import hooks
+from node.views.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
     CouncilSnapshot,
@@ -17,13 +23,7 @@ from node.api.pending.feature import (
     MemberSet,
     PendingItem,
 )
-from node.api.queries.federation.mandates import list_delegate_seats
-from node.features.accounts.amounts_messages import format_duration
-from node.features.accounts.entries_pending import ENTRY_DISPUTED, UnconfirmedEntry, list_unconfirmed_entries
-from node.features.hours.intercouncil_queries import list_parent_hours
-from node.features.hours.queries import compute_balances, is_undo
-from node.i18n.languages import gettext_noop
-from node.parsing.dates import day_start
+from node.views.queries.federation.mandates import list_delegate_seats
 from protocol.council.units import MINUTES
 from protocol.ids import Membership
 

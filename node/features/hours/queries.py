@@ -5,13 +5,13 @@ from collections.abc import Container, Iterable
 from datetime import date
 from typing import Final, NamedTuple
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.messages.people import PeopleNames
-from node.api.queries.members.returning_members import list_returned_members
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.silent_entries_queries import find_silence
 from node.features.hours.schemas import AlikeAnswer, EntryAnswer, HoursAnswer, SeveralAnswer
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.people import PeopleNames
+from node.views.queries.members.returning_members import list_returned_members
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry

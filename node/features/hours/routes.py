@@ -3,12 +3,12 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.people import PeopleNames
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
 from node.errors import Refused
 from node.features.hours import queries as given
 from node.features.hours.schemas import EntryAnswer, HoursAnswer
+from node.views.messages.people import PeopleNames
 from protocol.ids import Membership, parse_operation_id
 
 

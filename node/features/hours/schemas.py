@@ -1,8 +1,8 @@
 """The API's response types for the time bank: records of hours that members worked for each other, and balances."""
 
-from node.api.schemas.base import Answer
-from node.api.schemas.people import PersonAnswer
 from node.features.accounts.schemas import SilenceAnswer
+from node.views.schemas.base import Answer
+from node.views.schemas.people import PersonAnswer
 
 
 class AlikeAnswer(Answer, frozen=True):

@@ -4,8 +4,8 @@ from typing import NamedTuple
 
 from litestar import Response
 
-from node.api.schemas import PersonAnswer
 from node.features.ideas.queries import build_question
+from node.views.schemas import PersonAnswer
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit

@@ -6,11 +6,11 @@ operations only build on the ends of the log, and a question that has an idea is
 
 from typing import NamedTuple
 
-from node.api.queries.ballots.ballot_states import find_standing
-from node.api.queries.cache import cached_by_proposals_and_ballots
-from node.api.queries.operations import find_title
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.ideas.queries import get_question
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.cache import cached_by_proposals_and_ballots
+from node.views.queries.operations import find_title
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 

@@ -2,11 +2,11 @@
 
 from typing import Final
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
-from node.api.messages.reader_context import Reader
 from node.features.ideas.schemas import IdeaAnswer, IdeaMarks, IdeaQuestionAnswer
-from node.i18n.languages import Language, gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
+from node.views.messages.reader_context import Reader
 
 
 def is_readable(idea: IdeaAnswer) -> bool:

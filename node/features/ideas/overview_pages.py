@@ -6,8 +6,6 @@ This module also prefills the forms for new ballots and proposals with the ideas
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from node.api.messages.reader_context import Reader
-from node.api.queries.hooks import QuestionFilter
 from node.features.ideas.follow_up_queries import list_follow_ups
 from node.features.ideas.messages import describe_marks, describe_result, is_readable
 from node.features.ideas.pages import (
@@ -20,7 +18,9 @@ from node.features.ideas.pages import (
 )
 from node.features.ideas.queries import build_question, list_questions
 from node.features.ideas.schemas import IdeaAnswer, IdeaQuestionAnswer
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.reader_context import Reader
+from node.views.queries.hooks import QuestionFilter
 from node.web import hooks, operation_hooks
 from node.web.hooks import AnsweredQuestion, AnswerForm, FormDefaults, PastEvent
 from node.web.rendering import get_reader

@@ -11,12 +11,12 @@ from litestar import Response, get
 from litestar.params import FromPath
 from msgspec import Struct
 
-from node.api.messages.reader_context import Reader
-from node.api.pending.ballots import list_allowed_openers
 from node.features.ideas import messages, queries
 from node.features.ideas.follow_up_queries import list_follow_ups
 from node.features.ideas.schemas import IdeaAnswer, IdeaQuestionAnswer
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.reader_context import Reader
+from node.views.pending.ballots import list_allowed_openers
 from node.web import hooks
 from node.web.components.discussion.discussion import build_discussion
 from node.web.rendering import get_reader, render_page

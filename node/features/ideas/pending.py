@@ -6,12 +6,12 @@ A question is shown to the members who have not rated any of its ideas.
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.messages.discussion.attachments import title_text
-from node.api.pending import hooks
-from node.api.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.features.ideas.messages import describe_number
 from node.features.ideas.queries import get_last_part, is_withdrawn, list_people, read_state
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages.discussion.attachments import title_text
+from node.views.pending import hooks
+from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import format_operation_id
 
 _DAY: Final = 86_400_000  # ms

@@ -8,18 +8,18 @@ from collections.abc import Mapping
 from hashlib import sha256
 from typing import Final, NamedTuple
 
-from node.api.messages.discussion.attachments import attachment_text, list_attached_files, title_text
-from node.api.messages.people import PeopleNames
-from node.api.queries import hooks
-from node.api.queries.discussion.comments import list_comments
-from node.api.queries.discussion.hidden_comments import build_hiding_answer
-from node.api.queries.hooks import HideRequest, QuestionFilter
-from node.api.queries.motions.redundant_actions import list_absent_members
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.ideas.copies import find_copies, merge_marks, normalize_title
 from node.features.ideas.order import IdeaRanking, count_exclusive_likes, order_ideas
 from node.features.ideas.schemas import IdeaAnswer, IdeaMarks, IdeaPlace, IdeaQuestionAnswer
+from node.views.messages.discussion.attachments import attachment_text, list_attached_files, title_text
+from node.views.messages.people import PeopleNames
+from node.views.queries import hooks
+from node.views.queries.discussion.comments import list_comments
+from node.views.queries.discussion.hidden_comments import build_hiding_answer
+from node.views.queries.hooks import HideRequest, QuestionFilter
+from node.views.queries.motions.redundant_actions import list_absent_members
 from protocol.council.council import Council
 from protocol.council.household.idea_questions import Idea, IdeaQuestion
 from protocol.council.operations.idea_questions import TopicHide

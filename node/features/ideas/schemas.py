@@ -2,10 +2,10 @@
 
 from typing import Literal
 
-from node.api.schemas import CommentAnswer, FileAnswer
-from node.api.schemas.annotations import FoldingAnswer
-from node.api.schemas.base import Answer
-from node.api.schemas.people import PersonAnswer
+from node.views.schemas import CommentAnswer, FileAnswer
+from node.views.schemas.annotations import FoldingAnswer
+from node.views.schemas.base import Answer
+from node.views.schemas.people import PersonAnswer
 from protocol.council.operations.quick_questions import AnswerChoice
 
 IdeaPlace = Literal["shown", "more", "surplus", "replaced", "erased", "copy"]

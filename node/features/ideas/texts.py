@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.api.queries.discussion.hidden_comments import find_hide_requests
+from node.views.queries.discussion.hidden_comments import find_hide_requests
 from node.web import operation_hooks
 from node.web.operation_hooks import MemberTexts
 from protocol.council.council import Council

@@ -10,12 +10,18 @@ import trio
 from litestar import Response, get, post
 from litestar.params import JSONBody, RawBody
 
-from node.api.queries.members.invitations import list_sent_invitations
 from node.errors import Refused
-from node.file_formats.archives.people import MemberTable, clean_name, is_plain_list, list_names, read_member_tables
-from node.file_formats.spreadsheets.messages import describe_file_error
-from node.i18n.languages import gettext_noop
+from node.formats.file_formats.archives.people import (
+    MemberTable,
+    clean_name,
+    is_plain_list,
+    list_names,
+    read_member_tables,
+)
+from node.formats.file_formats.spreadsheets.messages import describe_file_error
+from node.formats.i18n.languages import gettext_noop
 from node.support.name_matching import normalized_name
+from node.views.queries.members.invitations import list_sent_invitations
 from node.web import hooks
 from node.web.components.members.expected_people import count_places, list_known_people
 from node.web.hooks import Link, LinkPlace

@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from typing import Final, NamedTuple
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
 
 
 class ListTexts(NamedTuple):

@@ -4,11 +4,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from node.api.messages.discussion.attachments import title_text
-from node.api.messages.people import PeopleNames
-from node.api.queries import hooks
-from node.api.schemas.people import PersonAnswer
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.discussion.attachments import title_text
+from node.views.messages.people import PeopleNames
+from node.views.queries import hooks
+from node.views.schemas.people import PersonAnswer
 from protocol.council.council import Council
 from protocol.council.household.lists import ListItem
 from protocol.council.operations.lists import ItemState

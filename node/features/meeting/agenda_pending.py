@@ -3,18 +3,18 @@
 from collections.abc import Iterator
 from typing import Final, Literal
 
-from node.api.messages.ballots.ballot_ends import describe_until
-from node.api.messages.discussion.attachments import title_text
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
-from node.api.messages.status import SHARES_NOTE
-from node.api.pending.feature import PendingItem
-from node.api.pending.registry import list_pending_items
-from node.api.queries.ballots.ballot_states import find_standing
-from node.api.queries.discussion.proposal_status import ProposalStatuses
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import find_topic_title
 from node.features.meeting.schemas import PointAnswer
+from node.views.messages.ballots.ballot_ends import describe_until
+from node.views.messages.discussion.attachments import title_text
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.messages.status import SHARES_NOTE
+from node.views.pending.feature import PendingItem
+from node.views.pending.registry import list_pending_items
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.discussion.proposal_status import ProposalStatuses
 from protocol.council.council import Council
 from protocol.council.operations.meetings import Point
 from protocol.ids import format_operation_id, parse_operation_id

@@ -5,11 +5,11 @@ Only scheduled meetings are included, not polls about which evening suits people
 
 from collections.abc import Iterator
 
-from node.api.messages.reader_context import Reader
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.meeting.messages import describe_replies
 from node.features.meeting.queries import build_replies, build_upcoming_lines, get_meeting
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.reader_context import Reader
 from node.web.notifications import hooks
 from node.web.notifications.hooks import CalendarEvent
 from protocol.council.council import Council

@@ -19,8 +19,8 @@ from node.features.meeting.schemas import MeetingAnswer, RepliesAnswer
 from node.features.meeting.selection_command import format_meeting, list_meetings, pick_meeting
 from node.features.meeting.session_command import begin, confirm, end, note
 from node.features.meeting.sheet_command import build_agenda_sheet
-from node.i18n.languages import TERMINAL_LANGUAGE
-from node.parsing.dates import today
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
+from node.formats.parsing.dates import today
 
 _DEFAULT_START: Final = (19, 0)
 """The start time if someone names only a day."""

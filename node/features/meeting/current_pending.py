@@ -2,19 +2,19 @@
 
 from typing import NamedTuple
 
-from node.api.messages import status
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.messages.discussion.current_text import find_current_text
-from node.api.messages.motions.assignments import describe_assignment
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
-from node.api.pending.registry import list_pending_items
-from node.api.queries.ballots.ballot_texts import build_pinned_text
-from node.api.schemas.ballots import PinnedText
-from node.api.schemas.news import DecidedAnswer
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import find_topic_title
 from node.features.meeting.schemas import PointAnswer
+from node.views.messages import status
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.discussion.current_text import find_current_text
+from node.views.messages.motions.assignments import describe_assignment
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.pending.registry import list_pending_items
+from node.views.queries.ballots.ballot_texts import build_pinned_text
+from node.views.schemas.ballots import PinnedText
+from node.views.schemas.news import DecidedAnswer
 from protocol.council.council import Council
 from protocol.council.operations.meetings import Point
 from protocol.ids import Membership, format_operation_id, parse_operation_id

@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from datetime import datetime
 
-from node.demo import hooks
-from node.demo.mill_street import get_next_evening
-from node.demo.people import Neighbour, OperationBatch
+from node.runtime.demo import hooks
+from node.runtime.demo.mill_street import get_next_evening
+from node.runtime.demo.people import Neighbour, OperationBatch
 
 
 @hooks.add_demo_data.implement

@@ -5,10 +5,10 @@ from typing import Any
 
 from litestar import Response
 
-from node.api.messages import status
-from node.api.queries.impersonal_items import is_impersonal_item, list_impersonal_decisions
 from node.features.meeting import queries
 from node.features.meeting.minutes_queries import build_minutes
+from node.views.messages import status
+from node.views.queries.impersonal_items import is_impersonal_item, list_impersonal_decisions
 from node.web.components import guest_hooks
 from node.web.components.guests import Guest, GuestLine, build_decision_line
 from protocol.ids import parse_operation_id

@@ -2,13 +2,13 @@
 
 from typing import Final
 
-from node.api.messages import hooks
-from node.api.messages.failure_reasons import PAGE_OUTDATED
-from node.api.messages.hooks import OperationTexts
-from node.api.messages.reader_context import Reader, join_names
 from node.features.meeting.schemas import HoldAnswer, MeetingLine, MinutesAnswer, RepliesAnswer
-from node.i18n.languages import Language, gettext_noop
-from node.parsing.dates import today
+from node.formats.i18n.languages import Language, gettext_noop
+from node.formats.parsing.dates import today
+from node.views.messages import hooks
+from node.views.messages.failure_reasons import PAGE_OUTDATED
+from node.views.messages.hooks import OperationTexts
+from node.views.messages.reader_context import Reader, join_names
 
 _YEAR: Final = 366 * 86_400_000  # ms
 REPLY_TEXTS: Final = {

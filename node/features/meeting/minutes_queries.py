@@ -5,13 +5,13 @@ The decisions are taken from the council's log, so that no one can record them i
 
 from typing import Final, cast
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.messages.people import PeopleNames
-from node.api.queries.discussion.hidden_comments import build_hiding_answer
-from node.api.queries.motions.decisions import list_decisions
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import MAX_DURATION, build_meeting_line, find_topic_title, ignore_mistaken_start
 from node.features.meeting.schemas import AttestAnswer, HoldAnswer, MinutesAnswer, NoteAnswer, TopicAnswer
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.people import PeopleNames
+from node.views.queries.discussion.hidden_comments import build_hiding_answer
+from node.views.queries.motions.decisions import list_decisions
 from protocol.council.council import Council
 from protocol.council.household.meetings import Meeting, MeetingOperation, compute_minutes_digest
 from protocol.council.operations.meetings import Attest, Hold, Note

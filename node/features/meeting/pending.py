@@ -3,16 +3,6 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.pending import hooks
-from node.api.pending.feature import (
-    NO_MEMBERS,
-    ActionRequest,
-    CouncilSnapshot,
-    Feature,
-    ItemKind,
-    PendingItem,
-    Responsibility,
-)
 from node.features.meeting.messages import format_time_and_place
 from node.features.meeting.queries import (
     MAX_DELAY,
@@ -26,8 +16,18 @@ from node.features.meeting.queries import (
     list_upcoming_meetings,
 )
 from node.features.meeting.schemas import MeetingLine
-from node.i18n.languages import gettext_noop
-from node.parsing.dates import day_start, today
+from node.formats.i18n.languages import gettext_noop
+from node.formats.parsing.dates import day_start, today
+from node.views.pending import hooks
+from node.views.pending.feature import (
+    NO_MEMBERS,
+    ActionRequest,
+    CouncilSnapshot,
+    Feature,
+    ItemKind,
+    PendingItem,
+    Responsibility,
+)
 from protocol.council.household.meetings import Meeting
 from protocol.ids import format_operation_id
 

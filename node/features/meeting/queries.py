@@ -6,20 +6,20 @@ from dataclasses import replace
 from datetime import tzinfo
 from typing import Final, Literal, NamedTuple, cast
 
-from node.api.messages.discussion.attachments import attachment_text, proposal_title, title_text
-from node.api.messages.motions.effect_wording import word_line
-from node.api.messages.people import PeopleNames
-from node.api.queries import hooks
-from node.api.queries.ballots.ballots import find_ballot_title
-from node.api.queries.cache import cached_by_subject
-from node.api.queries.discussion.proposal_status import ProposalStatuses
-from node.api.queries.motions.redundant_actions import list_absent_members
-from node.api.schemas.news import NewsAnswer
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.meeting.schemas import MeetingLine, RepliesAnswer
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
 from node.support.calendar_time import LAST_CALENDAR_TIME
+from node.views.messages.discussion.attachments import attachment_text, proposal_title, title_text
+from node.views.messages.motions.effect_wording import word_line
+from node.views.messages.people import PeopleNames
+from node.views.queries import hooks
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.cache import cached_by_subject
+from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.queries.motions.redundant_actions import list_absent_members
+from node.views.schemas.news import NewsAnswer
 from protocol.council.council import Council
 from protocol.council.household.meetings import Meeting
 from protocol.council.operations.meetings import Call, Hold, Point, Reply

@@ -13,15 +13,15 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
 import msgspec
 import trio
 
-from node.councils.council_service import CouncilService
+from node.engine.councils.council_service import CouncilService
+from node.engine.p2p import hooks
+from node.engine.transport import Host, HostError, Stream
+from node.engine.transport.errors import ProtocolUnsupported
+from node.engine.transport.events import Connected, Disconnected
 from node.features.meeting.gestures import RelayedGesture, decode_relayed_gesture
 from node.features.meeting.room import MeetingRoom, ReceivedGesture
 from node.features.meeting.room_registry import RoomRegistry, get_rooms
-from node.p2p import hooks
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
-from node.transport import Host, HostError, Stream
-from node.transport.errors import ProtocolUnsupported
-from node.transport.events import Connected, Disconnected
 from protocol.codec import decode, encode
 from protocol.council.council import Council
 from protocol.council.operations.base import Bytes32

@@ -3,15 +3,15 @@
 from litestar import get
 from litestar.params import FromPath
 
-from node.api.messages.reader_context import Reader
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
-from node.councils.visitor_view import VisitorView
+from node.engine.councils.visitor_view import VisitorView
 from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.minutes_queries import build_minutes
 from node.features.meeting.schemas import MeetingAnswer, MeetingLine
-from node.i18n.languages import TERMINAL_LANGUAGE
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
+from node.views.messages.reader_context import Reader
 from protocol.ids import parse_operation_id
 
 

@@ -2,10 +2,10 @@
 
 from typing import Literal
 
-from node.api.schemas.annotations import FoldingAnswer
-from node.api.schemas.base import Answer
-from node.api.schemas.news import DecidedAnswer
-from node.api.schemas.people import PersonAnswer
+from node.views.schemas.annotations import FoldingAnswer
+from node.views.schemas.base import Answer
+from node.views.schemas.news import DecidedAnswer
+from node.views.schemas.people import PersonAnswer
 
 
 class MeetingLine(Answer, frozen=True):

@@ -9,7 +9,7 @@ from node.client import Client
 from node.errors import Refused
 from node.features.meeting.messages import format_time_and_place
 from node.features.meeting.schemas import MeetingLine
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
 
 _MIN_ID_LENGTH: Final = 12
 """The shortest prefix that identifies a meeting. All ids begin with the same characters."""

@@ -3,20 +3,20 @@
 import sys
 from typing import TYPE_CHECKING, Any
 
-from node.api.messages import status
-from node.api.messages.motions.assignments import describe_assignment
-from node.api.messages.motions.effect_lines import format_decided_title, list_decided_lines
-from node.api.schemas import CouncilLine
 from node.cli.actions import hooks
 from node.client import Client
 from node.errors import Refused
 from node.features.meeting.messages import build_paper_reader, describe_attendance, list_confirming_members
 from node.features.meeting.schemas import MeetingAnswer, MinutesAnswer, TopicAnswer
 from node.features.meeting.selection_command import find_meeting
-from node.i18n.english import PRINTED_LANGUAGE
+from node.formats.i18n.english import PRINTED_LANGUAGE
+from node.views.messages import status
+from node.views.messages.motions.assignments import describe_assignment
+from node.views.messages.motions.effect_lines import format_decided_title, list_decided_lines
+from node.views.schemas import CouncilLine
 
 if TYPE_CHECKING:
-    from node.documents.meeting_sheet import MeetingSheet, SheetEntry
+    from node.formats.documents.meeting_sheet import MeetingSheet, SheetEntry
 
 
 @hooks.build_sheet.implement
@@ -45,10 +45,10 @@ def build_sheet(client: Client, line: CouncilLine, query: str) -> tuple[str, str
 
 def build_agenda_sheet(line: CouncilLine, meeting: MeetingAnswer) -> tuple[str, str]:
     """Return the agenda of a meeting as HTML and as text, headed with the name of the council `line`."""
-    from node.documents.meeting_sheet import MeetingSheet as Paper
-    from node.documents.meeting_sheet import SheetEntry as Entry
-    from node.documents.meeting_sheet import SheetPart
-    from node.documents.minutes import format_long_time
+    from node.formats.documents.meeting_sheet import MeetingSheet as Paper
+    from node.formats.documents.meeting_sheet import SheetEntry as Entry
+    from node.formats.documents.meeting_sheet import SheetPart
+    from node.formats.documents.minutes import format_long_time
 
     points = tuple(Entry(_join_lines(point.title), (point.words,)) for point in meeting.points)
     where = (meeting.line.where,) if meeting.line.where else ()
@@ -65,7 +65,7 @@ def build_agenda_sheet(line: CouncilLine, meeting: MeetingAnswer) -> tuple[str, 
 
 
 def _render_sheet(sheet: "MeetingSheet") -> tuple[str, str]:
-    from node.documents.meeting_sheet import format_sheet_html, format_sheet_text
+    from node.formats.documents.meeting_sheet import format_sheet_html, format_sheet_text
 
     return format_sheet_html(sheet), format_sheet_text(sheet)
 
@@ -73,10 +73,10 @@ def _render_sheet(sheet: "MeetingSheet") -> tuple[str, str]:
 def _build_minutes_sheet(
     line: CouncilLine, meeting: MeetingAnswer, minutes: MinutesAnswer, *, is_piped: bool = False
 ) -> "MeetingSheet":
-    from node.documents.meeting_sheet import MeetingSheet as Paper
-    from node.documents.meeting_sheet import SheetEntry as Entry
-    from node.documents.meeting_sheet import SheetPart as Part
-    from node.documents.minutes import format_long_time as when
+    from node.formats.documents.meeting_sheet import MeetingSheet as Paper
+    from node.formats.documents.meeting_sheet import SheetEntry as Entry
+    from node.formats.documents.meeting_sheet import SheetPart as Part
+    from node.formats.documents.minutes import format_long_time as when
 
     # The text is the same on every computer, no matter when it is created.
     reader = build_paper_reader(minutes.begun, PRINTED_LANGUAGE)
@@ -120,7 +120,7 @@ def _build_minutes_sheet(
 
 
 def _build_topic_entry(topic: TopicAnswer) -> "SheetEntry":
-    from node.documents.meeting_sheet import SheetEntry as Entry
+    from node.formats.documents.meeting_sheet import SheetEntry as Entry
 
     hidden_note = "Hidden, as most of us agreed. It can still be read in the log."
     notes = [

@@ -6,9 +6,6 @@ It has the agenda for the notice board, and afterwards the minutes, with lines f
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.messages import status
-from node.api.messages.motions.assignments import describe_assignment
-from node.api.messages.motions.effect_lines import format_decided_title, list_decided_lines
 from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.messages import (
@@ -18,6 +15,9 @@ from node.features.meeting.messages import (
     list_confirming_members,
 )
 from node.features.meeting.minutes_queries import build_minutes
+from node.views.messages import status
+from node.views.messages.motions.assignments import describe_assignment
+from node.views.messages.motions.effect_lines import format_decided_title, list_decided_lines
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import VisitDependency

@@ -8,9 +8,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.members.returning_members import list_returned_members
-from node.api.schemas.people import PersonAnswer
 from node.features.accounts.corrected_entries_queries import list_cancelled_entries, list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry
 from node.features.accounts.queries import cached_by_book
@@ -24,6 +21,9 @@ from node.features.accounts.settlement import (
     sum_balances,
 )
 from node.features.money.schemas import GivenAnswer, HomeAnswer
+from node.views.messages.people import PeopleNames
+from node.views.queries.members.returning_members import list_returned_members
+from node.views.schemas.people import PersonAnswer
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from protocol.council.accounting.book import Book, SignedEntry
 from protocol.council.council import Council

@@ -5,10 +5,6 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
-from node.api.messages.reader_context import Reader, join_names
-from node.api.schemas.people import PersonAnswer
 from node.features.accounts.silent_entries_messages import describe_objection_time, describe_unconfirmed
 from node.features.money.schemas import (
     BillAnswer,
@@ -19,7 +15,11 @@ from node.features.money.schemas import (
     OwedAnswer,
     PartAnswer,
 )
-from node.i18n.languages import Language, gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
+from node.views.messages.reader_context import Reader, join_names
+from node.views.schemas.people import PersonAnswer
 
 NOT_A_BANK: Final = gettext_noop("This shows who paid for whom. It is not a bank or a contract.")
 

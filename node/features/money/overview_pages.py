@@ -3,11 +3,11 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from node.api.pending.registry import list_debts
 from node.features.money.debts_queries import group_debts_by_currency
 from node.features.money.queries import build_money
 from node.features.till.contributions_queries import list_fund_debts
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
+from node.views.pending.registry import list_debts
 from node.web import hooks
 from node.web.hooks import Beginning, SharedItem
 from node.web.rendering import get_reader

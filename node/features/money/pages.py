@@ -10,8 +10,6 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromQuery, JSONBody
 
-from node.api.messages.reader_context import Reader
-from node.api.schemas import Accepted, PersonAnswer
 from node.features.accounts.amounts import UnclearAmount, guess_currency, list_currencies, parse_amount
 from node.features.accounts.amounts_messages import describe_amount_error
 from node.features.accounts.bill_splitting import split_bill
@@ -26,7 +24,9 @@ from node.features.money.debts_queries import (
     parse_households,
 )
 from node.features.money.schemas import BillAnswer, GivenAnswer, PartAnswer, SharedAnswer
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
+from node.views.messages.reader_context import Reader
+from node.views.schemas import Accepted, PersonAnswer
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import MEMBER_SUFFIX_LENGTH, Visit, VisitDependency

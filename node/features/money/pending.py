@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
-from node.api.pending import hooks
-from node.api.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Debt, Feature, ItemKind, PendingItem
 from node.features.accounts.corrected_entries_queries import find_reversed_entry
 from node.features.accounts.entries_pending import ENTRY_DISPUTED, list_unconfirmed_entries
 from node.features.money.debts_queries import group_debts_by_currency, list_debts, list_debts_by_member
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.pending import hooks
+from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Debt, Feature, ItemKind, PendingItem
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from protocol.council.operations.accounts import Entry
 from protocol.council.units import is_money

@@ -3,12 +3,12 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.people import PeopleNames
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
 from node.features.money import debts_queries as owing
 from node.features.money import queries as paid
 from node.features.money.schemas import GivenAnswer, HomeAnswer, MoneyAnswer
+from node.views.messages.people import PeopleNames
 from protocol.ids import Membership, parse_operation_id
 
 

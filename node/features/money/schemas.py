@@ -4,10 +4,10 @@ from typing import Literal
 
 import msgspec
 
-from node.api.schemas.base import Answer
-from node.api.schemas.decisions import FileAnswer
-from node.api.schemas.people import PersonAnswer
 from node.features.accounts.schemas import SilenceAnswer
+from node.views.schemas.base import Answer
+from node.views.schemas.decisions import FileAnswer
+from node.views.schemas.people import PersonAnswer
 
 EntryState = Literal["counts", "waits", "no", "back", "gone"]
 """The state of an entry about money that one member gave another.

@@ -4,13 +4,13 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from node.api.messages import hooks
-from node.api.messages.ballots.pledges import describe_pledge_result
-from node.api.messages.reader_context import Reader
-from node.api.schemas.ballots import GivenLine
 from node.features.accounts.amounts_messages import format_duration
 from node.features.month.schemas import GivesAnswer, MonthPlanAnswer, OthersAnswer
-from node.i18n.languages import Language, gettext_noop, list_month_names
+from node.formats.i18n.languages import Language, gettext_noop, list_month_names
+from node.views.messages import hooks
+from node.views.messages.ballots.pledges import describe_pledge_result
+from node.views.messages.reader_context import Reader
+from node.views.schemas.ballots import GivenLine
 
 STEPS: Final = {
     "tasks": gettext_noop("What needs doing"),

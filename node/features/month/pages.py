@@ -12,7 +12,7 @@ from node.features.accounts.amounts_messages import format_duration
 from node.features.month import messages
 from node.features.month import queries as given
 from node.features.rota.messages import describe_done_task, format_span
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
 from node.web import error_messages, hooks
 from node.web.pages.new_ballot_or_proposal import suggest_ballot_deadlines
 from node.web.pages.new_pledge_round import describe_obstacle

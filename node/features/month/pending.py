@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.pending import hooks
-from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
-from node.api.queries.ballots.ballot_states import find_standing
-from node.api.queries.ballots.ballots import find_ballot_title
 from node.features.month.queries import find_ballot_without_list
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.pending import hooks
+from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.ballots import find_ballot_title
 from protocol.ids import format_operation_id
 
 

@@ -3,13 +3,13 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
 from node.features.month import queries as given
 from node.features.month.schemas import MonthPlanAnswer
-from node.i18n.languages import TERMINAL_LANGUAGE
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
 from protocol.ids import parse_operation_id
 
 

@@ -2,10 +2,10 @@
 
 from typing import Literal
 
-from node.api.schemas.ballots import BallotLine
-from node.api.schemas.base import Answer
-from node.api.schemas.people import PersonAnswer
 from node.features.rota.schemas import DidAnswer, NextShiftsAnswer
+from node.views.schemas.ballots import BallotLine
+from node.views.schemas.base import Answer
+from node.views.schemas.people import PersonAnswer
 
 
 class GivesAnswer(Answer, frozen=True):

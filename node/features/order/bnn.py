@@ -6,7 +6,7 @@ Their columns have fixed positions and no headings.
 from collections.abc import Sequence
 from typing import Final
 
-from node.file_formats.spreadsheets.text_tables import Row
+from node.formats.file_formats.spreadsheets.text_tables import Row
 
 _COLUMNS: Final = {"Artikelnummer": 0, "Artikel": 6, "Stück pro Gebinde": 22, "Inhalt": 23, "Einzelpreis netto": 37}
 _STATE_COLUMN: Final = 1

@@ -7,7 +7,7 @@ from fractions import Fraction
 from typing import Final, Literal
 
 from node.features.order.headings import guess_column_kind, rank_price_heading
-from node.file_formats.accounts.balances import find_currency
+from node.formats.file_formats.accounts.balances import find_currency
 from node.support.text_files import normalize_digits
 
 DiscountKind = Literal["percent", "share", "amount", "none"]

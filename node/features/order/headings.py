@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from typing import Final
 
-from node.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases, split_joined_words
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases, split_joined_words
 
 HEADINGS: Final = {
     "name": parse_phrases("""

@@ -3,15 +3,15 @@
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
-from node.api.messages.reader_context import Reader, capitalize
 from node.features.accounts.amounts_messages import describe_amount_error
 from node.features.accounts.silent_entries_messages import describe_objection_time, describe_unconfirmed
 from node.features.money.messages import describe_missing_confirmations
 from node.features.order.articles import MAX_ARTICLES, MAX_PIECES, ArticleInput, ArticleProblem, parse_articles
 from node.features.order.schemas import ArticleAnswer, OrderAnswer, PartAnswer
-from node.i18n.languages import Language, gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
+from node.views.messages.reader_context import Reader, capitalize
 from protocol.council.operations.orders import MAX_ORDER_PEOPLE
 
 TOO_LATE: Final = gettext_noop("Your last change came too late. Ask %(name)s if anything is left.")

@@ -19,9 +19,9 @@ from node.features.order.delivery import OrderedArticle, compute_cost, list_deli
 from node.features.order.price_list import parse_price_list
 from node.features.order.purchase_messages import FILE_TYPES, build_purchase_file, describe_ordered_packs
 from node.features.order.schemas import ArticleAnswer, OrderAnswer
-from node.file_formats.spreadsheets.messages import describe_file_error
-from node.i18n.languages import Language
-from node.parsing.dates import today
+from node.formats.file_formats.spreadsheets.messages import describe_file_error
+from node.formats.i18n.languages import Language
+from node.formats.parsing.dates import today
 from node.support.text_files import parse_whole_number
 from node.web import error_messages, hooks
 from node.web.hooks import SharedItem

@@ -3,9 +3,12 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.messages.discussion.attachments import title_text
-from node.api.pending import hooks
-from node.api.pending.feature import (
+from node.features.order.messages import TOO_LATE
+from node.features.order.queries import is_billed, list_active_orders, list_participants, list_unbilled_amounts
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages.discussion.attachments import title_text
+from node.views.pending import hooks
+from node.views.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
     CouncilSnapshot,
@@ -14,9 +17,6 @@ from node.api.pending.feature import (
     PendingItem,
     Responsibility,
 )
-from node.features.order.messages import TOO_LATE
-from node.features.order.queries import is_billed, list_active_orders, list_participants, list_unbilled_amounts
-from node.i18n.languages import gettext_noop
 from protocol.council.household.orders import Order
 from protocol.ids import format_operation_id
 

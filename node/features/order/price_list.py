@@ -18,10 +18,10 @@ from node.features.order.price_parsing import (
     get_pack_size,
     interpret_price_list,
 )
-from node.file_formats.accounts.balances import find_currency
-from node.file_formats.spreadsheets.text_encoding import decode_lines
-from node.file_formats.spreadsheets.text_tables import Row, parse_rows
-from node.file_formats.spreadsheets.word_matching import normalize_words
+from node.formats.file_formats.accounts.balances import find_currency
+from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
+from node.formats.file_formats.spreadsheets.text_tables import Row, parse_rows
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.support.text_files import raise_file_error, shorten_text
 from protocol.errors import Malformed
 
@@ -93,7 +93,7 @@ def parse_price_list(data: bytes) -> PriceList:
 def _read_tables(data: bytes) -> Iterable[Sequence[Row]]:
     if not data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         return [add_bnn_headings(parse_rows(decode_lines(data)[0], lists=False))]
-    from node.file_formats.spreadsheets.workbook import read_sheets
+    from node.formats.file_formats.spreadsheets.workbook import read_sheets
 
     return [rows for _, rows in read_sheets(data)]
 

@@ -30,10 +30,10 @@ from node.features.order.headings import (
     guess_column_kind,
     rank_price_heading,
 )
-from node.file_formats.accounts.expense_headings import TOTAL_WORDS
-from node.file_formats.spreadsheets.amounts import AmountReader
-from node.file_formats.spreadsheets.text_tables import Row
-from node.file_formats.spreadsheets.word_matching import normalize_words
+from node.formats.file_formats.accounts.expense_headings import TOTAL_WORDS
+from node.formats.file_formats.spreadsheets.amounts import AmountReader
+from node.formats.file_formats.spreadsheets.text_tables import Row
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.support.text_files import normalize_digits
 from protocol.errors import Malformed
 

@@ -6,8 +6,8 @@ from decimal import Decimal
 from typing import Final
 
 from node.features.order.schemas import OrderAnswer
-from node.file_formats.spreadsheets.writing import Cell, write_csv, write_xlsx
-from node.i18n.languages import Language
+from node.formats.file_formats.spreadsheets.writing import Cell, write_csv, write_xlsx
+from node.formats.i18n.languages import Language
 from protocol.council.units import get_decimal_places
 
 FILE_TYPES: Final = {

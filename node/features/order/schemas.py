@@ -2,10 +2,10 @@
 
 import msgspec
 
-from node.api.schemas.base import Answer
-from node.api.schemas.people import PersonAnswer
 from node.features.accounts.schemas import SilenceAnswer
 from node.features.money.schemas import EntryState, GivenAnswer
+from node.views.schemas.base import Answer
+from node.views.schemas.people import PersonAnswer
 
 
 class ArticleAnswer(Answer, frozen=True):

@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 
-from node.api.schemas import MemberAnswer
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, one_line, print_lines
@@ -13,6 +12,7 @@ from node.errors import Refused
 from node.features.order import messages
 from node.features.order.schemas import ArticleAnswer, OrderAnswer
 from node.support.system.shell import quote_argument
+from node.views.schemas import MemberAnswer
 
 
 def pick_order(client: Client, path: str, query: str) -> OrderAnswer:

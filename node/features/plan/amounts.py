@@ -5,8 +5,8 @@ from decimal import Decimal
 from typing import Final
 
 from node.errors import Refused
-from node.i18n.languages import Language
-from node.parsing.typed_amounts import split_amount
+from node.formats.i18n.languages import Language
+from node.formats.parsing.typed_amounts import split_amount
 from node.support.currency_names import is_currency_name, list_meant_currencies
 from node.support.text_files import is_ambiguous, normalize_digits, parse_money, shorten_text
 

@@ -4,9 +4,9 @@ import time
 from collections.abc import Mapping
 from typing import Final
 
-from node.demo import hooks
-from node.demo.people import Neighbour, OperationBatch
 from node.features.plan.steps_queries import DAY
+from node.runtime.demo import hooks
+from node.runtime.demo.people import Neighbour, OperationBatch
 from protocol.council.operations.plans import PlanOpen, PlanSay
 
 _FIGURES: Final = {"Grace": [(3000, 0), (1200, 0)], "Omar": [(0, 1250), (0, 800)], "Tom": [(400, 1000), (0, 600)]}

@@ -4,11 +4,11 @@ from collections.abc import Iterator
 from decimal import Decimal
 from typing import Final
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
 from node.features.plan.amounts import to_decimal
 from node.features.plan.schemas import CommonPlanAnswer
-from node.i18n.languages import Language, gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
 
 SPREADSHEET_TYPE: Final = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 STATES: Final = {
@@ -47,7 +47,7 @@ def write_plan_text(plan: CommonPlanAnswer, language: Language) -> str:
 
 def export_plan(plan: CommonPlanAnswer, language: Language) -> bytes:
     """Return an .xlsx file with a row for each item's totals, and then for each member's figures."""
-    from node.file_formats.spreadsheets.writing import write_xlsx
+    from node.formats.file_formats.spreadsheets.writing import write_xlsx
 
     return write_xlsx(_list_rows(plan, language))
 

@@ -7,7 +7,6 @@ from litestar import Response, get, post
 from litestar.params import FromPath, JSONBody
 from msgspec import Struct
 
-from node.api.messages.discussion.attachments import attachment_text
 from node.errors import Refused
 from node.features.plan.amounts import to_decimal
 from node.features.plan.messages import SPREADSHEET_TYPE, STATES, describe_figures, describe_gap, export_plan
@@ -16,6 +15,7 @@ from node.features.plan.proposals_queries import has_totals, list_source_plans
 from node.features.plan.queries import Plan, build_plan_answer, get_plan, list_plans, list_threads
 from node.features.plan.schemas import PlanStepAsked, PlanStepDraft
 from node.features.plan.steps_queries import DAY, draft_step
+from node.views.messages.discussion.attachments import attachment_text
 from node.web import hooks
 from node.web.delegate_roles import find_represented_council
 from node.web.hooks import FormDefaults, SharedItem

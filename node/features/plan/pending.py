@@ -3,8 +3,10 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.pending import hooks
-from node.api.pending.feature import (
+from node.features.plan.queries import Plan, list_plans
+from node.formats.i18n.languages import gettext_noop
+from node.views.pending import hooks
+from node.views.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
     CouncilSnapshot,
@@ -13,8 +15,6 @@ from node.api.pending.feature import (
     PendingItem,
     Responsibility,
 )
-from node.features.plan.queries import Plan, list_plans
-from node.i18n.languages import gettext_noop
 
 _FOLLOW_UP_MS: Final = 90 * 86_400_000
 """How long after the last round delegates are still asked. Endorsement through five tiers takes weeks."""

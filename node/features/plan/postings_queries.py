@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.queries.cache import cached_by_subject
-from node.api.queries.last_answers import list_last_answers
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.plan.amounts import MAX_AMOUNT
 from node.support.text_files import make_printable
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.queries.cache import cached_by_subject
+from node.views.queries.last_answers import list_last_answers
 from protocol.council.council import Council
 from protocol.council.household.postings import Posting
 from protocol.council.operations.plans import MAX_ITEMS, PlanAgain, PlanEnd, PlanOpen, PlanPass, PlanSay

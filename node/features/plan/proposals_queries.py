@@ -6,17 +6,17 @@ an answer is not an end of the log.
 
 from collections.abc import Iterator
 
-from node.api.messages.discussion.attachments import attachment_text, proposal_title
-from node.api.messages.discussion.current_text import find_base_version
-from node.api.messages.effects import find_unendorsed_subject
-from node.api.messages.people import PeopleNames
-from node.api.queries.cache import cache_value
-from node.api.queries.discussion.proposal_status import ProposalStatuses
-from node.api.queries.motions.decision_status import find_end_reason
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.plan.amounts import read_written_amounts
 from node.features.plan.postings_queries import PlanThread, PlanWords, index_plans
 from node.features.plan.schemas import PlanText, PlanTotals
+from node.views.messages.discussion.attachments import attachment_text, proposal_title
+from node.views.messages.discussion.current_text import find_base_version
+from node.views.messages.effects import find_unendorsed_subject
+from node.views.messages.people import PeopleNames
+from node.views.queries.cache import cache_value
+from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.queries.motions.decision_status import find_end_reason
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.operations.plans import PlanState

@@ -5,15 +5,15 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Final, NamedTuple
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.federation.seats import find_seat
-from node.councils.representation import find_acting_person
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.representation import find_acting_person
+from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.plan.postings_queries import PlanThread, PlanWords, index_plans, list_last_figures, load_words
 from node.features.plan.proposals_queries import list_plan_texts
 from node.features.plan.schemas import CommonPlanAnswer, PlanParent, PlanReply, PlanStep, PlanText, PlanTotals
 from node.support.calendar_time import LAST_CALENDAR_TIME
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.seats import find_seat
 from protocol.council.council import Council
 from protocol.council.household.postings import Posting
 from protocol.council.operations.plans import LAST_ROUND, MAX_PEOPLE, MAX_TOTAL, PlanOpen, PlanPass, PlanState

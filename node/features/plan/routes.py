@@ -3,13 +3,13 @@
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 
-from node.api.messages.audience_language import audience_language
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
 from node.features.plan.messages import SPREADSHEET_TYPE, export_plan
 from node.features.plan.queries import build_plan_answer, get_plan, list_plans
 from node.features.plan.schemas import CommonPlanAnswer, PlanStepAsked, PlanStepDraft
 from node.features.plan.steps_queries import draft_step
+from node.views.messages.audience_language import audience_language
 from protocol.ids import Membership, parse_operation_id
 
 _BASE = "/v1/councils/{council:str}/plans"

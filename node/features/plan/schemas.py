@@ -4,8 +4,8 @@ from typing import Annotated, Any, Literal
 
 import msgspec
 
-from node.api.schemas.base import Answer
-from node.api.schemas.people import PersonAnswer
+from node.views.schemas.base import Answer
+from node.views.schemas.people import PersonAnswer
 from protocol.council.operations.plans import PlanState
 
 PlanStep = Literal["start", "answer", "again", "withdraw", "pass", "send", "propose"]

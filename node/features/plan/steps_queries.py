@@ -2,15 +2,15 @@
 
 from typing import Any, Final
 
-from node.api.messages.audience_language import audience_language
-from node.api.queries.last_answers import MAX_NAMED_ANSWERS
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.plan.amounts import parse_amount
 from node.features.plan.messages import write_plan_text
 from node.features.plan.postings_queries import clean_words, list_last_figures
 from node.features.plan.queries import LoggedPlan, Plan, build_plan_answer, get_plan
 from node.features.plan.schemas import PlanStepAsked, PlanStepDraft
+from node.views.messages.audience_language import audience_language
+from node.views.queries.last_answers import MAX_NAMED_ANSWERS
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id
 

@@ -5,12 +5,12 @@ from datetime import datetime, tzinfo
 from functools import partial
 from hashlib import sha256
 
-from node.api.pending import hooks
-from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.features.plugins.queries import CouncilView
 from node.plugins.interface import Pending, PendingFunction, Plugin
 from node.plugins.loading import load_plugins, run_isolated
 from node.support.calendar_time import LAST_CALENDAR_TIME
+from node.views.pending import hooks
+from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import format_operation_id, parse_operation_id
 
 _MAX_TITLE_LENGTH = 200

@@ -13,14 +13,14 @@ from weakref import WeakKeyDictionary
 
 import msgspec
 
-from node.api.messages.people import PeopleNames
-from node.councils.visitor_view import CouncilSource
-from node.parsing.dates import today
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.parsing.dates import today
 from node.plugins.fields import create_body
 from node.plugins.interface import Entry, Kind, Member, Plugin
 from node.plugins.loading import run_isolated
 from node.plugins.own_kinds import decode_fields
 from node.support.calendar_time import LAST_CALENDAR_TIME
+from node.views.messages.people import PeopleNames
 from protocol.council.council import Council
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id

@@ -10,8 +10,8 @@ import msgspec
 from markupsafe import Markup
 
 from node.features.plugins.queries import CouncilView
+from node.formats.texts.text_diff import MAX_TEXT_LENGTH
 from node.plugins.interface import Entry, Kind, Plugin
-from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.web.formatted_text import render_member_text
 from node.web.rendering import get_reader
 from node.web.visits import Visit

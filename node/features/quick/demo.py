@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Final
 
-from node.demo import hooks
-from node.demo.hosted_phone import HostedPhone
-from node.demo.people import HOUR_MS
+from node.runtime.demo import hooks
+from node.runtime.demo.hosted_phone import HostedPhone
+from node.runtime.demo.people import HOUR_MS
 from protocol.ids import parse_operation_id
 
 _EVENINGS: Final = (2, 3, 5)

@@ -3,11 +3,11 @@
 from datetime import datetime
 from typing import Final
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
-from node.api.messages.reader_context import Reader
 from node.features.quick.schemas import ChoiceAnswer, QuickAnswer
-from node.i18n.languages import Language, gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
+from node.views.messages.reader_context import Reader
 
 
 def format_answer(question: QuickAnswer, choice: ChoiceAnswer, reader: Reader) -> str:

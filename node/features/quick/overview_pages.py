@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from typing import Final
 from urllib.parse import quote
 
-from node.api.queries.hooks import QuestionFilter
 from node.features.quick.messages import describe_own_answers, describe_result, format_answer, list_best_answers
 from node.features.quick.pages import build_text_functions
 from node.features.quick.queries import build_question, list_questions
 from node.features.quick.schemas import QuickAnswer
+from node.views.queries.hooks import QuestionFilter
 from node.web import hooks, operation_hooks
 from node.web.hooks import AnsweredQuestion, AnswerForm, FormDefaults, Link, LinkPlace, PastEvent
 from node.web.rendering import get_reader

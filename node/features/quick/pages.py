@@ -8,10 +8,10 @@ from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 from msgspec import Struct
 
-from node.api.messages.reader_context import Reader
 from node.features.quick import messages, queries
 from node.features.quick.schemas import QuickAnswer
-from node.parsing.dates import day_start, next_day_start, today
+from node.formats.parsing.dates import day_start, next_day_start, today
+from node.views.messages.reader_context import Reader
 from node.web import hooks
 from node.web.components.discussion.discussion import build_discussion
 from node.web.hooks import AnswerForm

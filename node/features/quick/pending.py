@@ -6,11 +6,11 @@ A question is shown to those who have not answered it.
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.messages.discussion.attachments import title_text
-from node.api.pending import hooks
-from node.api.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.features.quick.queries import list_asked_members
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages.discussion.attachments import title_text
+from node.views.pending import hooks
+from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import format_operation_id
 
 

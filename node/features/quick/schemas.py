@@ -1,7 +1,7 @@
 """API types for quick questions, which are polls that decide nothing."""
 
-from node.api.schemas.base import Answer
-from node.api.schemas.people import PersonAnswer
+from node.views.schemas.base import Answer
+from node.views.schemas.people import PersonAnswer
 from protocol.council.operations.quick_questions import AnswerChoice
 
 

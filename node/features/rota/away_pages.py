@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from datetime import date
 from typing import NamedTuple
 
-from node.api.pending.registry import list_responsibilities
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
+from node.views.pending.registry import list_responsibilities
 from node.web import hooks
 from node.web.hooks import AnswerForm
 from node.web.rendering import get_reader

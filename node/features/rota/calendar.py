@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.rota.queries import list_own_shifts
-from node.i18n.languages import Language
-from node.parsing.dates import today
+from node.formats.i18n.languages import Language
+from node.formats.parsing.dates import today
 from node.web.notifications import hooks
 from node.web.notifications.hooks import CalendarEvent
 from protocol.council.council import Council

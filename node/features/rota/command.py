@@ -18,7 +18,7 @@ from node.errors import Refused
 from node.features.rota.lists_command import propose_list
 from node.features.rota.messages import describe_fault, describe_next_turn, describe_schedule, format_span
 from node.features.rota.schemas import NextShiftsAnswer, RotaAnswer, ShiftAnswer
-from node.parsing.dates import parse_future_day, today
+from node.formats.parsing.dates import parse_future_day, today
 from node.support.system.shell import quote_argument
 
 _DAYS: Final = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")

@@ -6,17 +6,17 @@ from datetime import date, timedelta
 from itertools import groupby
 from typing import TYPE_CHECKING, Final
 
-from node.api.messages import hooks
-from node.api.messages.failure_reasons import PAGE_OUTDATED
-from node.api.messages.hooks import OperationTexts
-from node.api.messages.reader_context import Reader
 from node.features.accounts.amounts_messages import format_duration
 from node.features.rota.schemas import DidAnswer, FaultAnswer, NextShiftsAnswer, ShiftAnswer, TaskAnswer
-from node.i18n.languages import Language, gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.failure_reasons import PAGE_OUTDATED
+from node.views.messages.hooks import OperationTexts
+from node.views.messages.reader_context import Reader
 from protocol.ids import parse_operation_id
 
 if TYPE_CHECKING:
-    from node.api.messages.people import PeopleNames
+    from node.views.messages.people import PeopleNames
 
 TASK_KINDS: Final = {
     "heavy": gettext_noop("hard"),

@@ -5,7 +5,7 @@ from datetime import date, timedelta
 from itertools import groupby
 
 from node.features.rota import queries
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
 from node.web import hooks
 from node.web.hooks import AnswerForm, Beginning, DayEntry, DayEntryDetail, SharedItem
 from node.web.rendering import get_reader

@@ -7,7 +7,6 @@ import msgspec
 from litestar import Response, get
 from litestar.params import FromQuery
 
-from node.api.messages.reader_context import Reader
 from node.errors import Refused
 from node.features.rota import messages
 from node.features.rota import queries as given
@@ -15,7 +14,8 @@ from node.features.rota.messages import describe_done_task
 from node.features.rota.queries import find_planned_title
 from node.features.rota.queries import list_done_tasks as done
 from node.features.rota.schemas import RotaAnswer, ShiftAnswer
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
+from node.views.messages.reader_context import Reader
 from node.web import error_messages, hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import VisitDependency

@@ -4,9 +4,18 @@ from collections.abc import Iterator
 from datetime import timedelta
 from typing import Final
 
-from node.api.messages.discussion.attachments import proposal_title
-from node.api.pending import hooks
-from node.api.pending.feature import (
+from node.features.rota.queries import (
+    count_needed_shifts,
+    list_changed_shifts,
+    list_possible_shifts,
+    list_proposed_lists,
+    list_requested_shifts,
+)
+from node.formats.i18n.languages import gettext_noop
+from node.formats.parsing.dates import day_start
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.pending import hooks
+from node.views.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
     CouncilSnapshot,
@@ -16,15 +25,6 @@ from node.api.pending.feature import (
     QuickAnswer,
     Responsibility,
 )
-from node.features.rota.queries import (
-    count_needed_shifts,
-    list_changed_shifts,
-    list_possible_shifts,
-    list_proposed_lists,
-    list_requested_shifts,
-)
-from node.i18n.languages import gettext_noop
-from node.parsing.dates import day_start
 from protocol.council.household.rota import RotaOperation, Shift
 from protocol.council.household.rota_lists import get_shift_list_period, list_shifts
 from protocol.council.operations.rota import ShiftList

@@ -5,13 +5,13 @@ from datetime import date
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
 from node.features.rota import queries as given
 from node.features.rota.schemas import NextShiftsAnswer, RotaAnswer
-from node.i18n.languages import TERMINAL_LANGUAGE
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
 from protocol.ids import parse_operation_id
 
 

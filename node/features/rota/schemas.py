@@ -4,8 +4,8 @@ from typing import Literal
 
 import msgspec
 
-from node.api.schemas.base import Answer
-from node.api.schemas.people import PersonAnswer
+from node.views.schemas.base import Answer
+from node.views.schemas.people import PersonAnswer
 
 TaskSort = Literal["heavy", "plain", "pleasant", "leading"]
 

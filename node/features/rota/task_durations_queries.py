@@ -4,10 +4,10 @@ from collections import defaultdict
 from statistics import median_low
 from typing import Final
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.corrected_entries_queries import is_entry_active, list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
+from node.views.messages.discussion.attachments import attachment_text
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, normalize_name
 from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry

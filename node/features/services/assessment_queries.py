@@ -8,11 +8,11 @@ from collections.abc import Mapping, Sequence, Set
 from datetime import UTC
 from typing import Final
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.cache import cached_by_epochs, cached_by_proposals_and_ballots
 from node.features.services.provider_queries import list_providers_before
 from node.features.services.terms import Terms, build_question
-from node.parsing.dates import day_start
+from node.formats.parsing.dates import day_start
+from node.views.messages.people import PeopleNames
+from node.views.queries.cache import cached_by_epochs, cached_by_proposals_and_ballots
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.voting.ballot import Ballot

@@ -3,13 +3,13 @@
 from datetime import datetime, timedelta
 from typing import Final
 
-from node.demo import mill_street
-from node.demo.mill_street import COMMITTEE, COMMITTEE_MEMBERS, TREASURER, MillStreet, choose_short_deadline
-from node.demo.people import OperationBatch
-from node.demo.street_topics import StreetTopics
 from node.features.accounts.amounts import Money
 from node.features.accounts.common_fund import COUNT_HEADING, TILL, make_entry_lines
 from node.features.services.terms import Terms, build_question, format_terms
+from node.runtime.demo import mill_street
+from node.runtime.demo.mill_street import COMMITTEE, COMMITTEE_MEMBERS, TREASURER, MillStreet, choose_short_deadline
+from node.runtime.demo.people import OperationBatch
+from node.runtime.demo.street_topics import StreetTopics
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.operations.accounts import Entry
 from protocol.council.operations.kinds import Adopt

@@ -6,9 +6,7 @@ from typing import Any
 
 import msgspec
 
-from node.api.messages.discussion.attachments import proposal_title
-from node.api.messages.people import PeopleNames
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.accounts.amounts import Money, parse_amount
 from node.features.accounts.amounts_messages import describe_amount_error
@@ -28,9 +26,11 @@ from node.features.services.terms import (
     parse_terms,
     to_line,
 )
-from node.i18n.languages import Language, load_language
-from node.parsing.dates import parse_named_day, today
-from node.texts.invisible import reveal_controls
+from node.formats.i18n.languages import Language, load_language
+from node.formats.parsing.dates import parse_named_day, today
+from node.formats.texts.invisible import reveal_controls
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.people import PeopleNames
 from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id
 

@@ -7,7 +7,6 @@ from typing import Any, Literal, NamedTuple
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.discussion.current_text import find_current_text
 from node.errors import Refused
 from node.features.accounts.amounts import Money, format_amount, guess_currency, parse_amount
 from node.features.accounts.amounts_messages import describe_amount_error
@@ -17,8 +16,9 @@ from node.features.services.queries import build_service, list_service_ids, list
 from node.features.services.renewal_queries import Period, add_period, infer_period, read_history
 from node.features.services.schemas import ServiceAsked, ServiceDraft
 from node.features.services.terms import MAX_PROMISES, Terms, to_line
-from node.i18n.languages import Language
-from node.parsing.dates import today
+from node.formats.i18n.languages import Language
+from node.formats.parsing.dates import today
+from node.views.messages.discussion.current_text import find_current_text
 from node.web import hooks
 from node.web.components.discussion.previews import PreviewRequest, build_first_preview
 from node.web.components.discussion.proposal_editing import get_proposal, get_version

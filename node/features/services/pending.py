@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.pending import hooks
-from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.features.services.assessment_queries import map_versions
 from node.features.services.queries import build_service, find_terms_in_force, list_service_ids
-from node.i18n.languages import gettext_noop
-from node.parsing.dates import day_start
+from node.formats.i18n.languages import gettext_noop
+from node.formats.parsing.dates import day_start
+from node.views.pending import hooks
+from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import parse_operation_id
 
 _GRADED: Final = gettext_noop("This service has been graded. Renew it, change it or end it.")

@@ -2,9 +2,9 @@
 
 import re
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.motions.assignments import get_assignment
 from node.features.services.terms import Terms
+from node.views.messages.people import PeopleNames
+from node.views.queries.motions.assignments import get_assignment
 from protocol.council.council import Council
 from protocol.council.operations.annotations import Undertake
 from protocol.council.voting.ballot import Ballot

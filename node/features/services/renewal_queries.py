@@ -8,12 +8,12 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Final, NamedTuple
 
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.amounts import Money
 from node.features.services.assessment_queries import map_versions
 from node.features.services.queries import read_terms
 from node.features.services.terms import LAST_REVIEW, Terms
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
 from protocol.council.council import Council
 
 _DAYS_PER_MONTH: Final = 365.25 / 12

@@ -5,16 +5,16 @@ from typing import Final
 from litestar import get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballot_drafts import build_ballot_draft
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
 from node.errors import Refused
 from node.features.services.assessment_queries import MAX_SECONDS
 from node.features.services.draft_queries import draft_text, draft_vote
 from node.features.services.queries import build_service, list_service_ids
 from node.features.services.schemas import ServiceAnswer, ServiceAsked, ServiceDraft, ServiceVoteAsked
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_drafts import build_ballot_draft
+from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft
 from protocol.codec import encode
 from protocol.ids import parse_operation_id
 

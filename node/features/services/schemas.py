@@ -4,8 +4,8 @@ from typing import Annotated, Literal
 
 import msgspec
 
-from node.api.schemas import Answer
-from node.api.schemas.people import PersonAnswer
+from node.views.schemas import Answer
+from node.views.schemas.people import PersonAnswer
 
 ServiceStep = Literal["draw", "drawing", "appoint", "no committee", "wait", "assess", "grading", "graded", "ended"]
 

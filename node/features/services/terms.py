@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 from unicodedata import normalize
 
 from node.features.accounts.amounts import Money, format_amount, parse_amount
-from node.texts.invisible import is_invisible, reveal_controls
+from node.formats.texts.invisible import is_invisible, reveal_controls
 from protocol.tellers.question_fields import BallotQuestion
 
 MAX_PROMISES: Final = 5

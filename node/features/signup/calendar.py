@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.signup.messages import name_slot
 from node.features.signup.queries import list_coming_offers
-from node.i18n.languages import Language
-from node.parsing.dates import today
+from node.formats.i18n.languages import Language
+from node.formats.parsing.dates import today
 from node.web.notifications import hooks
 from node.web.notifications.hooks import CalendarEvent
 from protocol.council.council import Council

@@ -2,10 +2,10 @@
 
 from typing import Final
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
 from node.features.signup.offer import LoadedSignupList, Signup
-from node.i18n.languages import Language, gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
 
 
 def describe_places(offer: LoadedSignupList, language: Language) -> str:

@@ -11,10 +11,10 @@ from typing import Any, Final
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.messages.discussion.attachments import attachment_text
 from node.features.signup import messages, queries
 from node.features.signup.offer import LoadedSignupList
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
+from node.views.messages.discussion.attachments import attachment_text
 from node.web import hooks, operation_hooks
 from node.web.components.discussion.discussion import build_discussion
 from node.web.hooks import AnswerForm, DayEntry, DayEntryDetail, SharedItem

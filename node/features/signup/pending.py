@@ -6,13 +6,13 @@ A change stays on the member's home page until they respond, since a place is wa
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.pending import hooks
-from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem, Responsibility
-from node.api.queries.motions.redundant_actions import list_absent_members
 from node.features.signup.messages import name_slot
 from node.features.signup.offer import LoadedSignupList
 from node.features.signup.queries import get_end, list_coming_offers
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.pending import hooks
+from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem, Responsibility
+from node.views.queries.motions.redundant_actions import list_absent_members
 
 _PAGE: Final = "signup/{id}"
 _ORGANISER_LEFT: Final = gettext_noop("This is cancelled, because %(name)s has left. It was planned for %(words)s.")

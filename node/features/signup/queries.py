@@ -2,11 +2,11 @@
 
 from datetime import date, timedelta, tzinfo
 
-from node.api.messages.discussion.attachments import attachment_text, title_text
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.signup.offer import LoadedSignupList
-from node.parsing.dates import day_start
+from node.formats.parsing.dates import day_start
+from node.views.messages.discussion.attachments import attachment_text, title_text
 from protocol.council.council import Council
 from protocol.council.household.signups import SignupList
 from protocol.ids import format_operation_id

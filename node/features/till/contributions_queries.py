@@ -9,13 +9,13 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballots import find_ballot_title
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.corrected_entries_queries import list_fund_entries
 from node.features.accounts.deposits import find_deposit_owner
 from node.features.accounts.derived_values import cached_sum
 from node.features.till.schemas import ContributionAnswer
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballots import find_ballot_title
 from protocol.council.accounting.accounts import HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account, normalize_name
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from node.features.till.schemas import ContributionAnswer, DecisionEntry, DecisionMoney
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
 
 
 def describe_sums(money: DecisionMoney, language: Language) -> Iterator[tuple[str, str]]:

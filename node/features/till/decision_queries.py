@@ -4,22 +4,22 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from typing import Final, Literal
 
-from node.api.messages.discussion.attachments import attachment_text, format_version_title
-from node.api.messages.people import PeopleNames
-from node.api.queries import hooks
-from node.api.queries.ballots.ballot_results import build_result_line, list_pledge_totals
-from node.api.queries.ballots.ballots import find_ballot_title
-from node.api.queries.cache import cache_value
-from node.api.queries.motions.decisions import list_decisions
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.common_fund import TILL
 from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.schemas import SumAnswer
 from node.features.till.contributions_queries import group_charges, moves_money
 from node.features.till.schemas import DecisionEntry, DecisionMoney, DecisionSums, SpendingAnswer, UnitSum
 from node.features.till.spending_queries import Part, find_decision, get_spending
-from node.parsing.opened_ballots import opens_election
-from node.parsing.pledges import parse_pledge_settings
+from node.formats.parsing.opened_ballots import opens_election
+from node.formats.parsing.pledges import parse_pledge_settings
+from node.views.messages.discussion.attachments import attachment_text, format_version_title
+from node.views.messages.people import PeopleNames
+from node.views.queries import hooks
+from node.views.queries.ballots.ballot_results import build_result_line, list_pledge_totals
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.cache import cache_value
+from node.views.queries.motions.decisions import list_decisions
 from protocol.codec import decode
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council

@@ -2,13 +2,13 @@
 
 from typing import Final
 
-from node.api.messages import hooks
-from node.api.messages.hooks import OperationTexts
-from node.api.messages.reader_context import Reader, join_names
 from node.features.accounts.schemas import SampledAnswer
 from node.features.accounts.silent_entries_messages import describe_objection_time, describe_unconfirmed
 from node.features.till.schemas import HeldAnswer, MoveAnswer, PotAnswer, PurseAnswer, TillAnswer
-from node.i18n.languages import Language, gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.hooks import OperationTexts
+from node.views.messages.reader_context import Reader, join_names
 
 FUND_DEBT: Final = gettext_noop("You owe the common fund %(words)s in contributions.")
 LOCATION_NOTICE: Final = gettext_noop(

@@ -2,14 +2,14 @@
 
 from collections.abc import Mapping
 
-from node.api.messages.people import PeopleNames
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.account_exports_queries import build_export_items
 from node.features.accounts.deposits import find_deposit_owner
 from node.features.accounts.entry_lines import NamedAccount, NamedEntry
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
 from node.features.accounts.schemas import SampledAnswer
 from node.features.till.messages import get_place_names
+from node.views.messages.people import PeopleNames
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account
 from protocol.council.council import Council
 from protocol.ids import parse_operation_id

@@ -8,8 +8,14 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
-from node.api.pending import hooks
-from node.api.pending.feature import (
+from node.features.accounts.common_fund import find_movement
+from node.features.accounts.entries_pending import list_unconfirmed_entries
+from node.features.till.contributions_queries import list_fund_debts
+from node.features.till.messages import FUND_DEBT
+from node.features.till.queries import list_unpaid_claims
+from node.formats.i18n.languages import gettext_noop
+from node.views.pending import hooks
+from node.views.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
     CouncilSnapshot,
@@ -19,12 +25,6 @@ from node.api.pending.feature import (
     PendingItem,
     Responsibility,
 )
-from node.features.accounts.common_fund import find_movement
-from node.features.accounts.entries_pending import list_unconfirmed_entries
-from node.features.till.contributions_queries import list_fund_debts
-from node.features.till.messages import FUND_DEBT
-from node.features.till.queries import list_unpaid_claims
-from node.i18n.languages import gettext_noop
 from protocol.council.accounting.permissions import TREASURER, is_treasurer_office
 from protocol.council.units import is_money
 from protocol.ids import format_operation_id, parse_operation_id
@@ -112,7 +112,7 @@ def _list_debts(snapshot: CouncilSnapshot) -> Iterator[Debt]:
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
     """Yield a reminder that the council's founder is its treasurer, if it has money entries and has chosen no other.
 
-    `node/api/pending/motions.py` covers treasurers who were chosen.
+    `node/views/pending/motions.py` covers treasurers who were chosen.
     """
     book, head = snapshot.council.book, snapshot.council.head
     has_treasurer = any(is_treasurer_office(office) and holders for office, holders in head.offices.items())

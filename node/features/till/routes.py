@@ -3,16 +3,16 @@
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.people import PeopleNames
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas import Accepted
 from node.features.accounts.receipt_observers import copy_receipts, pack_yearly_receipts
 from node.features.till import queries as ours
 from node.features.till.contributions_queries import list_open_contributions
 from node.features.till.decision_queries import build_decision_money, build_spending
 from node.features.till.schemas import ContributionAnswer, DecisionMoney, SpendingAnswer, TillAnswer
 from node.features.till.spending_queries import get_decision
+from node.views.messages.people import PeopleNames
+from node.views.schemas import Accepted
 from protocol.ids import Membership, parse_operation_id
 
 

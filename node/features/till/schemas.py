@@ -4,10 +4,10 @@ from typing import Literal
 
 import msgspec
 
-from node.api.schemas.base import Answer
-from node.api.schemas.decisions import FileAnswer
-from node.api.schemas.people import PersonAnswer
 from node.features.accounts.schemas import SilenceAnswer
+from node.views.schemas.base import Answer
+from node.views.schemas.decisions import FileAnswer
+from node.views.schemas.people import PersonAnswer
 
 
 class ReceiptAnswer(Answer, frozen=True):

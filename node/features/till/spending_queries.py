@@ -8,11 +8,11 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from node.api.queries.cache import cache_value
 from node.errors import Refused
 from node.features.accounts.common_fund import COUNT_HEADING
 from node.features.accounts.corrected_entries_queries import list_fund_entries
 from node.features.accounts.opening_debts import OPENING_DEBT_HEADING
+from node.views.queries.cache import cache_value
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT, Account
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council

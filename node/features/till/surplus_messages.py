@@ -9,13 +9,13 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from node.api.messages import hooks
-from node.api.messages.reader_context import Reader
 from node.features.accounts.amounts_messages import format_duration
 from node.features.accounts.surplus_sharing import format_period as of_days
 from node.features.accounts.surplus_sharing import format_share, format_total
 from node.features.till.surplus_schemas import AgreedAnswer, DoneAnswer, HeavyAnswer, PaidAnswer, ShareAnswer
-from node.i18n.languages import Language, gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages import hooks
+from node.views.messages.reader_context import Reader
 
 EXPLANATION: Final = gettext_noop(
     "Work for all of us counts by how long it took and how hard it was. The shares add up to the whole sum, to the last cent. We agree on them once, as a text."

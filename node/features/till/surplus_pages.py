@@ -17,7 +17,7 @@ from node.features.accounts.currency_queries import find_usual_currency
 from node.features.till import surplus_messages as words
 from node.features.till import surplus_queries as views
 from node.features.till.surplus_schemas import AgreedAnswer, EffortAnswer, HeavyAnswer
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
 from node.web import hooks
 from node.web.error_messages import describe_refusal as refusal
 from node.web.pages.new_ballot_or_proposal import can_open_ballot, suggest_ballot_deadlines

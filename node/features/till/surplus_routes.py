@@ -5,12 +5,12 @@ from datetime import date
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
 from node.features.till import surplus_queries as views
 from node.features.till.surplus_schemas import EffortAnswer, ShareAnswer
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
 
 
 @get("/v1/councils/{council:str}/effort", sync_to_thread=False)

@@ -2,8 +2,8 @@
 
 from typing import Literal
 
-from node.api.schemas.base import Answer
-from node.api.schemas.people import PersonAnswer
+from node.views.schemas.base import Answer
+from node.views.schemas.people import PersonAnswer
 
 
 class HeavyAnswer(Answer, frozen=True):

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from hashlib import sha256
 from typing import Final
 
-from node.home.config import Config
+from node.engine.home.config import Config
 from node.support import private_files
 from protocol.council.council import Council
 from protocol.ids import format_operation_id

@@ -15,8 +15,8 @@ from node.features.accounts.schemas import MAX_BANK_FILE_SIZE, BankAnswer, BankL
 from node.features.year import bank_messages as words
 from node.features.year.bank_queries import list_account_names
 from node.features.year.routes import compare_bank_file
-from node.file_formats.spreadsheets.messages import describe_file_error
-from node.parsing.dates import today
+from node.formats.file_formats.spreadsheets.messages import describe_file_error
+from node.formats.parsing.dates import today
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency

@@ -10,7 +10,7 @@ from node.cli.terminal.selection import pick_operation
 from node.errors import Refused
 from node.features.accounts.schemas import ClosingAnswer
 from node.features.year.schemas import UndoAnswer
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
 
 
 def sign_reversal(signer: Signer, entry: str) -> str:

@@ -10,9 +10,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.messages.people import PeopleNames
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.accounts.common_fund import TILL, find_movement
 from node.features.accounts.corrected_entries_queries import list_corrected_entries, list_fund_entries
@@ -26,7 +24,9 @@ from node.features.year.messages import REFUSED
 from node.features.year.pledges_queries import list_pledges
 from node.features.year.queries import get_last_contributions
 from node.features.year.schemas import EntryDraft, LoosePayment
-from node.file_formats.spreadsheets.word_matching import normalize_words
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.people import PeopleNames
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council

@@ -13,7 +13,7 @@ from node.errors import Refused
 from node.features.accounts.deposits import DEPOSIT_PREFIX
 from node.features.accounts.entries_command import parse_typed_amount
 from node.features.accounts.schemas import BankLineAnswer
-from node.file_formats.spreadsheets.word_matching import normalize_words
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 
 LATER: Final = "later"
 """The word that a user types in place of an account for a payment in a bank's file that should not be recorded yet."""

@@ -5,7 +5,6 @@ from typing import Final
 from litestar import Response, get
 from litestar.params import FromQuery
 
-from node.api.queries.discussion.comments import list_comments
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.schemas import SampledAnswer
 from node.features.till.decision_queries import format_decision_title, list_decision_choices
@@ -15,7 +14,8 @@ from node.features.till.queries import list_receipts
 from node.features.till.spending_queries import find_decision
 from node.features.year.drafts_queries import can_assign
 from node.features.year.queries import draw_sample, list_months
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
+from node.views.queries.discussion.comments import list_comments
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency

@@ -8,8 +8,15 @@ from collections.abc import Iterator
 from datetime import timedelta
 from typing import Final
 
-from node.api.pending import hooks
-from node.api.pending.feature import (
+from node.features.accounts.currency_queries import find_usual_currency
+from node.features.year.duplicates_queries import list_duplicates
+from node.features.year.messages import DUPLICATES_WARNING
+from node.features.year.pledges_queries import get_next_contributions, list_contributors, list_pledges
+from node.features.year.queries import find_request_to_repeat, get_last_contributions
+from node.formats.i18n.languages import gettext_noop
+from node.formats.parsing.dates import day_start
+from node.views.pending import hooks
+from node.views.pending.feature import (
     ActionRequest,
     CouncilSnapshot,
     Feature,
@@ -18,14 +25,7 @@ from node.api.pending.feature import (
     PendingItem,
     Responsibility,
 )
-from node.api.queries.ballots.ballot_states import find_standing
-from node.features.accounts.currency_queries import find_usual_currency
-from node.features.year.duplicates_queries import list_duplicates
-from node.features.year.messages import DUPLICATES_WARNING
-from node.features.year.pledges_queries import get_next_contributions, list_contributors, list_pledges
-from node.features.year.queries import find_request_to_repeat, get_last_contributions
-from node.i18n.languages import gettext_noop
-from node.parsing.dates import day_start
+from node.views.queries.ballots.ballot_states import find_standing
 from protocol.ids import format_operation_id, parse_operation_id
 
 _ASK_DURATION_MS: Final = 30 * 86_400_000

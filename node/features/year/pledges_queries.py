@@ -9,18 +9,18 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballot_results import find_counted_votes, list_pledge_totals, read_choice
-from node.api.queries.ballots.ballots import find_ballot_title
-from node.api.queries.federation.pledges_between_councils import find_pledge_question
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.payment_matching import CounterAccount
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
 from node.features.accounts.schemas import DueAnswer
 from node.features.till.contributions_queries import get_household_name, shorten_account_name
 from node.features.year.queries import get_last_contributions, list_contribution_requests, list_monthly_requests
-from node.file_formats.accounts.bank_statement import Payment
-from node.file_formats.spreadsheets.word_matching import normalize_words
+from node.formats.file_formats.accounts.bank_statement import Payment
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_results import find_counted_votes, list_pledge_totals, read_choice
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.federation.pledges_between_councils import find_pledge_question
 from protocol.council.accounting.accounts import HOUSEHOLD_ACCOUNT
 from protocol.council.council import Council
 from protocol.council.units import get_decimal_places

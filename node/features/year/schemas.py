@@ -1,7 +1,7 @@
 """The API's answers for treasurers who request contributions, or undo or replace an entry."""
 
-from node.api.schemas.base import Answer
 from node.features.till.schemas import ContributionAnswer
+from node.views.schemas.base import Answer
 
 
 class UndoAnswer(Answer, frozen=True):

@@ -10,9 +10,9 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromQuery, JSONBody
 
-from node.api.queries.group_moves import expect_groups
-from node.api.queries.node_key_proofs import build_key_proofs
 from node.errors import Refused
+from node.views.queries.group_moves import expect_groups
+from node.views.queries.node_key_proofs import build_key_proofs
 from node.web.admin.first_council import get_local_user
 from node.web.auth.local_users import save_administrator
 from node.web.cookies import BrowserRequest

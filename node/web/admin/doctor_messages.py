@@ -10,9 +10,9 @@ from typing import Final
 
 import msgspec
 
-from node.api.schemas.maintenance import Finding
-from node.i18n.languages import Language, gettext_noop
-from node.tellers.restored_teller import LOST_TEXT, RESTORED_TEXT, RUNNING_COPY_TEXT
+from node.engine.tellers.restored_teller import LOST_TEXT, RESTORED_TEXT, RUNNING_COPY_TEXT
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.schemas.maintenance import Finding
 
 _ASK_EXPERT: Final = gettext_noop("Ask someone who knows about computers, and show them this page.")
 _MESSAGES: Final = {

@@ -11,12 +11,12 @@ import trio
 from litestar import Response, post
 from litestar.params import JSONBody
 
-from node.api.queries.node_key_proofs import build_key_proofs
 from node.api.routes.signed_operations import check_signed, raise_if_rejected
-from node.api.schemas import Accepted
+from node.engine.serialization.key_offers import DevicePass
 from node.errors import Refused
-from node.serialization.key_offers import DevicePass
 from node.support.hall_requests import parse_hall_origin, post_to_hall
+from node.views.queries.node_key_proofs import build_key_proofs
+from node.views.schemas import Accepted
 from node.web.admin.first_council import can_begin_council, check_no_council, get_local_user
 from node.web.auth.local_users import save_administrator
 from node.web.cookies import BrowserRequest

@@ -3,11 +3,11 @@
 from itertools import product
 from typing import Any, Final, NamedTuple
 
-from node.api.messages.motions.charter_sentences import Rule, word_charter
-from node.api.messages.motions.lone_quorum import list_quorums_of_one
-from node.councils.voters_decide import build_voters_terms
+from node.engine.councils.voters_decide import build_voters_terms
 from node.errors import Refused
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.motions.charter_sentences import Rule, word_charter
+from node.views.messages.motions.lone_quorum import list_quorums_of_one
 from node.web import hooks
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES, Charter, create_charter
 

@@ -5,8 +5,8 @@ from typing import Any
 
 import msgspec
 
-from node.api.context import NodeContext
-from node.api.queries.node_key_proofs import build_key_proofs
+from node.engine.context import NodeContext
+from node.views.queries.node_key_proofs import build_key_proofs
 from protocol.codec import encode
 from protocol.council.charter import Charter
 

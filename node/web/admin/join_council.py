@@ -11,12 +11,18 @@ import msgspec
 from litestar import Response, post
 from litestar.params import JSONBody
 
-from node.api.queries.councils import list_invitation_addresses
-from node.api.queries.node_key_proofs import build_key_proofs
 from node.api.routes.signed_operations import check_signed, raise_if_rejected
-from node.api.schemas import Accepted
+from node.engine.serialization.invitation_ticket import (
+    Ticket,
+    TicketNode,
+    format_ticket,
+    get_ticket_version,
+    parse_ticket,
+)
 from node.errors import Refused
-from node.serialization.invitation_ticket import Ticket, TicketNode, format_ticket, get_ticket_version, parse_ticket
+from node.views.queries.councils import list_invitation_addresses
+from node.views.queries.node_key_proofs import build_key_proofs
+from node.views.schemas import Accepted
 from node.web.admin.first_council import check_no_council, get_local_user
 from node.web.auth.invitation_codes import InvitationCode
 from node.web.auth.local_users import save_administrator

@@ -20,25 +20,25 @@ from litestar import Response, get, post
 from litestar.params import FromPath, JSONBody
 from litestar.response import Redirect, Stream
 
-from node.api.messages.people import PeopleNames
-from node.api.messages.reach import SIMILAR_NETWORKS, describe_reach, has_failed_check
-from node.api.messages.ways import describe_failed_ways, describe_single_points
-from node.api.queries.peers import build_reach
-from node.api.queries.ways import survey_ways
-from node.api.schemas import Accepted
-from node.api.schemas.maintenance import Finding
-from node.api.schemas.nodes import PortAsked, ReachAnswer, StaysOnAsked
-from node.api.schemas.ways import WaysAsked
 from node.api.streaming import build_stream
-from node.councils.visitor_view import VisitorView
+from node.engine.councils.visitor_view import VisitorView
+from node.engine.federation.teller_offers import get_stays_on, list_counted_communes, set_stays_on
+from node.engine.home.backup_reminder import find_last_copy_time, record_copy
+from node.engine.home.replace_home import confirm_incoming_home, prepare_incoming_home
 from node.errors import Refused
-from node.federation.teller_offers import get_stays_on, list_counted_communes, set_stays_on
-from node.home.backup_reminder import find_last_copy_time, record_copy
-from node.home.replace_home import confirm_incoming_home, prepare_incoming_home
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
 from node.support.build import COMMIT, format_build, get_version
 from node.support.home_network import can_identify_router
 from node.support.peer_addresses import find_local_ip
+from node.views.messages.people import PeopleNames
+from node.views.messages.reach import SIMILAR_NETWORKS, describe_reach, has_failed_check
+from node.views.messages.ways import describe_failed_ways, describe_single_points
+from node.views.queries.peers import build_reach
+from node.views.queries.ways import survey_ways
+from node.views.schemas import Accepted
+from node.views.schemas.maintenance import Finding
+from node.views.schemas.nodes import PortAsked, ReachAnswer, StaysOnAsked
+from node.views.schemas.ways import WaysAsked
 from node.web.admin.doctor_messages import DoctorMessage, build_doctor_messages
 from node.web.admin.first_council import get_local_user
 from node.web.admin.restored_backup import list_newer_copies
@@ -354,7 +354,7 @@ async def restore_backup(hall: HallDependency, request: BrowserRequest) -> Respo
     try:
         passphrase = await _save_upload(request, file)
         process = await _run_python(
-            "-m", "node.maintenance.unpack_backup", str(new_home), str(file), home=new_home, stdin=passphrase
+            "-m", "node.runtime.maintenance.unpack_backup", str(new_home), str(file), home=new_home, stdin=passphrase
         )
     except OSError as error:
         shutil.rmtree(new_home, ignore_errors=True)

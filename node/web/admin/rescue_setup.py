@@ -5,7 +5,7 @@ from typing import Any
 from litestar import Response, get, post
 from litestar.response import Redirect
 
-from node.api.schemas import Accepted
+from node.views.schemas import Accepted
 from node.web.admin.first_council import get_local_user, has_join_request
 from node.web.auth.local_users import is_administrator, save_administrator
 from node.web.components.qr_codes import render_qr_code

@@ -8,9 +8,9 @@ from typing import Final
 
 from litestar import post
 
-from node.api.schemas import Accepted
+from node.engine.home.replace_home import confirm_incoming_home, create_fresh_home, prepare_incoming_home
 from node.errors import Refused
-from node.home.replace_home import confirm_incoming_home, create_fresh_home, prepare_incoming_home
+from node.views.schemas import Accepted
 from node.web.auth.local_users import find_request_user, is_administrator, save_administrator
 from node.web.cookies import BrowserRequest
 from node.web.visits import AccessDenied, Hall, HallDependency

@@ -11,9 +11,9 @@ import trio
 from litestar import post
 from litestar.params import JSONBody
 
-from node.api.messages.people import PeopleNames
-from node.api.schemas import Accepted
-from node.api.schemas.hall import ClaimAnswer, ClaimAsked
+from node.views.messages.people import PeopleNames
+from node.views.schemas import Accepted
+from node.views.schemas.hall import ClaimAnswer, ClaimAsked
 from node.web.auth.invitation_codes import parse_digits
 from node.web.auth.sign_in import OwnMembership
 from node.web.cookies import BrowserRequest

@@ -1,9 +1,9 @@
 """Build the passes with which a member's confirmed computer lists its node and fetches the logs of their councils."""
 
-from node.api.queries.councils import list_invitation_addresses
+from node.engine.serialization.invitation_ticket import TICKET_VERSION, get_ticket_version
+from node.engine.serialization.key_offers import DevicePass
 from node.errors import Refused
-from node.serialization.invitation_ticket import TICKET_VERSION, get_ticket_version
-from node.serialization.key_offers import DevicePass
+from node.views.queries.councils import list_invitation_addresses
 from node.web.visits import Hall
 
 

@@ -3,7 +3,7 @@
 If the member's key was created at the terminal, no browser has these words.
 """
 
-from node.home.keystore import Keystore
+from node.engine.home.keystore import Keystore
 from node.support.system.shell import quote_argument
 from node.web.visits import Visit
 from protocol.ids import format_did_key

@@ -12,8 +12,8 @@ from typing import Final
 
 import trio
 
+from node.engine.serialization.phone_code import format_phone_code
 from node.errors import Refused
-from node.serialization.phone_code import format_phone_code
 
 _EXPIRY_SECONDS: Final = 15 * 60
 """How long a new phone can wait for its owner, in seconds."""

@@ -11,8 +11,8 @@ import msgspec
 from litestar import get, post
 from litestar.params import JSONBody
 
-from node.api.queries.members.revocations import REVOCATION_KINDS
-from node.api.schemas import PersonAnswer
+from node.views.queries.members.revocations import REVOCATION_KINDS
+from node.views.schemas import PersonAnswer
 from node.web.admin.restored_backup import find_backup_time
 from node.web.visits import Visit, VisitDependency
 from protocol.council.epoch.own_acts import is_revocation_signed

@@ -5,10 +5,10 @@ from collections.abc import Sequence
 from datetime import date, timedelta
 from typing import Final, NamedTuple
 
-from node.api.messages.reader_context import capitalize
-from node.api.queries.motions.redundant_actions import list_absent_members
-from node.councils.scheduled_returns import find_return_time
-from node.parsing.dates import day_start, today
+from node.engine.councils.scheduled_returns import find_return_time
+from node.formats.parsing.dates import day_start, today
+from node.views.messages.reader_context import capitalize
+from node.views.queries.motions.redundant_actions import list_absent_members
 from node.web import hooks
 from node.web.hooks import DayEntryDetail
 from node.web.rendering import get_reader

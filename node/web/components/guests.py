@@ -9,11 +9,11 @@ from typing import Any, NamedTuple
 
 from litestar import Response
 
-from node.api.messages import status
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
-from node.api.schemas.news import DecidedAnswer
-from node.councils.visitor_view import VisitorView
+from node.engine.councils.visitor_view import VisitorView
+from node.views.messages import status
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.schemas.news import DecidedAnswer
 from node.web.cookies import BrowserRequest
 from node.web.rendering import render_guest_page
 from node.web.visits import Hall

@@ -6,13 +6,13 @@ The cards form a list, in which one is open at a time.
 from collections.abc import Collection, Iterator, Sequence
 from typing import Final, NamedTuple
 
-from node.api.messages import status
-from node.api.messages.reader_context import StatusText
-from node.api.pending.overtaken_rules import STILL_AGREE
-from node.api.queries.ballots import ballots
-from node.api.queries.motions.overtaken_rules import find_overtaken_change
-from node.api.schemas.pending import TurnAnswer
 from node.errors import Refused
+from node.views.messages import status
+from node.views.messages.reader_context import StatusText
+from node.views.pending.overtaken_rules import STILL_AGREE
+from node.views.queries.ballots import ballots
+from node.views.queries.motions.overtaken_rules import find_overtaken_change
+from node.views.schemas.pending import TurnAnswer
 from node.web import hooks
 from node.web.components.ballots import answer_forms
 from node.web.components.federation.joining_cards import list_joining_pairs

@@ -2,8 +2,8 @@
 
 from typing import Final, NamedTuple
 
-from node.api.queries.ballots.ballot_states import find_standing
-from node.api.queries.ballots.ballots import find_ballot_title
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.ballots import find_ballot_title
 from node.web.open_rescue import RESCUE_MS, find_past_rescue
 from node.web.rescue_exchange import list_lapsing
 from node.web.visits import Visit

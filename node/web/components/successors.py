@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from node.api.messages.discussion.attachments import attachment_text, proposal_title
-from node.api.messages.reader_context import capitalize
-from node.api.queries.discussion.alternatives import carries_data
-from node.api.queries.members.early_decisions import describe_early_decisions
-from node.councils.continuation import find_predecessor, is_charter_copied
+from node.engine.councils.continuation import find_predecessor, is_charter_copied
+from node.views.messages.discussion.attachments import attachment_text, proposal_title
+from node.views.messages.reader_context import capitalize
+from node.views.queries.discussion.alternatives import carries_data
+from node.views.queries.members.early_decisions import describe_early_decisions
 from node.web.auth.invitation_codes import InvitationCode
 from node.web.hooks import FormDefaults
 from node.web.visits import AccessDenied, Visit

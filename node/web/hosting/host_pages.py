@@ -10,8 +10,8 @@ from litestar import Litestar, MediaType, Request, Response, get
 from litestar.params import FromPath
 
 from node.api.token_auth import Application, Receive, Scope, Send
-from node.home.hosted_room import HostNotice
-from node.i18n.languages import load_language, parse_accept_language
+from node.engine.home.hosted_room import HostNotice
+from node.formats.i18n.languages import load_language, parse_accept_language
 from node.web.app import serve_static_file
 from node.web.hosting.health_page import build_health_route
 from node.web.hosting.legal_notice import build_notice_route

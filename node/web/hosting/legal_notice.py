@@ -4,8 +4,8 @@ from typing import Any
 
 from litestar import MediaType, Request, Response, get
 
-from node.home.hosted_room import HostNotice
-from node.i18n.languages import load_language, parse_accept_language
+from node.engine.home.hosted_room import HostNotice
+from node.formats.i18n.languages import load_language, parse_accept_language
 from node.web.rendering import render_host_page
 
 

@@ -14,9 +14,9 @@ from litestar.exceptions import HTTPException
 from litestar.params import FromPath, RawBody
 
 from node.api.token_auth import Application, Receive, Scope, Send
+from node.engine.home.hosted_room import HostNotice
 from node.errors import Refused
-from node.home.hosted_room import HostNotice
-from node.i18n.languages import Language, load_language, parse_accept_language
+from node.formats.i18n.languages import Language, load_language, parse_accept_language
 from node.web.app import serve_static_file
 from node.web.error_messages import build_refusal_response
 from node.web.hosting.start_limit import StartLimit

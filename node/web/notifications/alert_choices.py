@@ -5,8 +5,8 @@ from typing import Final, Literal, NamedTuple
 
 from msgspec.structs import replace
 
-from node.api.queries.discussion.discussion_news import list_written
-from node.api.queries.discussion.discussions import find_discussion
+from node.views.queries.discussion.discussion_news import list_written
+from node.views.queries.discussion.discussions import find_discussion
 from node.web.delegate_roles import find_home_visit
 from node.web.notifications.alert_state import AlertSettings
 from node.web.notifications.email_delivery import Mailbox

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from node.api.messages.discussion.attachments import proposal_title
-from node.api.pending.inbox import list_votes_to_cast
-from node.api.queries.ballots.ballots import find_ballot_title
-from node.api.queries.federation.mandates import list_all_seats
-from node.api.queries.motions.assignments import get_assignment, list_assigned_decisions
-from node.councils.visitor_view import CouncilSource
-from node.i18n.languages import Language
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.i18n.languages import Language
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.pending.inbox import list_votes_to_cast
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.federation.mandates import list_all_seats
+from node.views.queries.motions.assignments import get_assignment, list_assigned_decisions
 from node.web.notifications import hooks
 from node.web.notifications.hooks import CalendarEvent
 from protocol.council.council import Council

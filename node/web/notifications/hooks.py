@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, NamedTuple
 from node.support.hook_registry import list_hook
 
 if TYPE_CHECKING:
-    from node.councils.visitor_view import CouncilSource
-    from node.i18n.languages import Language
+    from node.engine.councils.visitor_view import CouncilSource
+    from node.formats.i18n.languages import Language
     from protocol.council.council import Council
     from protocol.ids import Membership
 

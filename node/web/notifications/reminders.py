@@ -2,9 +2,9 @@
 
 from typing import Final
 
-from node.api.queries.members.margin import list_quiet_members
-from node.api.schemas.pending import TurnAnswer
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.queries.members.margin import list_quiet_members
+from node.views.schemas.pending import TurnAnswer
 from protocol.council.epoch.door import changes_who_decides
 from protocol.council.operations.kinds import Remove
 from protocol.ids import parse_operation_id

@@ -9,19 +9,19 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from node.api.messages import status
-from node.api.messages.discussion.attachments import content_state
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
-from node.api.queries.discussion.discussion_news import (
+from node.engine.councils.visitor_view import VisitorView
+from node.views.messages import status
+from node.views.messages.discussion.attachments import content_state
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.queries.discussion.discussion_news import (
     DiscussionEvent,
     list_discussion_events,
     read_words,
     summarize_events,
 )
-from node.api.queries.discussion.hidden_comments import is_hidden
-from node.api.schemas.news import NewsAnswer
-from node.councils.visitor_view import VisitorView
+from node.views.queries.discussion.hidden_comments import is_hidden
+from node.views.schemas.news import NewsAnswer
 from node.web.notifications.alert_state import AlertProgress, AlertSettings
 from node.web.notifications.feeds import plain_line
 from protocol.council.council import Council

@@ -8,12 +8,12 @@ from typing import Final, NamedTuple
 
 from litestar import Response, get
 
-from node.api.messages.members.consequences import list_absence_consequences
-from node.api.messages.reader_context import capitalize
-from node.api.queries.federation.mandates import list_all_seats
-from node.api.queries.motions.redundant_actions import list_absent_members
-from node.councils.scheduled_returns import find_return_time
-from node.parsing.dates import day_start, today
+from node.engine.councils.scheduled_returns import find_return_time
+from node.formats.parsing.dates import day_start, today
+from node.views.messages.members.consequences import list_absence_consequences
+from node.views.messages.reader_context import capitalize
+from node.views.queries.federation.mandates import list_all_seats
+from node.views.queries.motions.redundant_actions import list_absent_members
 from node.web import hooks
 from node.web.delegate_roles import list_group_visits
 from node.web.rendering import get_reader, render_page

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from litestar import Response, get
 
-from node.api.queries.councils import count_voters
+from node.views.queries.councils import count_voters
 from node.web import hooks
 from node.web.hooks import Beginning
 from node.web.rendering import get_reader, render_page

@@ -6,8 +6,8 @@ import msgspec
 from litestar import Response, post
 from litestar.params import JSONBody
 
-from node.i18n.languages import Language, gettext_noop
-from node.parsing.costs import CostProblem, parse_whole_cost, split_cost
+from node.formats.i18n.languages import Language, gettext_noop
+from node.formats.parsing.costs import CostProblem, parse_whole_cost, split_cost
 from node.web.rendering import get_reader
 from node.web.visits import VisitDependency
 

@@ -3,11 +3,11 @@
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.motions.motion_details import preview_assent_count
-from node.api.messages.phrases import EARLIER_TASK_NAMES, TASKS
-from node.api.messages.phrases import format_task as called
-from node.api.queries import councils
-from node.api.schemas.councils import OfficeAnswer
+from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.messages.phrases import EARLIER_TASK_NAMES, TASKS
+from node.views.messages.phrases import format_task as called
+from node.views.queries import councils
+from node.views.schemas.councils import OfficeAnswer
 from node.web.components.motions.offices import list_candidates
 from node.web.pages.new_ballot_or_proposal import find_appointment_deadline
 from node.web.rendering import get_reader, render_page

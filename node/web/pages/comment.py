@@ -7,13 +7,13 @@ from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 from litestar.response import Redirect
 
-from node.api.messages.discussion.attachments import attachment_text, list_operation_files, signed_at
-from node.api.messages.discussion.comment_texts import comment_text, is_editable, list_earlier_texts, list_edits
-from node.api.messages.motions.objections import parse_objection
-from node.api.messages.operations import list_text_fields
-from node.api.queries.discussion.hidden_comments import build_hiding_answer, list_appeals
-from node.api.queries.discussion.suggestions import is_base_erased
-from node.api.schemas import Accepted, PersonAnswer
+from node.views.messages.discussion.attachments import attachment_text, list_operation_files, signed_at
+from node.views.messages.discussion.comment_texts import comment_text, is_editable, list_earlier_texts, list_edits
+from node.views.messages.motions.objections import parse_objection
+from node.views.messages.operations import list_text_fields
+from node.views.queries.discussion.hidden_comments import build_hiding_answer, list_appeals
+from node.views.queries.discussion.suggestions import is_base_erased
+from node.views.schemas import Accepted, PersonAnswer
 from node.web import hooks
 from node.web.components.discussion.discussion import get_comment_path
 from node.web.components.discussion.messages import read_message

@@ -3,11 +3,11 @@
 from litestar import Response, get
 from litestar.params import FromQuery
 
-from node.api.messages import status
-from node.api.queries.ballots import ballots
-from node.api.queries.motions.committees import list_committees
-from node.api.schemas import PersonAnswer
-from node.api.schemas.ballots import BallotLine
+from node.views.messages import status
+from node.views.queries.ballots import ballots
+from node.views.queries.motions.committees import list_committees
+from node.views.schemas import PersonAnswer
+from node.views.schemas.ballots import BallotLine
 from node.web.components.motions.committees import is_in_committee
 from node.web.components.tellers.counting_status import get_counting_status
 from node.web.pages.new_ballot_or_proposal import can_open_ballot, find_appointment_deadline, suggest_ballot_deadlines

@@ -10,11 +10,11 @@ from litestar import Response, get, post
 from litestar.params import FromPath, JSONBody, RawBody
 from litestar.response import Redirect
 
-from node.api.queries.federation.seats import is_common_council
-from node.api.queries.members.early_decisions import find_continued_council
-from node.api.schemas import Accepted
-from node.councils.continuation import copy_charter
-from node.councils.minimum_size import compute_minimum_size
+from node.engine.councils.continuation import copy_charter
+from node.engine.councils.minimum_size import compute_minimum_size
+from node.views.queries.federation.seats import is_common_council
+from node.views.queries.members.early_decisions import find_continued_council
+from node.views.schemas import Accepted
 from node.web.admin.founding_draft import FoundingDraft, build_founding_draft
 from node.web.components.successors import find_own_federation, list_early_decisions, list_successors
 from node.web.pages.found_parent_council import store_founding

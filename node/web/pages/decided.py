@@ -9,22 +9,22 @@ from litestar import Response, get
 from litestar.params import FromQuery
 from litestar.response import Redirect
 
-from node.api.messages import status
-from node.api.messages.discussion.attachments import attachment_text, proposal_title, signed_at
-from node.api.messages.overview import describe_reporter
-from node.api.messages.phrases import format_task
-from node.api.messages.reader_context import capitalize
-from node.api.queries import councils
-from node.api.queries.ballots.ballot_results import build_result_line
-from node.api.queries.ballots.ballots import find_ballot_title
-from node.api.queries.endings import is_ending
-from node.api.queries.federation.mandates import list_mandates
-from node.api.queries.federation.texts_above import list_texts_above
-from node.api.queries.motions.assignments import build_assignment_answer
-from node.api.queries.motions.decisions import list_decisions
-from node.api.queries.motions.rules_and_tasks import list_open_tasks, list_rules
-from node.api.schemas.annotations import UndertakingAnswer
-from node.api.schemas.news import DecidedAnswer
+from node.views.messages import status
+from node.views.messages.discussion.attachments import attachment_text, proposal_title, signed_at
+from node.views.messages.overview import describe_reporter
+from node.views.messages.phrases import format_task
+from node.views.messages.reader_context import capitalize
+from node.views.queries import councils
+from node.views.queries.ballots.ballot_results import build_result_line
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.endings import is_ending
+from node.views.queries.federation.mandates import list_mandates
+from node.views.queries.federation.texts_above import list_texts_above
+from node.views.queries.motions.assignments import build_assignment_answer
+from node.views.queries.motions.decisions import list_decisions
+from node.views.queries.motions.rules_and_tasks import list_open_tasks, list_rules
+from node.views.schemas.annotations import UndertakingAnswer
+from node.views.schemas.news import DecidedAnswer
 from node.web import hooks
 from node.web.components.motions.decision_rows import DecisionRow, add_changes, build_decision_row, find_adopted
 from node.web.rendering import get_reader, render_page

@@ -9,13 +9,13 @@ from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 from litestar.response import Redirect
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.federation.asked import fetch_asked_lines
-from node.api.queries.federation.federation_margin import assess_federation
-from node.api.queries.federation.federation_questions import list_federation_questions
-from node.api.queries.federation.federation_warnings import describe_shortage, list_risks
-from node.api.queries.federation.seats import find_seat, is_common_council
-from node.api.schemas.asked import AskedLine
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.asked import fetch_asked_lines
+from node.views.queries.federation.federation_margin import assess_federation
+from node.views.queries.federation.federation_questions import list_federation_questions
+from node.views.queries.federation.federation_warnings import describe_shortage, list_risks
+from node.views.queries.federation.seats import find_seat, is_common_council
+from node.views.schemas.asked import AskedLine
 from node.web import hooks
 from node.web.components.federation.federation_overview import (
     TierRow,

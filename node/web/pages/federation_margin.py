@@ -7,16 +7,16 @@ from litestar import Response, get
 from litestar.params import FromPath
 from litestar.response import Redirect
 
-from node.api.messages.federation.majorities import count_majorities, list_voting_communes
-from node.api.messages.people import PeopleNames
-from node.api.queries.federation.federation_margin import FederationMargin, SeatDecision, assess_federation
-from node.api.queries.federation.federation_verdict import judge_federation, list_own_tiers
-from node.api.queries.federation.federation_warnings import describe_obstacle, describe_shortage, list_risks
-from node.api.queries.federation.quiet_seats import map_last_answers
-from node.api.queries.federation.seats import find_seat
-from node.api.queries.federation.tier_count import count_tiers
-from node.api.queries.tellers.teller_silence import check_tellers
-from node.parsing.answer_days import ANSWER_DAYS, suggest_answer_days
+from node.formats.parsing.answer_days import ANSWER_DAYS, suggest_answer_days
+from node.views.messages.federation.majorities import count_majorities, list_voting_communes
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.federation_margin import FederationMargin, SeatDecision, assess_federation
+from node.views.queries.federation.federation_verdict import judge_federation, list_own_tiers
+from node.views.queries.federation.federation_warnings import describe_obstacle, describe_shortage, list_risks
+from node.views.queries.federation.quiet_seats import map_last_answers
+from node.views.queries.federation.seats import find_seat
+from node.views.queries.federation.tier_count import count_tiers
+from node.views.queries.tellers.teller_silence import check_tellers
 from node.web.components.federation.federation_overview import describe_counting
 from node.web.components.federation.seat_proposals import SeatProposal, plan_seat_proposal
 from node.web.delegate_roles import list_parent_visits

@@ -9,11 +9,11 @@ from typing import Any
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.queries.ballots.ballot_texts import list_ballot_versions
-from node.api.queries.federation.councils_above import list_questions, list_readable_paths
-from node.api.queries.federation.reviews import list_reviews
-from node.api.queries.federation.tier_ballots import list_tier_questions
-from node.federation.parent_councils import find_announcement
+from node.engine.federation.parent_councils import find_announcement
+from node.views.queries.ballots.ballot_texts import list_ballot_versions
+from node.views.queries.federation.councils_above import list_questions, list_readable_paths
+from node.views.queries.federation.reviews import list_reviews
+from node.views.queries.federation.tier_ballots import list_tier_questions
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
 from protocol.council.council import Council

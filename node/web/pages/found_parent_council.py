@@ -10,9 +10,9 @@ from litestar import post
 from litestar.params import FromQuery, JSONBody, RawBody
 
 from node.api.routes.signed_operations import raise_if_rejected
-from node.councils.continuation import copy_charter, format_predecessor_fact
+from node.engine.councils.continuation import copy_charter, format_predecessor_fact
+from node.engine.serialization.key_offers import parse_seat_invitation
 from node.errors import Refused
-from node.serialization.key_offers import parse_seat_invitation
 from node.web.admin.founding_draft import FoundingDraft, build_founding_draft
 from node.web.components.federation.commune_invitation import (
     build_council_address,

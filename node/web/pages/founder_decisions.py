@@ -3,9 +3,9 @@
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.messages.motions.effect_wording import read_entry_effect
-from node.api.queries.federation.founder_decisions import describe_lone_decisions, list_lone_decisions
-from node.api.queries.federation.seats import find_seat
+from node.views.messages.motions.effect_wording import read_entry_effect
+from node.views.queries.federation.founder_decisions import describe_lone_decisions, list_lone_decisions
+from node.views.queries.federation.seats import find_seat
 from node.web.components.federation.parting import build_parting
 from node.web.effect_views import EffectView, view_elsewhere
 from node.web.rendering import render_page

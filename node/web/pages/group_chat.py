@@ -10,9 +10,9 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import JSONBody
 
-from node.api.schemas import Accepted
 from node.errors import Refused
-from node.i18n.languages import get_language_name, list_languages
+from node.formats.i18n.languages import get_language_name, list_languages
+from node.views.schemas import Accepted
 from node.web.notifications import chat_matrix, chat_telegram
 from node.web.notifications.chat_connection import DeliveryUnconfirmed
 from node.web.notifications.chat_messages import connect_chat_room

@@ -4,7 +4,7 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import JSONBody
 
-from node.api.schemas import Accepted
+from node.views.schemas import Accepted
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, VisitDependency
 

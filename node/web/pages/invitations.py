@@ -7,8 +7,8 @@ from litestar.params import FromPath
 from litestar.response import Redirect
 from markupsafe import Markup
 
-from node.api.queries.members.invitations import SentInvitation, list_sent_invitations
-from node.councils.minimum_size import MAX_MEMBERS
+from node.engine.councils.minimum_size import MAX_MEMBERS
+from node.views.queries.members.invitations import SentInvitation, list_sent_invitations
 from node.web.admin.first_council import get_expected_members
 from node.web.admin.join_council import format_invitation
 from node.web.auth.invitation_codes import InvitationCode, parse_digits

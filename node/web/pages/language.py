@@ -4,8 +4,8 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import JSONBody
 
-from node.api.schemas import Accepted
-from node.i18n.languages import list_languages
+from node.formats.i18n.languages import list_languages
+from node.views.schemas import Accepted
 from node.web.cookies import BrowserRequest
 from node.web.rendering import render_public_page
 from node.web.visits import HallDependency

@@ -2,8 +2,8 @@
 
 from litestar import Response, get
 
-from node.api.messages.members.consequences import list_leaving_consequences
-from node.api.pending.leaving import list_forfeited_votes, list_unsettled_items
+from node.views.messages.members.consequences import list_leaving_consequences
+from node.views.pending.leaving import list_forfeited_votes, list_unsettled_items
 from node.web.auth.key_export import find_export_command
 from node.web.cookies import BrowserRequest
 from node.web.delegate_roles import list_group_visits

@@ -3,7 +3,7 @@
 from litestar import Response, get
 from litestar.response import Redirect
 
-from node.api.queries.members.margin import find_margin, list_quiet_members
+from node.views.queries.members.margin import find_margin, list_quiet_members
 from node.web.components.members.quiet_members import build_quiet_rows, list_revived_links
 from node.web.rendering import render_page
 from node.web.visits import VisitDependency

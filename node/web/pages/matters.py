@@ -7,11 +7,11 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, JSONBody
 
-from node.api.messages.motions.effect_sentences import format_question
-from node.api.messages.motions.effect_wording import word_line
-from node.api.messages.status import describe_progress
-from node.api.queries.federation.matter_motions import MatterDraft, draft_matter_motion, list_matter_motions
-from node.api.queries.federation.matters import (
+from node.views.messages.motions.effect_sentences import format_question
+from node.views.messages.motions.effect_wording import word_line
+from node.views.messages.status import describe_progress
+from node.views.queries.federation.matter_motions import MatterDraft, draft_matter_motion, list_matter_motions
+from node.views.queries.federation.matters import (
     MatterPeriod,
     group_seats_by_matter,
     group_texts_by_matter,
@@ -19,7 +19,7 @@ from node.api.queries.federation.matters import (
     list_bound_councils,
     list_matter_periods,
 )
-from node.api.queries.federation.seats import is_common_council
+from node.views.queries.federation.seats import is_common_council
 from node.web.components.federation.matters import MAX_NAMES, describe_texts
 from node.web.components.tellers.tellers import describe_parent_silence
 from node.web.rendering import get_reader, render_page

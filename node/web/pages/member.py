@@ -8,13 +8,13 @@ from typing import Final, NamedTuple
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.messages.discussion.attachments import signed_at
-from node.api.messages.members.contact_details import find_contact_details
-from node.api.messages.motions.effect_wording import word_effect
-from node.api.messages.motions.motion_details import list_motion_consequences, preview_assent_count
-from node.api.messages.phrases import format_task
-from node.api.queries import councils
-from node.api.queries.members.member_activity import Contribution, list_contributions
+from node.views.messages.discussion.attachments import signed_at
+from node.views.messages.members.contact_details import find_contact_details
+from node.views.messages.motions.effect_wording import word_effect
+from node.views.messages.motions.motion_details import list_motion_consequences, preview_assent_count
+from node.views.messages.phrases import format_task
+from node.views.queries import councils
+from node.views.queries.members.member_activity import Contribution, list_contributions
 from node.web.pages.motion import list_side_effects
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency

@@ -6,16 +6,16 @@ from litestar import Response, get
 from litestar.params import FromQuery
 from msgspec.structs import replace
 
-from node.api.messages.federation.parent_council import describe_delegate
-from node.api.messages.phrases import format_task
-from node.api.messages.reader_context import capitalize
-from node.api.queries import councils
-from node.api.queries.federation.mandates import list_mandates
-from node.api.queries.federation.reviews import list_reviews, only_reviews
-from node.api.queries.federation.seats import is_common_council, list_parents
-from node.api.queries.federation.unheard_seats import list_unbelieving_parents
-from node.api.schemas import MemberAnswer
-from node.home.backup_reminder import find_last_copy_time
+from node.engine.home.backup_reminder import find_last_copy_time
+from node.views.messages.federation.parent_council import describe_delegate
+from node.views.messages.phrases import format_task
+from node.views.messages.reader_context import capitalize
+from node.views.queries import councils
+from node.views.queries.federation.mandates import list_mandates
+from node.views.queries.federation.reviews import list_reviews, only_reviews
+from node.views.queries.federation.seats import is_common_council, list_parents
+from node.views.queries.federation.unheard_seats import list_unbelieving_parents
+from node.views.schemas import MemberAnswer
 from node.web import hooks
 from node.web.components.federation.parting import Parting, build_parting
 from node.web.components.members.applicants import list_applicants

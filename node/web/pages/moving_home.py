@@ -6,12 +6,12 @@ from litestar import Response, get, post
 from litestar.params import FromQuery, JSONBody
 from msgspec import Struct, json
 
-from node.api.messages.tellers.tellers import describe_handover
-from node.api.queries.ballots.ballots import find_ballot_title
-from node.api.queries.councils import list_invitation_addresses
-from node.api.queries.group_moves import get_groups_status, list_open_votes, save_planned_move
-from node.councils.continuation import find_predecessor
+from node.engine.councils.continuation import find_predecessor
 from node.errors import Refused
+from node.views.messages.tellers.tellers import describe_handover
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.councils import list_invitation_addresses
+from node.views.queries.group_moves import get_groups_status, list_open_votes, save_planned_move
 from node.web.components.tellers.tellers import TellerOffer, is_handover_to
 from node.web.council_move import HomeComputer, MovingCouncil, find_replacement, format_move_text, parse_move_text
 from node.web.rendering import render_page

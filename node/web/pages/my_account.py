@@ -6,14 +6,14 @@ from typing import Final, NamedTuple
 from litestar import Response, get
 from litestar.params import FromQuery
 
-from node.api.messages.members.contact_details import find_contact_details
-from node.api.messages.motions.effect_wording import word_line
-from node.api.messages.operations import own_action_text
-from node.api.queries.federation.mandates import get_delegate_name, list_seat_delegates
-from node.api.queries.members.signed_operations import build_signed_operations
-from node.api.queries.motions.redundant_actions import list_absent_members
-from node.api.schemas import PersonAnswer
-from node.api.schemas.news import DeedAnswer
+from node.views.messages.members.contact_details import find_contact_details
+from node.views.messages.motions.effect_wording import word_line
+from node.views.messages.operations import own_action_text
+from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.queries.members.signed_operations import build_signed_operations
+from node.views.queries.motions.redundant_actions import list_absent_members
+from node.views.schemas import PersonAnswer
+from node.views.schemas.news import DeedAnswer
 from node.web.auth.key_export import find_export_command
 from node.web.components.members.waiting_phone import describe_unconfirmed
 from node.web.notifications.email_delivery import Mailbox

@@ -7,10 +7,10 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromQuery, JSONBody
 
-from node.api.queries.councils import count_voters
 from node.errors import Refused
-from node.parsing.pledges import build_pledge_question
-from node.parsing.whole_amounts import parse_needs, parse_whole_amount
+from node.formats.parsing.pledges import build_pledge_question
+from node.formats.parsing.whole_amounts import parse_needs, parse_whole_amount
+from node.views.queries.councils import count_voters
 from node.web.components.ballots.pledge_rounds import build_follow_up, build_own_share
 from node.web.components.ballots.secret_votes import SecrecyOptions, get_secrecy_options
 from node.web.error_messages import describe_refusal

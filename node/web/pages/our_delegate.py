@@ -7,11 +7,14 @@ from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 from litestar.response import Redirect
 
-from node.api.queries.ballots.ballot_drafts import build_ballot_draft
-from node.api.queries.councils import count_voters
-from node.api.queries.federation.federation_questions import list_federation_questions
-from node.api.queries.federation.lost_delegate_keys import is_delegate_key_lost
-from node.api.queries.federation.mandate_renewal import (
+from node.engine.councils.representation import limit_mandate_end
+from node.errors import Refused
+from node.support.reading_pass import MAX_PASS_BYTES, parse_pass
+from node.views.queries.ballots.ballot_drafts import build_ballot_draft
+from node.views.queries.councils import count_voters
+from node.views.queries.federation.federation_questions import list_federation_questions
+from node.views.queries.federation.lost_delegate_keys import is_delegate_key_lost
+from node.views.queries.federation.mandate_renewal import (
     Term,
     describe_dependent_mandates,
     find_mandate_ballot,
@@ -23,16 +26,13 @@ from node.api.queries.federation.mandate_renewal import (
     plan_term,
     select_substitutes,
 )
-from node.api.queries.federation.mandates import MANDATE_WARNING_MS, list_delegates, list_retired_keys
-from node.api.queries.federation.reading_passes import list_readings
-from node.api.queries.federation.seats import find_seat
-from node.api.queries.motions.motion_drafts import build_motion_plan
-from node.api.schemas import AgreeingAnswer
-from node.api.schemas.ballot_drafts import BallotAsked
-from node.api.schemas.mandates import MandateAnswer
-from node.councils.representation import limit_mandate_end
-from node.errors import Refused
-from node.support.reading_pass import MAX_PASS_BYTES, parse_pass
+from node.views.queries.federation.mandates import MANDATE_WARNING_MS, list_delegates, list_retired_keys
+from node.views.queries.federation.reading_passes import list_readings
+from node.views.queries.federation.seats import find_seat
+from node.views.queries.motions.motion_drafts import build_motion_plan
+from node.views.schemas import AgreeingAnswer
+from node.views.schemas.ballot_drafts import BallotAsked
+from node.views.schemas.mandates import MandateAnswer
 from node.web.components.federation.federation_overview import find_upper_tier
 from node.web.components.federation.parent_council import (
     describe_missing_vote,

@@ -9,20 +9,20 @@ from typing import Final, NamedTuple
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.messages.ballots.shown_question import build_shown_question
-from node.api.messages.ballots.vote_counts import ANSWER_LABELS
-from node.api.messages.discussion.attachments import list_ballot_files
-from node.api.messages.motions.motion_details import describe_open_motion
-from node.api.pending.ballots import build_vote_requests
-from node.api.pending.inbox import list_inbox_items
-from node.api.pending.leaving import list_unsettled_items
-from node.api.queries.ballots import ballots
-from node.api.queries.ballots.ballot_states import is_open
-from node.api.queries.ballots.proxies import is_barred
-from node.api.queries.discussion.proposal_status import ProposalStatuses
-from node.api.schemas import FileAnswer
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.pending import TurnAnswer
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.ballots.vote_counts import ANSWER_LABELS
+from node.views.messages.discussion.attachments import list_ballot_files
+from node.views.messages.motions.motion_details import describe_open_motion
+from node.views.pending.ballots import build_vote_requests
+from node.views.pending.inbox import list_inbox_items
+from node.views.pending.leaving import list_unsettled_items
+from node.views.queries.ballots import ballots
+from node.views.queries.ballots.ballot_states import is_open
+from node.views.queries.ballots.proxies import is_barred
+from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.schemas import FileAnswer
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.pending import TurnAnswer
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
 from node.web.components.ballots.ballot_notes import find_assembly_path, list_ballot_notes
 from node.web.components.ballots.voted_texts import (

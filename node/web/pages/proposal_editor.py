@@ -7,14 +7,14 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 
-from node.api.messages.discussion.attachments import proposal_title
-from node.api.messages.discussion.current_text import find_base_version
-from node.api.queries.ballots.text_votes import find_overruling_warning
-from node.api.queries.councils import count_voters
-from node.api.queries.discussion.alternatives import carries_data, compute_wording_digest
-from node.api.queries.discussion.drafts import is_draft
-from node.api.queries.discussion.proposal_status import ProposalStatuses, map_proposed_matters
-from node.texts.paragraphs import normalize_line_breaks
+from node.formats.texts.paragraphs import normalize_line_breaks
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.discussion.current_text import find_base_version
+from node.views.queries.ballots.text_votes import find_overruling_warning
+from node.views.queries.councils import count_voters
+from node.views.queries.discussion.alternatives import carries_data, compute_wording_digest
+from node.views.queries.discussion.drafts import is_draft
+from node.views.queries.discussion.proposal_status import ProposalStatuses, map_proposed_matters
 from node.web.components.discussion.own_answer import format_ids
 from node.web.components.discussion.previews import (
     PreviewRequest,

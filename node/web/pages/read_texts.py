@@ -3,8 +3,8 @@
 from litestar import Response, post
 from litestar.params import FromPath
 
-from node.api.queries.discussion.text_changes import Basis
-from node.api.schemas import Accepted
+from node.views.queries.discussion.text_changes import Basis
+from node.views.schemas import Accepted
 from node.web.components.discussion.change import remember_version
 from node.web.visits import VisitDependency
 from protocol.ids import parse_operation_id

@@ -5,7 +5,7 @@ It shows the questions that our reviewer asks about our texts, and those that we
 
 from litestar import Response, get
 
-from node.api.queries.federation.reviews import list_reviews, only_reviews
+from node.views.queries.federation.reviews import list_reviews, only_reviews
 from node.web.rendering import render_page
 from node.web.visits import VisitDependency
 from protocol.ids import format_operation_id

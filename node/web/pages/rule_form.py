@@ -6,9 +6,9 @@ from litestar import Response, get
 from litestar.params import FromQuery
 from litestar.response import Redirect
 
-from node.api.messages.motions.charter_prices import describe_prices
-from node.councils.voters_decide import is_choice_suitable, let_voters_decide
-from node.i18n.english import gettext_noop
+from node.engine.councils.voters_decide import is_choice_suitable, let_voters_decide
+from node.formats.i18n.english import gettext_noop
+from node.views.messages.motions.charter_prices import describe_prices
 from node.web.components.first_evening import build_base_charter
 from node.web.components.motions.rule_controls import RuleForm, read_number
 from node.web.components.motions.rule_edits import set_rule

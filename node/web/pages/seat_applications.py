@@ -11,18 +11,18 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
-from node.api.messages.federation.majorities import describe_newcomer
-from node.api.messages.reach import has_failed_check
-from node.api.queries.federation.federation_start import can_start, map_applicant_codes
-from node.api.queries.federation.seats import list_applications, list_missing_rules
-from node.api.queries.motions.motion_drafts import build_motion_plan
-from node.api.queries.node_key_proofs import build_application_file
-from node.api.queries.peers import build_reach
-from node.api.schemas.seats import ApplicationReceipt
-from node.councils.continuation import find_predecessor
-from node.federation.seat_applications import keep_application, verify_application
-from node.serialization.seat_application import read_application
+from node.engine.councils.continuation import find_predecessor
+from node.engine.federation.seat_applications import keep_application, verify_application
+from node.engine.serialization.seat_application import read_application
 from node.support.peer_addresses import is_local_only
+from node.views.messages.federation.majorities import describe_newcomer
+from node.views.messages.reach import has_failed_check
+from node.views.queries.federation.federation_start import can_start, map_applicant_codes
+from node.views.queries.federation.seats import list_applications, list_missing_rules
+from node.views.queries.motions.motion_drafts import build_motion_plan
+from node.views.queries.node_key_proofs import build_application_file
+from node.views.queries.peers import build_reach
+from node.views.schemas.seats import ApplicationReceipt
 from node.web.components.federation.commune_invitation import build_council_address, format_invitation, quotes_texts
 from node.web.components.federation.parent_membership import can_leave_to_communes, find_unused_seat
 from node.web.components.federation.start_overview import build_start_overview, is_joining

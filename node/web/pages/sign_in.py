@@ -11,14 +11,14 @@ from litestar import Response, get
 from litestar.params import FromQuery
 from litestar.response import Redirect
 
-from node.api.messages.motions.lone_quorum import describe_quorum_of_one
-from node.api.messages.motions.motion_details import preview_assent_count
-from node.api.messages.people import PeopleNames
-from node.api.queries import councils
-from node.api.queries.ballots.ballot_states import find_standing
-from node.api.queries.federation.seats import is_common_council
-from node.councils.founding_rules import is_founding_charter
-from node.councils.minimum_size import MAX_MEMBERS, MIN_MEMBERS, compute_minimum_size
+from node.engine.councils.founding_rules import is_founding_charter
+from node.engine.councils.minimum_size import MAX_MEMBERS, MIN_MEMBERS, compute_minimum_size
+from node.views.messages.motions.lone_quorum import describe_quorum_of_one
+from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.messages.people import PeopleNames
+from node.views.queries import councils
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.seats import is_common_council
 from node.web.admin.first_council import can_begin_council, describe_founding_prices, has_join_request
 from node.web.admin.founding_choices import find_founding_kinds, list_founding_sentences
 from node.web.admin.start_over import is_founder_alone

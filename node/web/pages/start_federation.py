@@ -3,10 +3,10 @@
 from litestar import post
 from litestar.params import JSONBody, RawBody
 
-from node.api.queries.federation.federation_start import plan_start
 from node.api.routes.federation_start import submit_start
-from node.api.schemas import Accepted
-from node.api.schemas.federation_start import StartPlan
+from node.views.queries.federation.federation_start import plan_start
+from node.views.schemas import Accepted
+from node.views.schemas.federation_start import StartPlan
 from node.web.operations import decode_batch
 from node.web.visits import VisitDependency
 from protocol.ids import parse_operation_id

@@ -3,10 +3,10 @@
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.messages.discussion.attachments import proposal_title
-from node.api.messages.reader_context import join_names
-from node.api.queries.discussion.discussions import get_writer
-from node.api.queries.discussion.talks import list_talk_proposals
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.reader_context import join_names
+from node.views.queries.discussion.discussions import get_writer
+from node.views.queries.discussion.talks import list_talk_proposals
 from node.web.components.discussion.discussion import build_discussion, list_message_ids
 from node.web.components.discussion.talks import build_talk_heading, get_talk
 from node.web.rendering import render_page

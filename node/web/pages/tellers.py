@@ -4,22 +4,22 @@ from typing import Any, NamedTuple
 
 from litestar import Response, get
 
-from node.api.messages.federation.referrals import needs_endorsement
-from node.api.messages.motions.motion_details import preview_assent_count
-from node.api.queries.ballots.ballots import find_ballot_title
-from node.api.queries.councils import count_voters
-from node.api.queries.group_moves import has_lost_its_server
-from node.api.queries.tellers.teller_alarm import describe_council_alarm, list_alarming_ballots
-from node.api.queries.tellers.teller_exchange import (
+from node.engine.federation.teller_offers import get_stays_on, list_member_offers
+from node.views.messages.federation.referrals import needs_endorsement
+from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.councils import count_voters
+from node.views.queries.group_moves import has_lost_its_server
+from node.views.queries.tellers.teller_alarm import describe_council_alarm, list_alarming_ballots
+from node.views.queries.tellers.teller_exchange import (
     describe_exchange,
     find_change_motion,
     plan_own_change,
     plan_sole_teller,
     plan_teller_exchange,
 )
-from node.api.queries.tellers.teller_replacements import find_reappointment
-from node.api.queries.tellers.teller_silence import find_silence_start
-from node.federation.teller_offers import get_stays_on, list_member_offers
+from node.views.queries.tellers.teller_replacements import find_reappointment
+from node.views.queries.tellers.teller_silence import find_silence_start
 from node.web.components.tellers.teller_offers import list_shown_offers
 from node.web.components.tellers.tellers import (
     can_become_teller,

@@ -5,12 +5,12 @@ from typing import NamedTuple
 
 from litestar import Response, get
 
-from node.api.messages.federation.referrals import needs_endorsement
-from node.api.messages.phrases import format_epoch_code
-from node.api.queries.federation.federation_margin import assess_federation
-from node.api.queries.federation.federation_warnings import list_federations
-from node.api.queries.federation.seat_repair import build_repair, describe_split
-from node.api.queries.federation.unheard_seats import (
+from node.views.messages.federation.referrals import needs_endorsement
+from node.views.messages.phrases import format_epoch_code
+from node.views.queries.federation.federation_margin import assess_federation
+from node.views.queries.federation.federation_warnings import list_federations
+from node.views.queries.federation.seat_repair import build_repair, describe_split
+from node.views.queries.federation.unheard_seats import (
     is_reported,
     is_split,
     list_believable_epochs,

@@ -4,8 +4,8 @@ import msgspec
 from litestar import post
 from litestar.params import FromPath
 
-from node.api.queries.federation.upward_proposals import build_upward_plan
-from node.api.schemas.upward_proposals import UpwardPlanAnswer
+from node.views.queries.federation.upward_proposals import build_upward_plan
+from node.views.schemas.upward_proposals import UpwardPlanAnswer
 from node.web.visits import AccessDenied, VisitDependency
 from protocol.ids import parse_operation_id
 

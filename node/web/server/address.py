@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from node.engine.home.config import Config
 from node.errors import Refused
-from node.home.config import Config
 
 _CERTIFICATE_FILE: Final = "certificate.pem"
 _KEY_FILE: Final = "certificate.key"

@@ -8,13 +8,13 @@ from typing import Final
 
 import trio
 
-from node.api.messages.ballots.paper_votes import is_paper_vote_comment
-from node.api.messages.discussion.attachments import proposal_title
-from node.api.pending.registry import list_pending_items
-from node.api.queries import hooks
-from node.api.queries.cache import warm_caches
-from node.api.queries.discussion.text_changes import compare_versions
-from node.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.ballots.paper_votes import is_paper_vote_comment
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.pending.registry import list_pending_items
+from node.views.queries import hooks
+from node.views.queries.cache import warm_caches
+from node.views.queries.discussion.text_changes import compare_versions
 from node.web.search_index import SearchIndex
 from protocol.council.council import Council
 

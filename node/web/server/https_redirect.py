@@ -7,7 +7,7 @@ answered.
 import re
 from html import escape
 
-from node.i18n.languages import load_language, parse_accept_language
+from node.formats.i18n.languages import load_language, parse_accept_language
 
 _LANGUAGE_HEADER = b"accept-language:"
 _REQUEST_LINE = re.compile(rb"(?:GET|HEAD) (/[!-~]*) HTTP/1\.[01]\r\n")

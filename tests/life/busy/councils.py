@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from typing import Final
 
-from node.councils.voters_decide import build_voters_terms
-from node.parsing.durations import DEFAULT_TERM_SECONDS
+from node.engine.councils.voters_decide import build_voters_terms
+from node.formats.parsing.durations import DEFAULT_TERM_SECONDS
 from protocol.council.charter import FEDERATION_NOTICE, Charter
 from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
 from protocol.council.teller_tasks.next_action import TellerTasks

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Any
 
-from node.councils.submission_result import Accepted
+from node.engine.councils.submission_result import Accepted
 from protocol.ids import parse_operation_id
 from tests.life.busy.councils import BusyCouncil, BusyFederation
 from tests.life.commune import MemoryService

@@ -10,7 +10,7 @@ from typing import Any, Final
 
 import cbor2
 
-from node.api.queries.federation.instructions import own_instruction
+from node.views.queries.federation.instructions import own_instruction
 from protocol.codec import decode
 from protocol.council.operations.kinds import Remove
 from protocol.ids import format_operation_id, parse_operation_id

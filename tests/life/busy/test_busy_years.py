@@ -6,8 +6,8 @@ import jinja2
 import pytest
 import trio
 
-from node.api.pending import unheard_seats
-from node.api.queries.federation.federation_margin import FederationMargin
+from node.views.pending import unheard_seats
+from node.views.queries.federation.federation_margin import FederationMargin
 from tests.life.busy.stories import play_story
 
 pytestmark = pytest.mark.slow

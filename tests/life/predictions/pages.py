@@ -5,7 +5,7 @@ from collections.abc import Collection
 from datetime import datetime
 from typing import Final
 
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
 from node.web.notifications.chat_messages import _build_first_message
 from node.web.notifications.chat_rooms import ChatRoom
 from node.web.notifications.chat_services import format_plain

@@ -17,7 +17,7 @@ import cli
 from node.api.app import build_application
 from node.api.server import open_listener, serve
 from node.api.token_auth import ensure_token
-from node.home.keystore import Keystore
+from node.engine.home.keystore import Keystore
 from tests.life.predictions.claims import Claim, mark_ends
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import CHEAP, PASSPHRASE

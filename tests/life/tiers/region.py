@@ -9,13 +9,13 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from node.api.messages.federation.waiting_details import word_question
-from node.api.queries.federation.report_exchange import ReportExchange, write_report
-from node.councils.submission_result import Accepted, AlreadyStored
-from node.councils.visitor_view import VisitorView
-from node.federation.endorsement_ballots import EndorsementBallots
-from node.home.keystore import NodeKeys
-from node.serialization.key_offers import CouncilAddress
+from node.engine.councils.submission_result import Accepted, AlreadyStored
+from node.engine.councils.visitor_view import VisitorView
+from node.engine.federation.endorsement_ballots import EndorsementBallots
+from node.engine.home.keystore import NodeKeys
+from node.engine.serialization.key_offers import CouncilAddress
+from node.views.messages.federation.waiting_details import word_question
+from node.views.queries.federation.report_exchange import ReportExchange, write_report
 from protocol.council.voting.ballot import Ballot
 from tests.attacks.councils import leave
 from tests.life.busy.phones import sign, sign_motion

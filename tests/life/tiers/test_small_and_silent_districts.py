@@ -6,9 +6,9 @@ from typing import get_args, get_type_hints
 
 import pytest
 
-from node.api.pending.inbox import list_inbox_items
-from node.api.queries.federation.federation_warnings import build_federation_margins
-from node.api.schemas.federation_margin import FederationObstacle
+from node.views.pending.inbox import list_inbox_items
+from node.views.queries.federation.federation_warnings import build_federation_margins
+from node.views.schemas.federation_margin import FederationObstacle
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.tiers.region import Region, build_instruction, open_region

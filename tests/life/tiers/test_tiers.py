@@ -3,8 +3,8 @@
 import pytest
 import trio
 
-from node.api.queries.federation import member_answers, upward_proposals
-from node.councils import reading_passes, relayed_words
+from node.engine.councils import reading_passes, relayed_words
+from node.views.queries.federation import member_answers, upward_proposals
 from node.web import visits
 from protocol.council.federation import seat_votes
 from tests.life.tiers.laws import LAWS

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from node.home.keystore import NodeKeys
+from node.engine.home.keystore import NodeKeys
 from tests.network.earlier_releases import ROOT, WITHOUT_VOTE_RETRIES, extract_release, preload_release
 from tests.pages.co_op.fixture import CoOp
 from tests.pages.large_council import Computer

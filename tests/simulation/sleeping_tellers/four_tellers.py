@@ -12,7 +12,7 @@ from random import Random
 from statistics import median
 from typing import NamedTuple
 
-from node.api.queries.ballots.voting_time import risks_lapse
+from node.views.queries.ballots.voting_time import risks_lapse
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
 from tests.support.councils.council_replicas import Program

@@ -2,7 +2,7 @@
 
 from msgspec.structs import replace
 
-from node.serialization.log_export import LogHead, pack_log
+from node.engine.serialization.log_export import LogHead, pack_log
 from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.federation.trace_legs import build_first_leg
 from protocol.council.voting.certificate import build_certificate

@@ -2,8 +2,8 @@
 
 from types import SimpleNamespace
 
-from node.api.queries.ballots.ballots import build_vote_draft
 from node.errors import Refused
+from node.views.queries.ballots.ballots import build_vote_draft
 from protocol.ids import parse_operation_id
 from tests.life.commune import MemoryService
 

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from random import Random
 
-from node.councils.state_cache import pack_state, unpack_state
+from node.engine.councils.state_cache import pack_state, unpack_state
 from protocol.council.council import Council
 from protocol.log.operation import Envelope
 from tests.support.councils.operation_delivery import build_replica, comparable_state

@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from typing import Any
 
-from node.councils.founding_rules import create_founding_charter
-from node.councils.minimum_size import compute_minimum_size
+from node.engine.councils.founding_rules import create_founding_charter
+from node.engine.councils.minimum_size import compute_minimum_size
 from protocol.council.charter import NEWEST_RULES, Charter, create_charter
 from protocol.council.teller_tasks.early_close import may_end_early
 from protocol.council.teller_tasks.next_action import TellerTasks

@@ -2,7 +2,7 @@
 
 from typing import Any, Final
 
-from node.api.queries.federation.matters import is_bound_by
+from node.views.queries.federation.matters import is_bound_by
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import QuorumWorld
 from tests.support.councils.small_councils import Person, Teller, World, seed, template_charter

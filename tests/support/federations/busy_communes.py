@@ -4,9 +4,9 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from node.api.messages.federation.answer_title import ANSWER_TITLE
-from node.api.queries.federation.answer_ballots import compute_answer_deadline
-from node.councils.voters_decide import build_voters_terms
+from node.engine.councils.voters_decide import build_voters_terms
+from node.views.messages.federation.answer_title import ANSWER_TITLE
+from node.views.queries.federation.answer_ballots import compute_answer_deadline
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness, build_setup_charter

@@ -5,11 +5,11 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from node.api.queries.federation.federation_start import plan_start
 from node.api.routes.federation_start import submit_start
-from node.federation.seat_applications import verify_application
-from node.home.keystore import NodeKeys
-from node.serialization.seat_application import pack_application
+from node.engine.federation.seat_applications import verify_application
+from node.engine.home.keystore import NodeKeys
+from node.engine.serialization.seat_application import pack_application
+from node.views.queries.federation.federation_start import plan_start
 from protocol.codec import decode
 from protocol.council.charter import NEWEST_RULES, create_charter
 from protocol.council.federation.epochs_to_carry import build_seat_application

@@ -2,9 +2,9 @@
 
 from functools import partial
 
-from node.api.queries.federation.reading_passes import list_readings
 from node.support.reading_pass import create_pass
 from node.testing import settled
+from node.views.queries.federation.reading_passes import list_readings
 from protocol.keys import derive_public_key, sign
 from tests.support.federations.towers import DAY
 

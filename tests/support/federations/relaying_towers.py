@@ -8,11 +8,11 @@ import trio
 import trio.testing
 from msgspec import to_builtins
 
-from node.api.messages.federation.waiting_details import word_question
-from node.councils.council_service import CouncilService
-from node.federation.endorsement_ballots import EndorsementBallots
-from node.storage.store import Store
-from node.tellers.relayed_questions import check_relay
+from node.engine.councils.council_service import CouncilService
+from node.engine.federation.endorsement_ballots import EndorsementBallots
+from node.engine.storage.store import Store
+from node.engine.tellers.relayed_questions import check_relay
+from node.views.messages.federation.waiting_details import word_question
 from protocol.council.operations.seats import Instruct
 from tests.support.councils.small_councils import attachment, wire
 from tests.support.federations.towers import DAY, build_tower, set_clocks

@@ -4,9 +4,9 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from node.api.queries.federation.result_reports import ReportedResult, TextAbove
-from node.api.schemas.ballots import CandidateLine, GivenLine, ResultLine
-from node.api.schemas.news import TextOutcome
+from node.views.queries.federation.result_reports import ReportedResult, TextAbove
+from node.views.schemas.ballots import CandidateLine, GivenLine, ResultLine
+from node.views.schemas.news import TextOutcome
 from protocol.ids import format_operation_id
 
 _HEADING: Final[dict[str, Any]] = {

@@ -22,7 +22,16 @@ from node.support.gc_pause import paused_gc
 
 __all__ = ["CoverageTracker", "summarize_coverage"]
 
-_PACKAGES = ("council", "counting", "documents", "light_client", "log", "parsing", "secret_ballots", "tellers")
+_PACKAGES = (
+    "council",
+    "counting",
+    "formats/documents",
+    "formats/parsing",
+    "light_client",
+    "log",
+    "secret_ballots",
+    "tellers",
+)
 _MODULES = ("codec", "errors", "ids", "keys", "old_module_paths", "text", "vector_files", "vectors")
 MEASURED = (
     "tests/attacks/",

@@ -8,7 +8,7 @@ from pathlib import Path
 from folkmoot import Person
 from folkmoot.testing import people
 
-from node.demo.village import Home
+from node.runtime.demo.village import Home
 
 EXAMPLES = Path(__file__).parents[3] / "docs" / "examples"
 QUICK = {"durations": {"notice": 0, "discussion": 0, "grace": 1}, "size": {"min": 1, "reason": "a test"}}

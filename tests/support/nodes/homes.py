@@ -16,12 +16,12 @@ import trio
 
 import cli
 from node.client import Client
-from node.councils.council_service import CouncilService
-from node.councils.submission_result import Accepted
-from node.home.config import Config
-from node.home.keystore import HashingCost, Keystore, NodeKeys
-from node.run import Node, read_clock, serve
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.submission_result import Accepted
+from node.engine.home.config import Config
+from node.engine.home.keystore import HashingCost, Keystore, NodeKeys
+from node.engine.storage.store import Store
+from node.runtime.run import Node, read_clock, serve
 from node.testing import LOOPBACK, QUICK, give_keys
 from protocol.keys import derive_public_key
 from tests.support.councils.small_councils import World

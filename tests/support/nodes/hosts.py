@@ -13,10 +13,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from node.councils.council_service import CouncilService
-from node.demo.village import free_ports
-from node.hosting.room_registry import RoomRegistry
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.storage.store import Store
+from node.runtime.demo.village import free_ports
+from node.runtime.hosting.room_registry import RoomRegistry
 from node.support import private_files
 from node.support.tls import create_unverified_context
 from node.testing import node_at

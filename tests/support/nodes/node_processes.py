@@ -15,11 +15,11 @@ from typing import TYPE_CHECKING, Any
 
 import trio
 
-from node.councils.council_service import CouncilService
-from node.councils.submission_result import Accepted
-from node.home.config import load_config
-from node.home.keystore import NodeKeys
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.submission_result import Accepted
+from node.engine.home.config import load_config
+from node.engine.home.keystore import NodeKeys
+from node.engine.storage.store import Store
 from node.testing import give_keys
 from protocol.ids import OperationId, format_operation_id, parse_operation_id
 from protocol.log.operation import Draft

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from node.api.pending.inbox import list_inbox_items
-from node.api.queries.discussion.proposals import build_proposal_answer
+from node.views.pending.inbox import list_inbox_items
+from node.views.queries.discussion.proposals import build_proposal_answer
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership

@@ -11,12 +11,12 @@ from pathlib import Path
 from secrets import token_bytes
 from typing import Any, NamedTuple
 
-from node.api.schemas.hall import HallAnswer
 from node.client import Client
-from node.demo.village import free_ports
-from node.home.config import Config
-from node.home.keystore import NodeKeys
-from node.storage.store import Store
+from node.engine.home.config import Config
+from node.engine.home.keystore import NodeKeys
+from node.engine.storage.store import Store
+from node.runtime.demo.village import free_ports
+from node.views.schemas.hall import HallAnswer
 from protocol.codec import decode, encode
 from protocol.ids import format_did_key
 from protocol.keys import SESSION_DOMAIN, sign

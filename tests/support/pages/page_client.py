@@ -9,10 +9,10 @@ from typing import Any
 
 import trio
 
-from node.api.context import NodeContext
 from node.api.token_auth import Application
-from node.home.keystore import NodeKeys
-from node.run import Node
+from node.engine.context import NodeContext
+from node.engine.home.keystore import NodeKeys
+from node.runtime.run import Node
 from node.testing import node_at
 from node.web.app import build_application
 from node.web.auth.sign_in_links import SignInLinks

@@ -13,8 +13,8 @@ from uuid import uuid4
 
 import msgspec
 
-from node.i18n.languages import load_language
-from node.i18n.script_texts import build_words_script, list_script_texts
+from node.formats.i18n.languages import load_language
+from node.formats.i18n.script_texts import build_words_script, list_script_texts
 from node.web import static_files
 from node.web.log_copies import CopyRequest, build_copy_reply
 from node.web.server.script_bundle import bundle_script

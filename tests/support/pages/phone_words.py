@@ -8,8 +8,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from node.i18n.languages import load_language
-from node.i18n.script_texts import build_words_script, list_script_texts
+from node.formats.i18n.languages import load_language
+from node.formats.i18n.script_texts import build_words_script, list_script_texts
 from node.web.server.script_bundle import bundle_script
 from node.web.static_files import load_scripts
 from protocol.ids import format_operation_id

@@ -8,8 +8,8 @@ from typing import Any
 
 import trio
 
-from node.demo.hosted_phone import HostedPhone
-from node.demo.people import Neighbour
+from node.runtime.demo.hosted_phone import HostedPhone
+from node.runtime.demo.people import Neighbour
 from protocol.codec import decode, encode
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.epoch.signatures import sign_replacement

@@ -13,7 +13,7 @@ from node.features.accounts.amounts import (
     list_currencies,
     parse_amount,
 )
-from node.i18n.languages import list_languages, load_language
+from node.formats.i18n.languages import list_languages, load_language
 from protocol.council.units import get_decimal_places
 from tests.support.harness.table_tests import for_each_row
 

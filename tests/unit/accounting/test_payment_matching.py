@@ -1,9 +1,9 @@
 import pytest
 
 from node.features.accounts.payment_matching import BankEntry, CounterAccount, MatchedPayment, match_payments
-from node.file_formats.accounts.bank_file import mark_payments
-from node.file_formats.accounts.bank_statement import Payment
-from node.file_formats.spreadsheets.word_matching import normalize_words
+from node.formats.file_formats.accounts.bank_file import mark_payments
+from node.formats.file_formats.accounts.bank_statement import Payment
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from tests.support.harness.table_tests import for_each_row
 
 FLAT, ATTIC, HOUSE = (

@@ -2,11 +2,11 @@
 
 import pytest
 
-from node.api.messages.status import Reader
-from node.api.pending.inbox import list_votes_to_cast
-from node.api.queries.ballots.ballot_warnings import describe_reversal
-from node.api.queries.ballots.ballots import build_ballot_answer
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.status import Reader
+from node.views.pending.inbox import list_votes_to_cast
+from node.views.queries.ballots.ballot_warnings import describe_reversal
+from node.views.queries.ballots.ballots import build_ballot_answer
 from node.web.notifications.email_digests import _format_item
 from node.web.notifications.push_messages import build_push_message
 from protocol.ids import format_operation_id

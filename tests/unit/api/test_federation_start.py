@@ -4,15 +4,15 @@ from itertools import permutations
 
 import pytest
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.councils import build_council_answer
-from node.api.queries.federation.applicant_codes import find_own_code
-from node.api.queries.federation.federation_start import can_start
-from node.api.queries.federation.founder_decisions import list_lone_decisions
-from node.api.queries.tellers.teller_exchange import build_exchange_answer
 from node.client.federation_start import check_start_plan
 from node.errors import Refused
-from node.maintenance.council_doctor import examine_stray_tellers
+from node.runtime.maintenance.council_doctor import examine_stray_tellers
+from node.views.messages.people import PeopleNames
+from node.views.queries.councils import build_council_answer
+from node.views.queries.federation.applicant_codes import find_own_code
+from node.views.queries.federation.federation_start import can_start
+from node.views.queries.federation.founder_decisions import list_lone_decisions
+from node.views.queries.tellers.teller_exchange import build_exchange_answer
 from node.web.components.tellers.tellers import list_teller_status
 from tests.attacks.councils import new_tellers
 from tests.support.councils.real_charters import build_adoption

@@ -17,18 +17,18 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.api.schemas import Accepted, CouncilAnswer, DraftAnswer, DraftAsked, NodeAnswer, OperationAnswer, Outcome
-from node.api.schemas.events import EVENTS
-from node.api.schemas.hall import HallAnswer
-from node.api.schemas.maintenance import HeadsAnswer
 from node.api.server import HOST, open_listener
 from node.api.token_auth import ensure_token, read_token
 from node.client import Client, Event
-from node.councils.event_feed import Subscription
-from node.demo.village import free_ports
+from node.engine.councils.event_feed import Subscription
+from node.engine.home.config import Config
+from node.engine.serialization.invitation_ticket import parse_ticket
 from node.errors import Refused
-from node.home.config import Config
-from node.serialization.invitation_ticket import parse_ticket
+from node.runtime.demo.village import free_ports
+from node.views.schemas import Accepted, CouncilAnswer, DraftAnswer, DraftAsked, NodeAnswer, OperationAnswer, Outcome
+from node.views.schemas.events import EVENTS
+from node.views.schemas.hall import HallAnswer
+from node.views.schemas.maintenance import HeadsAnswer
 from protocol.codec import encode
 from protocol.council.operations.kinds import node_message
 from protocol.ids import format_did_key, format_node_key, format_operation_id, parse_operation_id
@@ -309,7 +309,7 @@ class Member:
 
 @pytest.fixture(scope="module")
 def ana(here: RunningNode, council: str) -> Member:
-    from node.home.keystore import Keystore
+    from node.engine.home.keystore import Keystore
 
     opened = Keystore(here.home.config.keys_dir).unlock("ana", PASSPHRASE.encode())
     return Member(here.home.client(), council, opened.device_seed)

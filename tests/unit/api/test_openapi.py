@@ -11,9 +11,9 @@ from random import Random
 
 import pytest
 
-from node.api.schemas import MemberAnswer, NodeAnswer, OperationAnswer, Outcome
-from node.api.schemas.maintenance import BundleTaken
 from node.api.token_auth import read_token
+from node.views.schemas import MemberAnswer, NodeAnswer, OperationAnswer, Outcome
+from node.views.schemas.maintenance import BundleTaken
 from protocol.codec import encode
 from tests.support.nodes.api_requests import Api
 from tests.support.nodes.homes import Home, RunningNode, run_in_thread

@@ -11,9 +11,9 @@ import pytest
 
 from node.api.app import build_application
 from node.api.routes import log
-from node.councils.program_limits import limit_program
-from node.councils.scheduled_returns import list_scheduled_returns
-from node.home.start_record import RESTORE_FACT
+from node.engine.councils.program_limits import limit_program
+from node.engine.councils.scheduled_returns import list_scheduled_returns
+from node.engine.home.start_record import RESTORE_FACT
 from node.web.admin.founding_draft import build_founding_body
 from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES
@@ -129,7 +129,7 @@ async def test_every_route_refuses_the_same_operations(hall: PageClient, rule: s
 def test_no_route_takes_operations_without_the_checks() -> None:
     """Find the routes in the source, so that a new one cannot be forgotten."""
     checks, takers = {"submit_signed", "submit_from_browser", "check_signed"}, []
-    for path in (path for part in ("api", "web", "features") for path in (ROOT / "node" / part).rglob("*.py")):
+    for path in (path for part in ("views", "api", "web", "features") for path in (ROOT / "node" / part).rglob("*.py")):
         text = path.read_text()
         if path.stem.endswith("demo"):  # a client of the API
             continue

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.api.queries.motions.motion_drafts import build_motion_plan
+from node.views.queries.motions.motion_drafts import build_motion_plan
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.ids import format_operation_id

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.councils.council_service import CouncilService
-from node.home.keystore import Keystore
-from node.parsing.dates import today
-from node.run import read_clock
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.home.keystore import Keystore
+from node.engine.storage.store import Store
+from node.formats.parsing.dates import today
+from node.runtime.run import read_clock
 from protocol.ids import format_operation_id
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person

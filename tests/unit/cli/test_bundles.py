@@ -8,13 +8,13 @@ from types import SimpleNamespace
 import pytest
 from msgspec.structs import replace
 
-from node.api.schemas import Outcome
-from node.api.schemas.maintenance import BundleTaken
 from node.cli.terminal.formatting import now_ms
-from node.home.config import Config
-from node.run import lock_home
-from node.serialization.bundles import format_slip
+from node.engine.home.config import Config
+from node.engine.serialization.bundles import format_slip
+from node.runtime.run import lock_home
 from node.testing import give_keys
+from node.views.schemas import Outcome
+from node.views.schemas.maintenance import BundleTaken
 from protocol.codec import encode
 from protocol.ids import format_operation_id
 from protocol.log.bundle import Bundle, BundleHeader, pack_envelope, pack_header

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.api.schemas import Accepted, AwayAsked, MotionAnswer, NodeAnswer
 from node.client import Client
+from node.views.schemas import Accepted, AwayAsked, MotionAnswer, NodeAnswer
 from protocol.council.charter import NEWEST_RULES
 from tests.support.nodes.homes import PATIENCE, two_members
 

@@ -270,4 +270,9 @@ def test_the_command_loads_no_rules_until_it_counts() -> None:
     code = "import sys, node.features.count.command; print(*sys.modules)"
     done = subprocess.run([sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True)
     loaded = set(done.stdout.split())
-    assert not loaded & {"protocol.counting.rules", "node.file_formats.elections", "node.charts", "fractions"}
+    assert not loaded & {
+        "protocol.counting.rules",
+        "node.formats.file_formats.elections",
+        "node.formats.charts",
+        "fractions",
+    }

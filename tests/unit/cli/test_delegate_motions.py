@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.api.schemas.nodes import StaysOnAnswer
 from node.client import Client
+from node.views.schemas.nodes import StaysOnAnswer
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 
 WAIT = ("--wait", "--seconds", PATIENCE)

@@ -5,8 +5,8 @@ import re
 import pytest
 
 import cli
-from node.api.schemas.federation_state import QuestionProgress
 from node.cli.actions.federation.question_progress import format_stages
+from node.views.schemas.federation_state import QuestionProgress
 from tests.support.nodes.homes import PASSPHRASE, Home
 from tests.support.nodes.two_computers import WAIT, start_two_computers, wait_until
 from tests.unit.cli.test_terminal_width import open_screen

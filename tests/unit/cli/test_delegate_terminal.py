@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.api.schemas.votes import SecrecyAnswer
-from node.home.ssh_agent import format_fingerprint, list_identities
+from node.engine.home.ssh_agent import format_fingerprint, list_identities
+from node.views.schemas.votes import SecrecyAnswer
 from protocol.ids import parse_did_key
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.support.nodes.two_computers import WAIT, TwoComputers, start_two_computers, wait_until

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from node.api.schemas.hall import HallAnswer
-from node.home.keystore import Keystore
-from node.home.recovery_words import seed_to_words
+from node.engine.home.keystore import Keystore
+from node.engine.home.recovery_words import seed_to_words
+from node.views.schemas.hall import HallAnswer
 from tests.support.nodes.homes import (
     CHEAP,
     PASSPHRASE,

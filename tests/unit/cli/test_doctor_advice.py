@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from node.api.schemas import Outcome
-from node.api.schemas.maintenance import BundleTaken
-from node.home.config import Config
+from node.engine.home.config import Config
 from node.testing import give_keys
+from node.views.schemas import Outcome
+from node.views.schemas.maintenance import BundleTaken
 from protocol.codec import encode
 from protocol.council.epoch.signatures import pack_signatures, sign_replacement
 from protocol.council.operation_outcomes import InsertedOperation

@@ -7,9 +7,9 @@ import pytest
 import trio
 from folkmoot import Person
 
-from node.councils.council_service import CouncilService
-from node.home.keystore import Keystore
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.home.keystore import Keystore
+from node.engine.storage.store import Store
 from protocol.ids import format_operation_id
 from tests.support.councils.real_charters import HOUR
 from tests.support.federations.busy_communes import AskedCommunes

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from node.home.keystore import Keystore
+from node.engine.home.keystore import Keystore
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread, two_members
 
 WAIT = ("--wait", "--seconds", PATIENCE)

@@ -10,12 +10,12 @@ import click
 import msgspec
 import pytest
 
-from node.api.schemas.ballots import BallotAnswer
 from node.cli.terminal.recovery_input import read_person_seed
 from node.client.voting import read_answer
-from node.home.recovery_words import seed_to_words
-from node.parsing.ballot_question import describe_answer_format, parse_question
-from node.parsing.choice import list_ambiguous_numbers, read_choice
+from node.engine.home.recovery_words import seed_to_words
+from node.formats.parsing.ballot_question import describe_answer_format, parse_question
+from node.formats.parsing.choice import list_ambiguous_numbers, read_choice
+from node.views.schemas.ballots import BallotAnswer
 from tests.support.nodes.homes import PASSPHRASE, Home, run_in_thread
 from tests.support.nodes.two_computers import WAIT, wait_until
 from tests.walkthroughs.terminal import Step, Terminal

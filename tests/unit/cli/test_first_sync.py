@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.api.queries.councils import list_unsynced_councils
 from node.cli.actions.first_sync import wait_for_first_sync
-from node.home.keystore import NodeKeys
+from node.engine.home.keystore import NodeKeys
+from node.views.queries.councils import list_unsynced_councils
 from protocol.ids import format_operation_id
 from tests.life.stories import Start
 from tests.support.councils.small_councils import seed, wire

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from node.api.schemas.ballot_drafts import SHORT_NOTICE
+from node.views.schemas.ballot_drafts import SHORT_NOTICE
 from protocol.ids import format_node_key
 from tests.support.harness.clocks import Clock
 from tests.support.nodes.homes import PATIENCE, Home, admit_all, run_in_thread

@@ -3,7 +3,7 @@
 import pytest
 
 from node.cli.actions.members.invitation_reach import warn_if_local_only
-from node.serialization.invitation_ticket import select_addresses
+from node.engine.serialization.invitation_ticket import select_addresses
 
 HOME = ["/ip4/192.168.1.20/tcp/4747", "/ip4/127.0.0.1/tcp/4747"]
 

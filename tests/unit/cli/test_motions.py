@@ -533,7 +533,7 @@ def test_only_its_author_withdraws_a_proposal(hall: Hall) -> None:
 
 
 def test_a_device_is_enrolled_and_revoked(hall: Hall) -> None:
-    from node.home.keystore import Keystore
+    from node.engine.home.keystore import Keystore
     from tests.support.nodes.homes import CHEAP
 
     keystore = Keystore(hall.home.config.keys_dir, cost=CHEAP)
@@ -597,7 +597,7 @@ def test_a_member_proposes_her_own_new_key(hall: Hall) -> None:
 
 
 def test_another_member_can_enrol_a_device_but_not_its_node(hall: Hall) -> None:
-    from node.home.keystore import Keystore
+    from node.engine.home.keystore import Keystore
     from tests.support.nodes.homes import CHEAP
 
     keystore = Keystore(hall.home.config.keys_dir, cost=CHEAP)

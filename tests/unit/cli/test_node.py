@@ -15,11 +15,11 @@ from pathlib import Path
 
 import pytest
 
-from node.api.schemas import CouncilLine
 from node.api.server import open_listener
 from node.api.token_auth import ensure_token
 from node.client import process_of
-from node.storage.store import Store
+from node.engine.storage.store import Store
+from node.views.schemas import CouncilLine
 from tests.support.harness.child_processes import run_child
 from tests.support.harness.clocks import BLINK
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, SETTINGS, Home, RunningNode, run_in_thread
@@ -144,8 +144,8 @@ def test_another_homes_node_on_a_stale_port_is_not_mistaken_for_ours(here: Runni
 ELSEWHERE = """
 import subprocess, sys
 from pathlib import Path
-from node.home.config import Config
-from node.run import lock_home
+from node.engine.home.config import Config
+from node.runtime.run import lock_home
 
 with lock_home(config := Config(Path(sys.argv[1]))), subprocess.Popen(["cat"]) as stranger:
     config.lock_path.write_text(str(stranger.pid))

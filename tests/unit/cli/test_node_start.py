@@ -13,22 +13,22 @@ from typing import BinaryIO
 import pytest
 import trio
 
-from node import run
 from node.cli.actions.node_start import follow_start
 from node.client import connection, stop
-from node.councils.council_service import CouncilService
+from node.engine.councils.council_service import CouncilService
+from node.engine.home import start_progress
+from node.engine.home.config import Config
+from node.engine.home.keystore import NodeKeys
+from node.engine.home.start_progress import StartProgress, write_start_progress
+from node.engine.storage.store import Store
 from node.errors import Refused
-from node.home import start_progress
-from node.home.config import Config
-from node.home.keystore import NodeKeys
-from node.home.start_progress import StartProgress, write_start_progress
-from node.startup.home_lock import lock_home
-from node.storage.store import Store
+from node.runtime import run
+from node.runtime.startup.home_lock import lock_home
 from node.testing import give_keys
 from tests.support.councils.small_councils import World
 from tests.support.harness.child_processes import run_child
 from tests.support.nodes.homes import Home, run_in_thread
-from tests.unit.councils.test_replay_cache import write_comments
+from tests.unit.engine.councils.test_replay_cache import write_comments
 
 RESTART = "moot node stop"
 

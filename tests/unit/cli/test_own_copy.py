@@ -8,12 +8,12 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from node.api.queries.comparisons import compare_claims, list_own_councils
 from node.cli.actions.own_copy import list_claims
-from node.councils.council_service import CouncilService
-from node.home.keystore import Keystore, NodeKeys
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.home.keystore import Keystore, NodeKeys
+from node.engine.storage.store import Store
 from node.testing import give_keys
+from node.views.queries.comparisons import compare_claims, list_own_councils
 from protocol.council.voting.certificate import read_certificate
 from tests.support.assemblies.checked_files import SavingCouncil
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV

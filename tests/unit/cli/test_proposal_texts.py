@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from node.api.schemas import Outcome
 from node.cli.terminal.formatting import indent
+from node.views.schemas import Outcome
 from protocol.log.operation import Envelope
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal

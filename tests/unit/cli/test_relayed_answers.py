@@ -5,10 +5,10 @@ from contextlib import closing
 import pytest
 import trio
 
-from node.councils.council_service import CouncilService
-from node.home.keystore import Keystore
-from node.run import read_clock
-from node.storage.store import Store
+from node.engine.councils.council_service import CouncilService
+from node.engine.home.keystore import Keystore
+from node.engine.storage.store import Store
+from node.runtime.run import read_clock
 from protocol.ids import format_operation_id
 from tests.support.federations.relaying_towers import OLD_TITLE, TEXT, TITLE, AskingTower
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, run_in_thread

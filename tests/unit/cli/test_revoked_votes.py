@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from node.home.keystore import Keystore
+from node.engine.home.keystore import Keystore
 from tests.support.nodes.homes import CHEAP, PASSPHRASE
 from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
 

@@ -6,8 +6,8 @@ from unittest import mock
 
 import pytest
 
-from node.api.schemas.votes import SealingAnswer
 from node.client.signer import _seal_choice
+from node.views.schemas.votes import SealingAnswer
 from protocol.council.operations.ballots import CastBody
 from protocol.secret_ballots.elliptic_curve_group import multiply_base
 from tests.unit.cli.test_ballots import WAIT, Hall, found_mill

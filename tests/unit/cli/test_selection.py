@@ -9,12 +9,12 @@ from typing import Final
 import click
 import pytest
 
-from node.api.schemas import Resolved
-from node.api.schemas.people import PersonAnswer
-from node.api.schemas.seats import ApplicationAnswer, SeatsAnswer
 from node.cli.actions.federation.seats import pick_application
 from node.cli.terminal.selection import pick_operation
 from node.errors import Refused
+from node.views.schemas import Resolved
+from node.views.schemas.people import PersonAnswer
+from node.views.schemas.seats import ApplicationAnswer, SeatsAnswer
 from protocol.ids import format_operation_id
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
 

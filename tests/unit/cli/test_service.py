@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 
 from node.client import stop
-from node.home.config import Settings, load_config
-from node.maintenance.systemd import UNIT_NAME, Unit, is_systemd_running
+from node.engine.home.config import Settings, load_config
+from node.runtime.maintenance.systemd import UNIT_NAME, Unit, is_systemd_running
 from scripts.libraries import PINNED
 from tests.support.nodes.homes import Home
 from tests.warm_moot import PreloadedMoot

@@ -15,7 +15,7 @@ import pytest
 
 from node.cli.actions.offline_node import open_offline_node
 from node.cli.actions.stored_log import StoredLogClient
-from node.maintenance.systemd import UNIT_NAME, Unit
+from node.runtime.maintenance.systemd import UNIT_NAME, Unit
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 
@@ -154,8 +154,8 @@ def test_a_faulty_libsodium_reads_nothing(stopped, monkeypatch):
 
 READ_AND_DIE = """
 import os, pathlib, sys
-from node.home.config import load_config
-from node.home.snapshot import create_snapshot_folder, write_snapshot
+from node.engine.home.config import load_config
+from node.engine.home.snapshot import create_snapshot_folder, write_snapshot
 config = load_config(pathlib.Path(sys.argv[1]))
 with create_snapshot_folder(config) as folder:
     write_snapshot(config, load_config(pathlib.Path(folder)))

@@ -12,7 +12,6 @@ from pathlib import Path
 import pytest
 
 import cli
-from node.api.schemas import CouncilLine
 from node.cli.terminal.formatting import (
     indent,
     print_columns,
@@ -28,6 +27,7 @@ from node.cli.terminal.prompts import ask_yes_no
 from node.cli.terminal.selection import format_council_argument
 from node.support.manual import MANUAL
 from node.support.text_width import cut_text, measure_width, wrap_text
+from node.views.schemas import CouncilLine
 from protocol.ids import format_operation_id
 from tests.support.nodes.homes import PATIENCE, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal

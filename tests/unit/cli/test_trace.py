@@ -10,8 +10,8 @@ from xml.etree import ElementTree
 
 import pytest
 
-from node.api.schemas import Outcome
-from node.home.keystore import Keystore
+from node.engine.home.keystore import Keystore
+from node.views.schemas import Outcome
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from protocol.light_client.trace import TRACE_FORMAT, Trace
 from protocol.light_client.trace_leg import TraceLeg

@@ -7,8 +7,8 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from node.documents.certificate_file import to_json
-from node.serialization.log_export import LogHead, pack_log
+from node.engine.serialization.log_export import LogHead, pack_log
+from node.formats.documents.certificate_file import to_json
 from protocol.council import charter as charters
 from protocol.council.voting.certificate import build_certificate
 from tests.support.councils.small_councils import Person, World, small_charter

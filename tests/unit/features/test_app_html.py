@@ -10,7 +10,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.api.messages.people import PeopleNames
 from node.features.app import proposal_apps_queries, queries
 from node.features.app.app_html import (
     MAX_APP_BYTES,
@@ -21,6 +20,7 @@ from node.features.app.app_html import (
 )
 from node.features.app.changes_queries import get_app_changes
 from node.features.app.proposal_apps_queries import App, find_app, list_used_apps, load_app_html
+from node.views.messages.people import PeopleNames
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import PageClient, open_pages

@@ -15,8 +15,8 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from node.features.archive.queries import get_local_day
-from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from protocol.codec import encode
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ATTACHMENT

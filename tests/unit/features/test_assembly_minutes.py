@@ -6,9 +6,9 @@ from typing import NamedTuple
 
 import pytest
 
-from node.api.messages.reader_context import Reader
-from node.api.queries.motions.decisions import list_decisions
 from node.features.meeting.current_pending import build_current_point
+from node.views.messages.reader_context import Reader
+from node.views.queries.motions.decisions import list_decisions
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave
 from tests.pages.halls import admit_member

@@ -6,11 +6,11 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from node.api.messages.overview import describe_pending_item
-from node.api.messages.reader_context import Reader
-from node.api.pending.inbox import list_inbox_items
-from node.api.schemas.pending import TurnAnswer
-from node.i18n.languages import load_language
+from node.formats.i18n.languages import load_language
+from node.views.messages.overview import describe_pending_item
+from node.views.messages.reader_context import Reader
+from node.views.pending.inbox import list_inbox_items
+from node.views.schemas.pending import TurnAnswer
 from node.web.notifications import chat_messages, email_digests
 from node.web.notifications.chat_rooms import ChatRoom
 from protocol.ids import format_operation_id

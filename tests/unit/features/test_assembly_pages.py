@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from node.api.queries.ballots.ballot_results import build_ballot_result
-from node.api.queries.tellers.seals import compute_council_seal
 from node.features.assembly import queries
+from node.views.queries.ballots.ballot_results import build_ballot_result
+from node.views.queries.tellers.seals import compute_council_seal
 from protocol.codec import decode
 from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal

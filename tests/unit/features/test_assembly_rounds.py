@@ -7,13 +7,13 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from node.api.messages.people import short_key
-from node.api.pending.registry import list_pending_items
-from node.api.queries.ballots.ballot_states import is_open
-from node.api.queries.discussion.proposals import build_proposal_answer
-from node.api.queries.motions.assent_operations import build_assent_plan
 from node.cli.actions.discussion.proposals import check_not_reserved
 from node.errors import Refused
+from node.views.messages.people import short_key
+from node.views.pending.registry import list_pending_items
+from node.views.queries.ballots.ballot_states import is_open
+from node.views.queries.discussion.proposals import build_proposal_answer
+from node.views.queries.motions.assent_operations import build_assent_plan
 from protocol.codec import decode
 from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.assembly.elections import build_election_choice, build_election_terms

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.documents.charter_text import describe_assemblies
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from node.formats.documents.charter_text import describe_assemblies
 from protocol.codec import decode
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from tests.support.pages.page_client import open_pages

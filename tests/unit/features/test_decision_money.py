@@ -6,7 +6,6 @@ from pathlib import Path
 import pytest
 from msgspec import to_builtins
 
-from node.api.messages.people import PeopleNames
 from node.client.fields import read_body
 from node.errors import Refused
 from node.features.till.decision_queries import build_spending, list_overspending
@@ -17,8 +16,9 @@ from node.features.year.drafts_queries import draft_assignment, draft_request, l
 from node.features.year.duplicates_queries import list_duplicates
 from node.features.year.messages import format_report
 from node.features.year.queries import get_last_contributions, get_period_sums
-from node.file_formats.accounts.bank_statement import Payment, Statement
-from node.i18n.languages import load_language
+from node.formats.file_formats.accounts.bank_statement import Payment, Statement
+from node.formats.i18n.languages import load_language
+from node.views.messages.people import PeopleNames
 from protocol.ids import format_operation_id
 from tests.life.account_entries import _entry, yes
 from tests.life.bank_payments import put_right

@@ -7,9 +7,9 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.api.queries import group_moves
 from node.features.group import pages
 from node.features.group.queries import find_device_grant, list_own_requests
+from node.views.queries import group_moves
 from protocol.codec import decode, encode
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.operations.kinds import enrolment_message

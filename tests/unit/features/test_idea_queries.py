@@ -3,12 +3,12 @@
 from collections.abc import Iterable, Mapping
 from zoneinfo import ZoneInfo
 
-from node.api.messages.reader_context import Reader
-from node.api.pending.registry import list_pending_items
-from node.api.schemas import PersonAnswer
 from node.features.ideas import messages, queries
 from node.features.ideas.schemas import IdeaQuestionAnswer
-from node.i18n.languages import load_language
+from node.formats.i18n.languages import load_language
+from node.views.messages.reader_context import Reader
+from node.views.pending.registry import list_pending_items
+from node.views.schemas import PersonAnswer
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership
 from tests.life.commune import MemoryService

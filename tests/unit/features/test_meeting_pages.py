@@ -8,14 +8,14 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from node.api.messages.reader_context import Reader
-from node.api.pending.inbox import list_inbox_items
-from node.api.queries.motions.decisions import list_decisions
-from node.councils.visitor_view import VisitorView
+from node.engine.councils.visitor_view import VisitorView
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.current_pending import CurrentAgendaItem, build_current_point
 from node.features.meeting.room_registry import get_rooms
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.reader_context import Reader
+from node.views.pending.inbox import list_inbox_items
+from node.views.queries.motions.decisions import list_decisions
 from node.web.notifications.calendar_dates import list_calendar_events
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest

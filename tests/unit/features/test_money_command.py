@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from node.api.schemas import CouncilLine, MemberAnswer
 from node.cli.actions.signing import Signer
-from node.home.keystore import Keystore
+from node.engine.home.keystore import Keystore
+from node.views.schemas import CouncilLine, MemberAnswer
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, PATIENCE, Home, two_members
 from tests.unit.cli.test_ballots import found_mill
 

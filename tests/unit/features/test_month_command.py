@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.parsing.dates import day_start
+from node.formats.parsing.dates import day_start
 from tests.unit.cli.test_ballots import SECONDS, WAIT, found_mill
 
 

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from msgspec import to_builtins
 
-from node.parsing.pledges import build_pledge_question
+from node.formats.parsing.pledges import build_pledge_question
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import leave, membership

@@ -5,7 +5,7 @@ import pytest
 from node.features.plan.messages import write_plan_text
 from node.features.plan.postings_queries import PlanWords
 from node.features.plan.proposals_queries import has_totals
-from node.i18n.languages import list_languages, load_language
+from node.formats.i18n.languages import list_languages, load_language
 from protocol.ids import format_operation_id
 from tests.unit.features.test_plans import Planners
 from tests.unit.web.pages.test_higher_delegates import open_hall

@@ -6,7 +6,6 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.api.pending.inbox import list_inbox_items
 from node.errors import Refused
 from node.features.plan.amounts import parse_amount, read_written_amounts
 from node.features.plan.messages import describe_figures, export_plan
@@ -14,8 +13,9 @@ from node.features.plan.postings_queries import PlanWords
 from node.features.plan.queries import build_plan_answer, get_plan, list_plans
 from node.features.plan.schemas import PlanStepAsked
 from node.features.plan.steps_queries import draft_step
-from node.i18n.languages import list_languages, load_language
+from node.formats.i18n.languages import list_languages, load_language
 from node.testing import people
+from node.views.pending.inbox import list_inbox_items
 from protocol.council.operations.plans import MAX_TOTAL
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import leave, membership

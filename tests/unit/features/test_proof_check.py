@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from node.documents.certificate_file import to_json
-from node.parsing.pledges import build_pledge_question
+from node.formats.documents.certificate_file import to_json
+from node.formats.parsing.pledges import build_pledge_question
 from node.web.static_files import load_static_text
 from protocol.codec import decode, encode
 from protocol.council.assembly.assembly_file import AssemblyFile, build_assembly_file, verify_assembly

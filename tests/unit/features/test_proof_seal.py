@@ -6,7 +6,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from node.api.queries.tellers.seals import compute_council_seal
+from node.views.queries.tellers.seals import compute_council_seal
 from protocol.council.assembly.assembly_file import AssemblyFile, build_assembly_file
 from protocol.ids import format_did_key, format_operation_id
 from tests.support.assemblies.assembly_certificates import certify, make_lookup

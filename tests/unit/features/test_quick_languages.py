@@ -7,7 +7,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from node.i18n.languages import list_languages, load_language
+from node.formats.i18n.languages import list_languages, load_language
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft

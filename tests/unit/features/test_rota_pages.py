@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
 from node.web.notifications.calendar_dates import list_calendar_events
 from protocol.council.household.rota_draft import draft_rota
 from protocol.council.household.rota_lists import list_shifts

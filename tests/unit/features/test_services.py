@@ -7,8 +7,6 @@ from datetime import date, timedelta
 
 import pytest
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.federation.federation_state import find_progress
 from node.cli.actions.federation.question_progress import format_stages
 from node.errors import Refused
 from node.features.accounts.amounts import Money
@@ -17,8 +15,10 @@ from node.features.services.queries import find_allocation
 from node.features.services.renewal_queries import History, add_period, infer_period
 from node.features.services.schemas import ServiceAsked
 from node.features.services.terms import LABELS, Terms, format_terms, parse_terms
+from node.formats.texts.changes import compare_texts
 from node.testing import people
-from node.texts.changes import compare_texts
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.federation_state import find_progress
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.account_entries import _entry
 from tests.life.ballots import open_vote

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from node.features.signup.calendar import list_events
-from node.i18n.languages import load_language
+from node.formats.i18n.languages import load_language
 from protocol.ids import format_operation_id
 from tests.life.commune import DAY, Commune
 from tests.life.life_events import leave

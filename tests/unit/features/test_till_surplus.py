@@ -9,11 +9,11 @@ from urllib.parse import urlencode
 
 import pytest
 
-from node.api.messages.people import PeopleNames
 from node.cli.terminal.reader_language import terminal_reader
 from node.errors import Refused
 from node.features.till.surplus_queries import build_effort, draft_share, find_first_day
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
+from node.views.messages.people import PeopleNames
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id

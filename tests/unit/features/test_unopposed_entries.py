@@ -8,14 +8,14 @@ from pathlib import Path
 
 import pytest
 
-from node.api.messages.people import PeopleNames
-from node.api.pending.inbox import list_inbox_items
-from node.api.pending.registry import get_member_actions
 from node.features.money.queries import build_money
 from node.features.money.schemas import MoneyAnswer, PartAnswer
 from node.features.year.messages import format_report
 from node.features.year.queries import get_period_sums
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.people import PeopleNames
+from node.views.pending.inbox import list_inbox_items
+from node.views.pending.registry import get_member_actions
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import admit_member

@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from node.api.messages.people import PeopleNames
 from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.schemas import BankAnswer
 from node.features.year.bank_queries import compare_statement, list_account_names
 from node.features.year.routes import compare_bank_file
-from node.file_formats.accounts.bank_file import mark_payments, read_bank_file
-from node.file_formats.spreadsheets.messages import ERROR_TEXTS, describe_file_error
-from node.i18n.languages import load_language
+from node.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
+from node.formats.file_formats.spreadsheets.messages import ERROR_TEXTS, describe_file_error
+from node.formats.i18n.languages import load_language
+from node.views.messages.people import PeopleNames
 from protocol.codec import encode
 from protocol.errors import Malformed
 from tests.pages.halls import admit_member
@@ -105,7 +105,7 @@ async def test_an_undone_entry_suggests_no_currency_or_account(tmp_path: Path, u
 def test_every_file_error_has_a_message_for_the_pages() -> None:
     sources = [
         path.read_text()
-        for folder in ("features/accounts", "file_formats/accounts", "file_formats/spreadsheets")
+        for folder in ("features/accounts", "formats/file_formats/accounts", "formats/file_formats/spreadsheets")
         for path in (ROOT / "node" / folder).rglob("*.py")
     ]
     rules = {rule for text in sources for rule in re.findall(r'"((?:bank|brought|file|table|workbook)\.\w+)"', text)}

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.api.schemas import CouncilLine
+from node.views.schemas import CouncilLine
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 
 HEAD = "Buchungstag;Name Zahlungsbeteiligter;Verwendungszweck;Betrag;Waehrung;Saldo nach Buchung\n"

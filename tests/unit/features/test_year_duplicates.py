@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from node.api.messages.people import PeopleNames
 from node.features.accounts.schemas import YearAnswer
 from node.features.year.duplicates_queries import list_duplicates
 from node.features.year.queries import build_reversal, get_period_sums
+from node.views.messages.people import PeopleNames
 from tests.attacks.councils import membership
 from tests.pages.halls import admit_member
 from tests.support.councils.account_entries import write_entry

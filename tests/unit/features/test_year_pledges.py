@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 from msgspec import to_builtins
 
-from node.api.messages.people import PeopleNames
-from node.api.pending.inbox import list_inbox_items
 from node.features.accounts.schemas import BankAnswer
 from node.features.year.pledges_queries import list_pledges
 from node.features.year.queries import get_last_contributions
 from node.features.year.routes import compare_bank_file
-from node.parsing.pledges import build_pledge_question
+from node.formats.parsing.pledges import build_pledge_question
+from node.views.messages.people import PeopleNames
+from node.views.pending.inbox import list_inbox_items
 from protocol.codec import encode
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id, parse_operation_id

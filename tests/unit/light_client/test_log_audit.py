@@ -7,7 +7,7 @@ import msgspec
 import pytest
 
 import protocol
-from node.serialization.log_export import LogHead, pack_content, pack_log
+from node.engine.serialization.log_export import LogHead, pack_content, pack_log
 from protocol.codec import encode
 from protocol.council.epoch.signatures import sign_epoch
 from protocol.errors import Malformed

@@ -10,7 +10,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.documents.trace_text import describe_trace, summarize_trace
+from node.formats.documents.trace_text import describe_trace, summarize_trace
 from protocol.codec import decode, encode
 from protocol.council.epoch.signatures import pack_signatures, sign_replacement
 from protocol.council.federation.trace_legs import build_first_leg, build_next_leg

@@ -10,10 +10,10 @@ import msgspec
 import pytest
 
 from node.api.app import build_application
-from node.api.schemas import NodeAnswer
-from node.maintenance.plugin_doctor import examine_plugins
 from node.plugins.loading import load_plugins
 from node.plugins.own_kinds import encode_fields
+from node.runtime.maintenance.plugin_doctor import examine_plugins
+from node.views.schemas import NodeAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, Envelope
 from tests.support.councils.small_councils import Person, World, attachment, wire

@@ -12,14 +12,14 @@ from itertools import chain, cycle
 import pytest
 from msgspec import inspect
 
-from node.api.messages.motions.charter_sentences import find_changed_rules
-from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballots import build_ballot_answer
-from node.api.queries.motions.motions import build_motion_answer
 from node.cli.commands.minutes import _list_changes
 from node.cli.terminal.effect_rows import print_rows
-from node.documents.resolution import Resolution, format_resolution_html, format_resolution_text
-from node.i18n.languages import list_languages
+from node.formats.documents.resolution import Resolution, format_resolution_html, format_resolution_text
+from node.formats.i18n.languages import list_languages
+from node.views.messages.motions.charter_sentences import find_changed_rules
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballots import build_ballot_answer
+from node.views.queries.motions.motions import build_motion_answer
 from protocol.codec import encode
 from protocol.council.operations.kinds import Effect, Elect
 from protocol.council.operations.seats import ElectDelegates
@@ -31,7 +31,7 @@ from tests.support.federations.endorsing_federations import TieredWorld, found_f
 from tests.support.federations.federations import build_mandate, submit_application
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.phone_words import read_presses
-from tests.unit.api.messages.test_charter_sentences import BASES, list_pairs
+from tests.unit.views.messages.test_charter_sentences import BASES, list_pairs
 from tests.unit.web.test_receipt_words import open_ballot
 
 TYPES = inspect.type_info(Effect | Elect | ElectDelegates).types

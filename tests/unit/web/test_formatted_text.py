@@ -6,10 +6,10 @@ from html import unescape
 import pytest
 from hypothesis import given
 
-from node.texts.changes import list_changes
-from node.texts.paragraphs import list_paragraphs
+from node.formats.texts.changes import list_changes
+from node.formats.texts.paragraphs import list_paragraphs
 from node.web.formatted_text import render_marked, render_member_text, render_paragraphs
-from tests.unit.texts.samples import ODD_TEXTS
+from tests.unit.formats.texts.samples import ODD_TEXTS
 
 
 def read_text(html: str) -> str:

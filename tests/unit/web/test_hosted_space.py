@@ -5,8 +5,8 @@ from typing import NamedTuple
 
 import pytest
 
+from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from node.errors import Refused
-from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from node.web.hosted_space import HostedSpace
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.pages.page_client import open_pages

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.federation.teller_offers import TellerOfferExchange, list_member_offers, sign_offer
-from node.home.keystore import NodeKeys
-from node.serialization.seat_application import pack_offer
+from node.engine.federation.teller_offers import TellerOfferExchange, list_member_offers, sign_offer
+from node.engine.home.keystore import NodeKeys
+from node.engine.serialization.seat_application import pack_offer
 from protocol.council.operations.kinds import node_message
 from protocol.errors import Refusal
 from protocol.keys import NODE_DOMAIN, sign
@@ -15,7 +15,7 @@ from tests.attacks.valleys import DELEGATE, Valley
 from tests.support.councils.small_councils import Person, Teller, World, seed
 from tests.support.federations.federations import found_test_commune
 from tests.support.pages.page_client import open_pages
-from tests.unit.federation.test_seat_applications import create_service, fail_to_send
+from tests.unit.engine.federation.test_seat_applications import create_service, fail_to_send
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 

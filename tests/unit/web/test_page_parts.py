@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from node.i18n.languages import list_languages, load_language
+from node.formats.i18n.languages import list_languages, load_language
 from node.web.server.script_bundle import shrink_script
 from node.web.static_files import add_script_parts, find_static_file, get_script_name, get_static_path, load_scripts
 

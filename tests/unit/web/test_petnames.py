@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.api.messages.people import PeopleNames
+from node.views.messages.people import PeopleNames
 from protocol.ids import format_operation_id
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World

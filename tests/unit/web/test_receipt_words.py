@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from node.serialization.key_offers import CouncilAddress
+from node.engine.serialization.key_offers import CouncilAddress
 from protocol.codec import encode
 from protocol.ids import digest, format_operation_id
 from tests.pages.halls import request_to_join

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from node.home.start_record import RESTORE_FACT
+from node.engine.home.start_record import RESTORE_FACT
 from protocol.codec import encode
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, Envelope

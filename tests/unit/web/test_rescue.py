@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from node.home.start_record import RESTORE_FACT
+from node.engine.home.start_record import RESTORE_FACT
 from node.web.open_rescue import RESCUE_MS, OpenRescue, RescueLimits
 from node.web.rescue_uploads import find_later_listing, read_upload
 from node.web.staged_log import StagedLog

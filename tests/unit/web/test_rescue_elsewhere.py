@@ -5,9 +5,9 @@ from itertools import count
 
 import pytest
 
-from node.home.hosted_room import hash_council
-from node.hosting.room_registry import RoomRegistry
-from node.storage.store import Store
+from node.engine.home.hosted_room import hash_council
+from node.engine.storage.store import Store
+from node.runtime.hosting.room_registry import RoomRegistry
 from node.web.open_rescue import RESCUE_MS
 from protocol.codec import decode
 from protocol.council.epoch.signatures import sign_replacement, unpack_signatures

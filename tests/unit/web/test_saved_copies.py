@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from node.api.queries.tellers.seals import compute_council_seal
+from node.views.queries.tellers.seals import compute_council_seal
 from protocol.codec import decode, encode
 from protocol.council.epoch.transition import revocation_message
 from protocol.council.teller_tasks.votes_in_time import VotesInTime

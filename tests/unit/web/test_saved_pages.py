@@ -8,7 +8,7 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.documents.certificate_file import read_certificate_file
+from node.formats.documents.certificate_file import read_certificate_file
 from protocol.council.voting.certificate import verify_certificate
 from protocol.ids import format_operation_id
 from tests.pages.counted_ballots import hold_vote

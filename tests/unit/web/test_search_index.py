@@ -5,8 +5,8 @@ from unicodedata import normalize
 import pytest
 
 from node.web.search_index import MAX_RESULTS, SearchIndex
-from tests.unit.api.queries.test_ballots import ADA, BEN, CouncilOnNode
-from tests.unit.api.queries.test_proposals import hall
+from tests.unit.views.queries.test_ballots import ADA, BEN, CouncilOnNode
+from tests.unit.views.queries.test_proposals import hall
 
 __all__ = ["hall"]
 

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.home.keystore import NodeKeys
-from node.serialization.seat_application import read_offer
+from node.engine.home.keystore import NodeKeys
+from node.engine.serialization.seat_application import read_offer
 from protocol.council.operations.kinds import node_message
 from protocol.keys import NODE_DOMAIN, sign
 from tests.support.councils.small_councils import seed

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 from msgspec import structs
 
-from node.api.queries.tellers.teller_replacements import list_replacements
+from node.views.queries.tellers.teller_replacements import list_replacements
 from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES, VERSIONS
 from protocol.council.epoch.record import seal_epoch

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from node.engine.home.config import Config, load_config
 from node.errors import Refused
-from node.home.config import Config, load_config
 from node.support import private_files
 from node.support.system.windows import security
 from node.support.system.windows_permissions import get_own_account, list_other_accounts

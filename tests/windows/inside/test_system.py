@@ -9,8 +9,8 @@ import pytest
 
 from node.api.server import open_listener
 from node.client import process_of, start
+from node.engine.home.config import Config
 from node.errors import Refused
-from node.home.config import Config
 from node.support import private_files, system
 from node.support.calendar_time import to_datetime
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 import cli
-from node.home import log_file
-from node.home.config import Config
+from node.engine.home import log_file
+from node.engine.home.config import Config
 
 PREPARE = "import sys; from node.support.system.windows_streams import prepare_streams; prepare_streams(); "
 

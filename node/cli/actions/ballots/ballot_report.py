@@ -1,7 +1,5 @@
 """Print everything about one ballot, as `moot ballot show` and `moot show` do."""
 
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.pending import TurnAnswer
 from node.cli.actions.answer_hints import is_answer_offered, suggest_command, suggest_vote
 from node.cli.actions.ballots.ballots import BallotHints, fetch_ballot_changes, show_ballot, show_ballot_comments
 from node.cli.actions.federation.asked import find_asked
@@ -13,6 +11,8 @@ from node.cli.terminal.context import CommandContext, list_home_people
 from node.cli.terminal.formatting import one_line, print_lines, short_id
 from node.cli.terminal.selection import council_argument
 from node.client import Client
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.pending import TurnAnswer
 
 
 def show_ballot_report(caller: CommandContext, client: Client, answer: BallotAnswer, details: bool) -> None:

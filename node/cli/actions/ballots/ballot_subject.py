@@ -5,8 +5,6 @@ An effect is the change that a decision makes, such as a new rule or an adopted 
 
 from typing import Any
 
-from node.api.schemas import ProposalAnswer
-from node.api.schemas.ballots import SupportAnswer
 from node.cli.actions.discussion.proposals import check_not_reserved, get_latest_version, get_named_version
 from node.cli.actions.discussion.version_output import describe_author, fetch_changes, format_for_signing
 from node.cli.actions.signing import Signer
@@ -15,6 +13,8 @@ from node.cli.terminal.formatting import print_notes
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_member, pick_operation, pick_request
 from node.client.motions import build_admission
 from node.errors import Refused
+from node.views.schemas import ProposalAnswer
+from node.views.schemas.ballots import SupportAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 
 

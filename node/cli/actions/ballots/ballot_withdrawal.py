@@ -1,12 +1,12 @@
 """End a ballot that was opened by mistake."""
 
-from node.api.messages.failure_reasons import BALLOT_WITHDRAWN
-from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.ballots.ballots import check_result_possible, quoted_title
 from node.cli.actions.signing import Signer
 from node.cli.actions.wait_for_effect import wait_until
 from node.cli.terminal.formatting import clean_text
 from node.errors import Refused
+from node.views.messages.failure_reasons import BALLOT_WITHDRAWN
+from node.views.schemas.ballots import BallotAnswer
 
 
 def withdraw_ballot(signer: Signer, answer: BallotAnswer) -> str:

@@ -8,12 +8,12 @@ from typing import Any, Final
 
 import click
 
-from node.api.schemas import CharterAnswer, MemberAnswer
-from node.api.schemas.ballots import BallotAnswer, BallotLine
-from node.api.schemas.votes import SecrecyAnswer
 from node.cli.actions.signing import Signer
 from node.cli.terminal.advice import quote_at_terminal
 from node.errors import Refused
+from node.views.schemas import CharterAnswer, MemberAnswer
+from node.views.schemas.ballots import BallotAnswer, BallotLine
+from node.views.schemas.votes import SecrecyAnswer
 from protocol.tellers.question_fields import BallotQuestion
 
 _CONFLICTING_OPTIONS: Final = (
@@ -76,8 +76,8 @@ def build_needs_question(charter: CharterAnswer, params: Mapping[str, Any], peop
     params: the options of the command. `need` says what is needed, and how much.
     people: the number of people who are asked.
     """
-    from node.parsing.pledges import build_pledge_question
-    from node.parsing.whole_amounts import parse_needs
+    from node.formats.parsing.pledges import build_pledge_question
+    from node.formats.parsing.whole_amounts import parse_needs
 
     if charter.charter["ballots"].get("classes") is not None or params["weights"] or params["classes"]:
         raise Refused(
@@ -96,8 +96,8 @@ def format_own_pledges(signer: Signer, parent_ballot: BallotAnswer) -> str:
 
     parent_ballot: the parent council's ballot.
     """
-    from node.api.messages.ballots.pledges import list_current_pledges
-    from node.parsing.pledges import read_pledge_question
+    from node.formats.parsing.pledges import read_pledge_question
+    from node.views.messages.ballots.pledges import list_current_pledges
 
     question = read_pledge_question(parent_ballot.question)
     assert question is not None

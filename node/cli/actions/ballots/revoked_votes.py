@@ -6,15 +6,15 @@ An assent is a member's signature under a proposal.
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from node.api.schemas import MotionAnswer
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.votes import CastAsked, CastDraft
 from node.cli.actions.ballots.ballots import list_running_ballots, quoted_title
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, format_time, one_line, short_id
 from node.client.signer import cast_vote
 from node.errors import Refused
 from node.support.system.shell import quote_argument
+from node.views.schemas import MotionAnswer
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.votes import CastAsked, CastDraft
 
 
 @dataclass(frozen=True, slots=True)

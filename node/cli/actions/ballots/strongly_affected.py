@@ -2,12 +2,12 @@
 
 from collections.abc import Sequence
 
-from node.api.messages.ballots.strongly_affected import QUESTION, describe_affected, describe_affected_votes
-from node.api.messages.motions.assignments import describe_assignment
-from node.api.messages.reader_context import Reader
-from node.api.schemas.annotations import TouchAnswer
-from node.api.schemas.ballots import BallotAnswer
 from node.cli.terminal.formatting import clean_text, indent, print_lines, short_id
+from node.views.messages.ballots.strongly_affected import QUESTION, describe_affected, describe_affected_votes
+from node.views.messages.motions.assignments import describe_assignment
+from node.views.messages.reader_context import Reader
+from node.views.schemas.annotations import TouchAnswer
+from node.views.schemas.ballots import BallotAnswer
 
 
 def show_strongly_affected(statements: Sequence[TouchAnswer], reader: Reader, label: str | None) -> None:

@@ -5,7 +5,7 @@ from typing import Any, Final
 from node.cli.terminal.consent import is_typed_by_person
 from node.cli.terminal.formatting import one_line, print_notes
 from node.errors import Refused
-from node.parsing.choice import list_ambiguous_numbers, parse_choice
+from node.formats.parsing.choice import list_ambiguous_numbers, parse_choice
 from protocol.tellers.question_fields import BallotQuestion
 
 _SECRET_DOUBT: Final = "A number in your answer is the position of one option, and part of the name of another."

@@ -4,11 +4,6 @@ import http.client
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from node.api.messages.ballots.fate_lines import describe_fate
-from node.api.schemas import CouncilLine
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.fates import LastAnswer
-from node.api.schemas.votes import CastAnswer
 from node.cli.actions.ballots.ballots import list_running_ballots
 from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.actions.signing import is_node_stopped
@@ -17,9 +12,14 @@ from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, on
 from node.cli.terminal.reader_language import format_moment, terminal_reader
 from node.cli.terminal.selection import command_argument
 from node.client import Client
+from node.engine.home.config import Config
+from node.engine.home.keystore import Keystore
 from node.errors import Refused
-from node.home.config import Config
-from node.home.keystore import Keystore
+from node.views.messages.ballots.fate_lines import describe_fate
+from node.views.schemas import CouncilLine
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.fates import LastAnswer
+from node.views.schemas.votes import CastAnswer
 
 _SECONDS_BEFORE_STOP: Final = 5.0
 

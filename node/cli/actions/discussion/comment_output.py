@@ -3,11 +3,11 @@
 from collections.abc import Mapping, Sequence
 from types import MappingProxyType
 
-from node.api.schemas import CommentAnswer, FileAnswer
-from node.api.schemas.annotations import FoldingAnswer
-from node.api.schemas.talks import TalkAnswer
 from node.cli.actions.discussion.version_output import format_files
 from node.cli.terminal.formatting import clean_text, format_time, indent, one_line, print_lines, short_id
+from node.views.schemas import CommentAnswer, FileAnswer
+from node.views.schemas.annotations import FoldingAnswer
+from node.views.schemas.talks import TalkAnswer
 
 _MAX_COMMENT_DEPTH = 8
 

@@ -3,12 +3,6 @@
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
-from node.api.messages import status
-from node.api.messages.motions.assignments import describe_assignment
-from node.api.messages.reader_context import capitalize
-from node.api.messages.status import Reader
-from node.api.schemas import ProposalAnswer, VersionAnswer
-from node.api.schemas.decisions import HandoverAnswer, SuggestionAnswer
 from node.cli.actions.ballots.strongly_affected import show_strongly_affected
 from node.cli.actions.discussion.comment_output import describe_hiding, show_comments
 from node.cli.actions.discussion.proposals import find_latest_version, get_current, get_title
@@ -26,8 +20,14 @@ from node.cli.actions.output import describe_motion_details
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import clean_text, format_time, indent, one_line, pluralize, print_lines, short_id
 from node.cli.terminal.page_terms import use_page_terms
-from node.texts.changes import format_changes
-from node.texts.merge import is_contained
+from node.formats.texts.changes import format_changes
+from node.formats.texts.merge import is_contained
+from node.views.messages import status
+from node.views.messages.motions.assignments import describe_assignment
+from node.views.messages.reader_context import capitalize
+from node.views.messages.status import Reader
+from node.views.schemas import ProposalAnswer, VersionAnswer
+from node.views.schemas.decisions import HandoverAnswer, SuggestionAnswer
 
 _MAX_ALTERNATIVES: Final = 3
 _MAX_SUGGESTIONS: Final = 10

@@ -3,12 +3,12 @@
 from collections.abc import Sequence
 from pathlib import Path
 
-from node.api.schemas import ProposalAnswer, VersionAnswer
-from node.api.schemas.decisions import CurrentAnswer, SuggestionAnswer
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import format_deadline, now_ms, one_line, short_id
 from node.cli.terminal.reader_language import terminal_reader
 from node.errors import Refused
+from node.views.schemas import ProposalAnswer, VersionAnswer
+from node.views.schemas.decisions import CurrentAnswer, SuggestionAnswer
 
 _MINUTE_MS = 60_000
 _ID_PREFIX = "bafyrei"
@@ -106,7 +106,7 @@ def get_title(proposal: ProposalAnswer, version: VersionAnswer) -> str | None:
 
 def check_not_reserved(proposal: ProposalAnswer) -> None:
     """Raise `Refused` with the reason if only an assembly can adopt a version of the proposal."""
-    from node.api.messages.status import describe_reservation
+    from node.views.messages.status import describe_reservation
 
     if proposal.standing is not None and proposal.standing.assembly is not None:
         raise Refused("assembly-text", describe_reservation(proposal.standing.assembly, terminal_reader()).words)

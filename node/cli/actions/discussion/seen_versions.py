@@ -7,13 +7,13 @@ from pathlib import Path
 
 import msgspec
 
-from node.api.schemas import ProposalAnswer
 from node.cli.actions.discussion.proposals import find_latest_version
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import print_notes
 from node.errors import Refused
 from node.support import private_files
+from node.views.schemas import ProposalAnswer
 
 
 class SeenVersions(msgspec.Struct, frozen=True):

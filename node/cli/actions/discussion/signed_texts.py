@@ -3,10 +3,6 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from node.api.messages.discussion.change_lines import NOT_ARRIVED
-from node.api.schemas import CouncilLine, MotionAnswer, ProposalAnswer
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.endorsements import EndorsementAnswer
 from node.cli.actions.discussion.version_output import fetch_changes, format_for_signing
 from node.cli.actions.signing import Signer
 from node.cli.terminal.confirmation import is_at_terminal
@@ -14,6 +10,10 @@ from node.cli.terminal.consent import get_consent, is_in_script
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, indent, print_notes
 from node.errors import Refused
+from node.views.messages.discussion.change_lines import NOT_ARRIVED
+from node.views.schemas import CouncilLine, MotionAnswer, ProposalAnswer
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.endorsements import EndorsementAnswer
 from protocol.ids import format_operation_id
 
 OVERRULE = "Agree in spite of the vote?"

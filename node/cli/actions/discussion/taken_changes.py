@@ -3,12 +3,12 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from node.api.schemas import ProposalAnswer, VersionAnswer
-from node.api.schemas.decisions import SuggestionAnswer
 from node.cli.actions.discussion.proposals import get_title, list_bases, pick_change
 from node.cli.terminal.formatting import clean_text, indent, short_id
 from node.errors import Refused
-from node.texts.merge import merge_changes
+from node.formats.texts.merge import merge_changes
+from node.views.schemas import ProposalAnswer, VersionAnswer
+from node.views.schemas.decisions import SuggestionAnswer
 
 
 class TakenChange(NamedTuple):

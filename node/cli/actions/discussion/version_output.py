@@ -3,16 +3,16 @@
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
-from node.api.messages.discussion.change_lines import format_differences
-from node.api.schemas import FileAnswer, ProposalAnswer, VersionAnswer
-from node.api.schemas.decisions import SuggestionAnswer
 from node.cli.actions.answer_hints import suggest_answer
 from node.cli.actions.discussion.proposals import find_latest_version, get_title
 from node.cli.terminal.formatting import clean_text, format_size, indent, one_line, reveal_text, short_id
 from node.client import Client
-from node.i18n.languages import Language
-from node.texts.changes import compare_texts
-from node.texts.paragraphs import normalize_line_breaks
+from node.formats.i18n.languages import Language
+from node.formats.texts.changes import compare_texts
+from node.formats.texts.paragraphs import normalize_line_breaks
+from node.views.messages.discussion.change_lines import format_differences
+from node.views.schemas import FileAnswer, ProposalAnswer, VersionAnswer
+from node.views.schemas.decisions import SuggestionAnswer
 
 _FILE_STATE_NOTES: Final = {"here": "", "fetching": ", not received yet", "erased": ", deleted"}
 """The note for a file that cannot be read, by its state."""

@@ -2,12 +2,12 @@
 
 import click
 
-from node.api.schemas import CouncilLine
 from node.cli.terminal.formatting import one_line, print_notes
 from node.cli.terminal.prompts import ask
 from node.client import Client
 from node.client.federation_margins import fetch_federation_margins
-from node.parsing.answer_days import suggest_answer_days
+from node.formats.parsing.answer_days import suggest_answer_days
+from node.views.schemas import CouncilLine
 
 
 def ask_answer_time(client: Client) -> int | None:

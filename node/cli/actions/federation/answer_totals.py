@@ -1,11 +1,11 @@
 """Fetch and print the totals of members' answers to a ballot above their council."""
 
-from node.api.messages.federation.answer_totals import MEASURE_LABELS
-from node.api.schemas.answer_totals import AnswerTotals
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import one_line
 from node.client.connection import Client, UnknownPath
 from node.errors import Refused
+from node.views.messages.federation.answer_totals import MEASURE_LABELS
+from node.views.schemas.answer_totals import AnswerTotals
 
 
 def fetch_totals(client: Client, council: str, ballot: str) -> AnswerTotals | None:

@@ -2,11 +2,6 @@
 
 from collections.abc import Sequence
 
-from node.api.messages.overview import describe_decision
-from node.api.schemas import Resolved
-from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.news import DecidedAnswer
 from node.cli.actions.answer_hints import is_answer_offered, suggest_answer
 from node.cli.actions.discussion.comment_output import show_comment
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
@@ -20,6 +15,11 @@ from node.cli.terminal.selection import council_argument
 from node.cli.terminal.titles import check_one_title
 from node.client import Client
 from node.errors import Refused
+from node.views.messages.overview import describe_decision
+from node.views.schemas import Resolved
+from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.news import DecidedAnswer
 
 
 def find_asked(client: Client, council: str, query: str) -> AskedItem | None:

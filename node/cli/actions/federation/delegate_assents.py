@@ -3,11 +3,11 @@
 from collections.abc import Sequence
 from typing import Final
 
-from node.api.schemas import CouncilLine
-from node.api.schemas.mandates import DelegateAssentAnswer
 from node.cli.terminal.formatting import clean_text, now_ms, one_line, print_lines, separate_groups, start_group
 from node.cli.terminal.selection import pick_council
 from node.client import Client
+from node.views.schemas import CouncilLine
+from node.views.schemas.mandates import DelegateAssentAnswer
 
 _OUTCOMES: Final = {
     "delegates": "It is still with the delegates.",

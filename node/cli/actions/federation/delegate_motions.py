@@ -3,8 +3,6 @@
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from node.api.schemas import MotionAnswer
-from node.api.schemas.mandates import MandateAnswer
 from node.cli.actions.federation.delegate_offers import parse_candidates, preview_delegate_offer
 from node.cli.actions.federation.mandates import parse_mandate_end
 from node.cli.actions.federation.seats import describe_own_code, get_seats
@@ -26,11 +24,13 @@ from node.client.parent_motions import (
 from node.errors import Refused
 from node.support.name_matching import find_by_name
 from node.support.system.shell import quote_argument
+from node.views.schemas import MotionAnswer
+from node.views.schemas.mandates import MandateAnswer
 from protocol.council.operations.seats import Mandated
 from protocol.ids import format_did_key, format_operation_id
 
 if TYPE_CHECKING:
-    from node.serialization.key_offers import DelegateOffer
+    from node.engine.serialization.key_offers import DelegateOffer
 
 
 def pick_proposed_parent(signer: Signer, query: str) -> str | None:

@@ -4,21 +4,21 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
-from node.api.schemas.mandates import MandateAnswer, VoiceAnswer
 from node.cli.actions.members.agent_keys import list_agent_devices
 from node.cli.actions.signing import Signer
 from node.cli.terminal.dry_run import is_dry_run, skip_in_dry_run
 from node.cli.terminal.text_options import read_pasted_text
 from node.client.delegation import build_offer, derive_unused_key
 from node.client.parent_motions import check_candidates, fetch_eligible_names, list_offered_delegates
+from node.engine.home.signing_key import SeedKey, SigningKey
+from node.engine.home.ssh_agent import AgentKey
 from node.errors import Refused
-from node.home.signing_key import SeedKey, SigningKey
-from node.home.ssh_agent import AgentKey
 from node.support.name_matching import find_by_name
+from node.views.schemas.mandates import MandateAnswer, VoiceAnswer
 from protocol.ids import format_did_key, parse_did_key, parse_operation_id
 
 if TYPE_CHECKING:
-    from node.serialization.key_offers import DelegateOffer
+    from node.engine.serialization.key_offers import DelegateOffer
 
 _LONGEST_NAME = 120
 """The length from which a candidate is read as a signed offer, in characters."""
@@ -41,7 +41,7 @@ def preview_delegate_offer(signer: Signer, mandate: MandateAnswer) -> "DelegateO
 
     It is their offer in an open motion if there is one, and is otherwise unsigned.
     """
-    from node.serialization.key_offers import DelegateOffer
+    from node.engine.serialization.key_offers import DelegateOffer
     from protocol.light_client.mandate import Delegate
 
     person = signer.caller.keystore().person(signer.name).person
@@ -71,7 +71,7 @@ def derive_delegate_key(signer: Signer, mandate: MandateAnswer) -> SeedKey:
 
 def _find_open_offer(signer: Signer, mandate: MandateAnswer, person: str, name: str) -> "DelegateOffer | None":
     """Return the signed offer of a person (`did:key`) from an open motion, or None."""
-    from node.serialization.key_offers import DelegateOffer
+    from node.engine.serialization.key_offers import DelegateOffer
 
     child, parent = parse_operation_id(mandate.council), parse_operation_id(mandate.parent)
     for _, delegates in list_offered_delegates(signer, mandate):
@@ -123,7 +123,7 @@ def parse_candidates(
     raw_offers: each candidate's offer as text, the name of a candidate in an open motion, or `me` for the signer.
     make_offer: returns the signer's own offer.
     """
-    from node.serialization.key_offers import DelegateOffer
+    from node.engine.serialization.key_offers import DelegateOffer
 
     names, offers = fetch_eligible_names(signer), []
     for text in map(read_pasted_text, raw_offers):

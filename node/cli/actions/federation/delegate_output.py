@@ -2,18 +2,18 @@
 
 import sys
 
-from node.api.messages.federation.seat_status import list_seat_wishes
-from node.api.messages.reader_context import StatusText
-from node.api.schemas import CouncilLine
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.federation_state import InstructionAnswer
-from node.api.schemas.mandates import MandateAnswer
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.terminal.formatting import clean_text, now_ms, one_line, pluralize, print_lines
 from node.cli.terminal.reader_language import format_moment, terminal_language
 from node.client.connection import Client, UnknownPath
-from node.i18n.english import PRINTED_LANGUAGE
-from node.parsing.durations import format_local_time
+from node.formats.i18n.english import PRINTED_LANGUAGE
+from node.formats.parsing.durations import format_local_time
+from node.views.messages.federation.seat_status import list_seat_wishes
+from node.views.messages.reader_context import StatusText
+from node.views.schemas import CouncilLine
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.federation_state import InstructionAnswer
+from node.views.schemas.mandates import MandateAnswer
 
 
 def show_own_mandate(name: str, mandate: MandateAnswer) -> None:

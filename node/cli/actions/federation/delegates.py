@@ -3,15 +3,15 @@
 This finds the person's mandate, and derives the separate device key with which they sign there.
 """
 
-from node.api.schemas import CouncilLine
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.mandates import MandateAnswer, VoiceAnswer
 from node.cli.terminal.formatting import clean_text, format_time
 from node.cli.terminal.selection import council_argument, pick_council
 from node.client import Client
 from node.client.ended_mandates import check_old_copy
 from node.errors import Refused
 from node.support.name_matching import find_by_name
+from node.views.schemas import CouncilLine
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.mandates import MandateAnswer, VoiceAnswer
 
 
 def find_delegation(client: Client, line: CouncilLine, name: str, person: str, seat: str | None) -> VoiceAnswer | None:

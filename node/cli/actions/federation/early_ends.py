@@ -4,13 +4,13 @@ import time
 from collections.abc import Iterable
 from typing import Final
 
-from node.api.messages.ballots.ballot_ends import describe_early_end
-from node.api.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
 from node.cli.actions.signing import is_node_stopped
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import one_line, print_lines
 from node.cli.terminal.reader_language import terminal_language
 from node.client import Client
+from node.views.messages.ballots.ballot_ends import describe_early_end
+from node.views.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
 
 _DELIVERY_SECONDS: Final = 3.0
 _POLL_SECONDS: Final = 0.2

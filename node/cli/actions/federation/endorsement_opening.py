@@ -2,8 +2,6 @@
 
 from typing import Any
 
-from node.api.schemas import CharterAnswer
-from node.api.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
 from node.cli.actions.ballots.ballots import wait_for_ballot
 from node.cli.actions.federation.endorsement_output import describe_answer_command
 from node.cli.actions.signing import Signer, connect_to_node, unlock_signer
@@ -24,7 +22,9 @@ from node.cli.terminal.formatting import (
 from node.cli.terminal.typed_times import parse_typed_time
 from node.client import Client
 from node.errors import Refused
-from node.parsing.durations import EVENING
+from node.formats.parsing.durations import EVENING
+from node.views.schemas import CharterAnswer
+from node.views.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
 from protocol.ids import parse_operation_id
 
 _TELLER_SECONDS = 30
@@ -142,8 +142,8 @@ def _sign_ballot(
 
     parent_question: None unless the text comes from a parent council.
     """
-    from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
     from node.client.ballots import draft_ballot, read_draft, sign_ballot
+    from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft
 
     is_relay = parent_question is not None
 

@@ -7,9 +7,6 @@ member councils endorse them.
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
-from node.api.schemas import CouncilLine, MotionAnswer
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
 from node.cli.actions.answer_hints import suggest_answer
 from node.cli.actions.discussion.signed_texts import check_wording, confirm_missing
 from node.cli.actions.discussion.version_output import fetch_changes
@@ -33,6 +30,9 @@ from node.cli.terminal.selection import (
 from node.client import Client
 from node.errors import Refused
 from node.support.name_matching import find_by_title, is_copied_id
+from node.views.schemas import CouncilLine, MotionAnswer
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
 
 if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct

@@ -3,16 +3,16 @@
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from node.api.schemas import CouncilLine
-from node.api.schemas.federation_state import FederationActivity
-from node.api.schemas.seats import BranchLine
 from node.cli.actions.federation.seats import describe_own_code, get_seats
 from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.terminal.formatting import one_line, pluralize, print_columns, print_lines
 from node.cli.terminal.selection import council_argument
 from node.client.connection import Client, UnknownPath
 from node.client.federation_margins import fetch_federation_margins
-from node.parsing.durations import format_local_time
+from node.formats.parsing.durations import format_local_time
+from node.views.schemas import CouncilLine
+from node.views.schemas.federation_state import FederationActivity
+from node.views.schemas.seats import BranchLine
 
 _DAY: Final = "%Y-%m-%d"
 _TELLERS: Final = {"on": "✓ on", "off": "✗ no reply", None: ""}

@@ -8,9 +8,6 @@ from collections.abc import Mapping, Sequence
 from fractions import Fraction
 from typing import TYPE_CHECKING, Any
 
-from node.api.schemas import MotionAnswer
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.mandates import MandateAnswer
 from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
 from node.cli.actions.federation.endorsement_output import format_answer_time
 from node.cli.actions.motions.motions import confirm_and_sign, show_motion_status
@@ -22,7 +19,10 @@ from node.cli.terminal.selection import pick_operation
 from node.client import Client
 from node.client.motions import plan_motion
 from node.errors import Refused
-from node.parsing.pledges import restore_question
+from node.formats.parsing.pledges import restore_question
+from node.views.schemas import MotionAnswer
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.mandates import MandateAnswer
 
 if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
@@ -53,7 +53,7 @@ def parse_instruction(
     """
     from node.cli.actions.ballots.typed_choices import parse_typed_choice
     from node.client.parent_motions import build_instruction
-    from node.documents.instruction_text import describe_instruction
+    from node.formats.documents.instruction_text import describe_instruction
     from protocol.light_client.instruction import Instruction
 
     raw_question = ballot.question

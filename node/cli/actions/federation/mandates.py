@@ -8,9 +8,6 @@ from typing import Any
 
 import msgspec
 
-from node.api.schemas import CouncilLine, MemberAnswer, MotionAnswer
-from node.api.schemas.ballots import BallotLine
-from node.api.schemas.mandates import DelegateAnswer, MandateAnswer, StandAnswer
 from node.cli.actions.answer_hints import suggest_vote
 from node.cli.actions.ballots.ballots import wait_for_ballot
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
@@ -38,6 +35,9 @@ from node.cli.terminal.typed_times import parse_typed_time
 from node.client import Client
 from node.errors import Refused
 from node.support.name_matching import find_by_name
+from node.views.schemas import CouncilLine, MemberAnswer, MotionAnswer
+from node.views.schemas.ballots import BallotLine
+from node.views.schemas.mandates import DelegateAnswer, MandateAnswer, StandAnswer
 
 
 def find_own_council(
@@ -157,7 +157,7 @@ def describe_petition(signer: Signer, mandate: MandateAnswer, delegate_name: str
     delegate_name: the delegate's name, for the suggested command.
     effect: the recall, as plain data.
     """
-    from node.api.messages.json_data import to_json_value as plain
+    from node.views.messages.json_data import to_json_value as plain
     from protocol.council.charter import Threshold
 
     motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])

@@ -1,11 +1,11 @@
 """Choose and print matters: the subjects on which member councils let their parent council decide."""
 
-from node.api.schemas.endorsements import MattersAnswer
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, one_line, print_lines
 from node.cli.terminal.page_terms import use_page_terms
 from node.client import Client
-from node.parsing.matters import select_matter
+from node.formats.parsing.matters import select_matter
+from node.views.schemas.endorsements import MattersAnswer
 
 
 def get_matters(client: Client, council: str) -> MattersAnswer:

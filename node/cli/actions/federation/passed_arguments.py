@@ -4,11 +4,11 @@ from typing import Any
 
 import click
 
-from node.api.schemas.asked import AskedItem
 from node.cli.actions.federation.asked import find_asked
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, short_id
 from node.errors import Refused
+from node.views.schemas.asked import AskedItem
 from protocol.ids import parse_operation_id
 
 pass_option = click.option(

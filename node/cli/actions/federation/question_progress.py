@@ -3,15 +3,15 @@
 import sys
 from typing import Final
 
-from node.api.messages.ballots.ballot_ends import describe_early_end
-from node.api.schemas.endorsements import EndorsementAnswer
-from node.api.schemas.federation_state import QuestionProgress
-from node.api.schemas.upward_proposals import UpwardProposalAnswer
 from node.cli.terminal.formatting import format_end, one_line, pluralize, print_lines, short_id
 from node.cli.terminal.reader_language import terminal_language
 from node.cli.terminal.selection import council_argument
 from node.client.connection import Client, UnknownPath
 from node.errors import Refused
+from node.views.messages.ballots.ballot_ends import describe_early_end
+from node.views.schemas.endorsements import EndorsementAnswer
+from node.views.schemas.federation_state import QuestionProgress
+from node.views.schemas.upward_proposals import UpwardProposalAnswer
 
 _OUTCOMES: Final = {
     "agreed": "○ Not yet in force",

@@ -3,8 +3,6 @@
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Final
 
-from node.api.schemas import CouncilLine, Resolved
-from node.api.schemas.reading_passes import ReadingAnswer
 from node.cli.actions.members.agent_keys import list_agent_devices
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
@@ -12,14 +10,16 @@ from node.cli.terminal.formatting import clean_text, print_notes
 from node.client import Client
 from node.client.own_computer import is_pass_due
 from node.client.reading_passes import derive_seat_key, ensure_reading
+from node.engine.home.signing_key import SigningKey
+from node.engine.home.ssh_agent import pick_available_key
 from node.errors import Refused
-from node.home.signing_key import SigningKey
-from node.home.ssh_agent import pick_available_key
 from node.support.name_matching import find_by_name
 from node.support.system.shell import quote_argument
+from node.views.schemas import CouncilLine, Resolved
+from node.views.schemas.reading_passes import ReadingAnswer
 
 if TYPE_CHECKING:
-    from node.home.keystore import Secrets
+    from node.engine.home.keystore import Secrets
 
 FETCH_SECONDS: Final = 20
 

@@ -6,9 +6,6 @@ In a review, one council asks questions about a text that another council has ad
 from collections.abc import Sequence
 from typing import Any
 
-from node.api.schemas import CouncilLine, MemberAnswer, ProposalAnswer
-from node.api.schemas.reviews import ReviewAnswer, ReviewQuestion, SecondReading
-from node.api.schemas.seats import ParentAnswer
 from node.cli.actions.discussion.proposals import get_current
 from node.cli.actions.federation.seats import get_seats, pick_parent
 from node.cli.actions.signing import Signer
@@ -19,8 +16,11 @@ from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_council, pick_operation
 from node.client import Client
 from node.errors import Refused
-from node.parsing.durations import format_duration
+from node.formats.parsing.durations import format_duration
 from node.support.name_matching import find_by_name, normalized_name
+from node.views.schemas import CouncilLine, MemberAnswer, ProposalAnswer
+from node.views.schemas.reviews import ReviewAnswer, ReviewQuestion, SecondReading
+from node.views.schemas.seats import ParentAnswer
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.ids import parse_operation_id as parse_operation

@@ -4,8 +4,6 @@ import sys
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
 
-from node.api.schemas import CharterAnswer
-from node.api.schemas.seats import ApplicationAnswer, ApplicationReceipt, ArrivedAnswer, SeatsAnswer
 from node.cli.actions.federation.seats import describe_dead_end, describe_outdated_council, get_seats, pick_application
 from node.cli.actions.members.invitation_reach import offer_open_port, warn_if_unreachable
 from node.cli.actions.motions.motions import confirm_and_sign
@@ -21,6 +19,8 @@ from node.client.invitations import count_newer_versions, create_seat_invitation
 from node.client.motions import MotionPlan
 from node.errors import Refused
 from node.support.name_matching import find_by_name
+from node.views.schemas import CharterAnswer
+from node.views.schemas.seats import ApplicationAnswer, ApplicationReceipt, ArrivedAnswer, SeatsAnswer
 from protocol.ids import digest, format_operation_id, parse_operation_id
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ def show_seat_invitation(caller: CommandContext, client: Client, council: str, n
 
 def list_resume_codes(parts: "ApplicationParts") -> list[str]:
     """Return the codes of the epochs in an application that resume others."""
-    from node.api.messages.phrases import format_epoch_code
+    from node.views.messages.phrases import format_epoch_code
     from protocol.council.federation.carried_epochs import unpack_epochs
     from protocol.light_client.epoch_link import read_resumed_epochs
     from protocol.light_client.epoch_record import read_record

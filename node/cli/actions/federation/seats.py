@@ -6,8 +6,6 @@ A seat is a council's place among the members of another, its parent council.
 from collections.abc import Sequence
 from typing import TypeVar
 
-from node.api.messages.federation.rescue_advice import advise_on_belief
-from node.api.schemas.seats import ApplicationAnswer, ArrivedAnswer, ParentAnswer, SeatAnswer, SeatsAnswer
 from node.cli.actions.wait_for_effect import describe_endorsement_step
 from node.cli.terminal.advice import name_council, print_advice
 from node.cli.terminal.formatting import (
@@ -26,6 +24,8 @@ from node.cli.terminal.selection import format_name_argument
 from node.client import Client
 from node.errors import Refused
 from node.support.name_matching import find_by_name
+from node.views.messages.federation.rescue_advice import advise_on_belief
+from node.views.schemas.seats import ApplicationAnswer, ArrivedAnswer, ParentAnswer, SeatAnswer, SeatsAnswer
 
 _FORGERY_RULE = "seat-signatures"
 _T = TypeVar("_T", "ApplicationAnswer", "ParentAnswer", "SeatAnswer")

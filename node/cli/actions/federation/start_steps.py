@@ -1,13 +1,13 @@
 """Tell a federation's founder who still has to apply, and which step works now. Pipes get none of this."""
 
-from node.api.schemas import CouncilLine, MotionAnswer
-from node.api.schemas.federation_start import StartPlan
-from node.api.schemas.mandates import MandateAnswer
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import clean_text, one_line, pluralize
 from node.cli.terminal.selection import format_council_argument
 from node.client.connection import Client, UnknownPath
 from node.errors import Refused
+from node.views.schemas import CouncilLine, MotionAnswer
+from node.views.schemas.federation_start import StartPlan
+from node.views.schemas.mandates import MandateAnswer
 from protocol.ids import parse_operation_id
 
 

@@ -2,11 +2,6 @@
 
 from typing import TYPE_CHECKING
 
-from node.api.schemas import CharterAnswer
-from node.api.schemas.ballot_drafts import TierAnswerAsked, TierVotes, VotedBallotsAnswer
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.mandates import MandateAnswer
-from node.api.schemas.seats import SeatsAnswer
 from node.cli.actions.federation.instructions import pick_parent_ballot
 from node.cli.actions.motions.motions import confirm_and_sign
 from node.cli.actions.signing import Signer
@@ -15,6 +10,11 @@ from node.client import Client
 from node.client.answer_votes import build_tier_instructions, sign_tier_votes
 from node.client.motions import plan_motion
 from node.errors import Refused
+from node.views.schemas import CharterAnswer
+from node.views.schemas.ballot_drafts import TierAnswerAsked, TierVotes, VotedBallotsAnswer
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.mandates import MandateAnswer
+from node.views.schemas.seats import SeatsAnswer
 from protocol.ids import format_operation_id
 
 if TYPE_CHECKING:

@@ -2,10 +2,6 @@
 
 import re
 
-from node.api.schemas import ProposalAnswer
-from node.api.schemas.mandates import MandateAnswer
-from node.api.schemas.seats import SeatsAnswer
-from node.api.schemas.upward_proposals import DestinationAnswer, UpwardPlanAnswer, UpwardProposalAnswer
 from node.cli.actions.federation.matters import get_matters, pick_matter
 from node.cli.actions.federation.seats import pick_parent
 from node.cli.actions.signing import Signer, unlock_signer
@@ -17,6 +13,10 @@ from node.cli.terminal.selection import PROPOSAL_KINDS, list_represented, pick_o
 from node.client.upward_proposals import ask_delegate, fetch_upward_plan, goes_further, read_original, take_up
 from node.errors import Refused
 from node.support.name_matching import find_by_name
+from node.views.schemas import ProposalAnswer
+from node.views.schemas.mandates import MandateAnswer
+from node.views.schemas.seats import SeatsAnswer
+from node.views.schemas.upward_proposals import DestinationAnswer, UpwardPlanAnswer, UpwardProposalAnswer
 
 
 def pick_destination(signer: Signer, query: str | None) -> str:

@@ -10,8 +10,7 @@ import binascii
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import one_line
-from node.errors import Refused
-from node.home.ssh_agent import (
+from node.engine.home.ssh_agent import (
     AgentKey,
     Identity,
     convert_identity,
@@ -20,6 +19,7 @@ from node.home.ssh_agent import (
     read_agent_devices,
     write_agent_devices,
 )
+from node.errors import Refused
 from protocol.ids import format_did_key
 
 _MAX_FILE_BYTES = 1 << 14

@@ -2,11 +2,11 @@
 words there.
 """
 
-from node.api.schemas import CouncilLine, MemberAnswer
-from node.api.schemas.hall import KnockAnswer
 from node.cli.actions.signing import Signer, unlock_keys
 from node.cli.terminal.context import CommandContext
 from node.client import Client
+from node.views.schemas import CouncilLine, MemberAnswer
+from node.views.schemas.hall import KnockAnswer
 from protocol.ids import parse_did_key, parse_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, sign
 

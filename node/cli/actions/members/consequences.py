@@ -8,14 +8,18 @@ from typing import Any, Final, Literal
 
 from msgspec import UNSET
 
-from node.api.messages.rule_versions import join_english_names
-from node.api.messages.tellers.tellers import describe_abandoned_tellers, describe_handover, describe_teller_replacement
-from node.api.schemas import ConsequenceAnswer, CouncilAnswer, IntentAsked
 from node.cli.actions.motions.charter_prices import fetch_effect_warnings
 from node.cli.actions.signing import Signer
 from node.cli.terminal.confirmation import confirm
 from node.cli.terminal.consent import get_consent
 from node.cli.terminal.formatting import clean_text, print_notes
+from node.views.messages.rule_versions import join_english_names
+from node.views.messages.tellers.tellers import (
+    describe_abandoned_tellers,
+    describe_handover,
+    describe_teller_replacement,
+)
+from node.views.schemas import ConsequenceAnswer, CouncilAnswer, IntentAsked
 from protocol.ids import format_operation_id
 
 Act = Literal["leave", "remove", "away", "take-back", "erase"]

@@ -2,7 +2,6 @@
 
 from typing import TYPE_CHECKING
 
-from node.api.schemas import CharterAnswer, EpochAnswer, JoinAnswer, JoinAsked, JoinNode, MemberAnswer, OperationAnswer
 from node.cli.actions.signing import unlock_keys
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run, is_dry_run
@@ -11,13 +10,22 @@ from node.client import Client
 from node.client.enrolment import get_node_proofs
 from node.client.invitations import count_newer_versions, list_contact_nodes
 from node.errors import Refused
+from node.views.schemas import (
+    CharterAnswer,
+    EpochAnswer,
+    JoinAnswer,
+    JoinAsked,
+    JoinNode,
+    MemberAnswer,
+    OperationAnswer,
+)
 from protocol.ids import format_did_key, format_node_key, format_operation_id, parse_did_key, parse_operation_id
 from protocol.ids import format_node_key as peer_text
 from protocol.ids import format_operation_id as operation_text
 from protocol.ids import parse_node_key as parse_peer
 
 if TYPE_CHECKING:
-    from node.serialization.key_offers import DeviceOffer, DevicePass
+    from node.engine.serialization.key_offers import DeviceOffer, DevicePass
 
 
 def create_device_pass(client: Client, council: str, offer: "DeviceOffer") -> str:
@@ -27,7 +35,7 @@ def create_device_pass(client: Client, council: str, offer: "DeviceOffer") -> st
 
     offer: the owner's request to add the device.
     """
-    from node.serialization.key_offers import DevicePass as Pass
+    from node.engine.serialization.key_offers import DevicePass as Pass
 
     path = f"/v1/councils/{council}"
     roll = client.get(f"{path}/roll", list[MemberAnswer])

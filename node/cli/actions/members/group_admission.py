@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 
-from node.api.schemas import CouncilLine, MemberAnswer, MotionAnswer, RequestAnswer
 from node.cli.actions.founding import FoundedCouncil
 from node.cli.actions.members.joining import submit_join_request
 from node.cli.actions.motions.motions import list_own_assents
@@ -14,6 +13,7 @@ from node.cli.terminal.formatting import print_notes
 from node.client.enrolment import sign_first_admissions
 from node.client.invitations import create_ticket
 from node.client.motions import build_admission, plan_motion, sign_plans
+from node.views.schemas import CouncilLine, MemberAnswer, MotionAnswer, RequestAnswer
 from protocol.ids import parse_operation_id
 
 

@@ -5,11 +5,11 @@ from typing import Any
 
 import click
 
-from node.api.schemas import CouncilAnswer
 from node.cli.terminal.formatting import pluralize, short_id
 from node.cli.terminal.prompts import ask
-from node.councils.minimum_size import MAX_MEMBERS, MAX_MINIMUM_SIZE, compute_minimum_size
+from node.engine.councils.minimum_size import MAX_MEMBERS, MAX_MINIMUM_SIZE, compute_minimum_size
 from node.errors import Refused
+from node.views.schemas import CouncilAnswer
 
 __all__ = ["MAX_MEMBERS", "ask_group_size", "compute_minimum_size", "set_size_defaults", "suggest_refounding"]
 

@@ -3,8 +3,6 @@
 import sys
 from collections.abc import Iterable, Mapping, Sequence
 
-from node.api.schemas import NodeAnswer
-from node.api.schemas.nodes import PortAsked, ReachAnswer
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
@@ -14,11 +12,13 @@ from node.cli.terminal.prompts import ask_yes_no
 from node.client import Client
 from node.client.invitations import list_contact_nodes
 from node.support.peer_addresses import is_local_only, is_public_address
+from node.views.schemas import NodeAnswer
+from node.views.schemas.nodes import PortAsked, ReachAnswer
 
 
 def describe_reach_with_advice(reach: ReachAnswer) -> list[str]:
     """Return lines that say whether other computers can connect to this one, and what to type if they cannot."""
-    from node.api.messages.reach import advise_on_reach, describe_reach, format_check_time
+    from node.views.messages.reach import advise_on_reach, describe_reach, format_check_time
 
     return list(filter(None, (describe_reach(reach, format_check_time(reach)), advise_on_reach(reach))))
 
@@ -41,8 +41,8 @@ def offer_open_port(caller: CommandContext, client: Client, council: str) -> Non
 
     This asks only at a terminal, and only until someone has answered.
     """
-    from node.api.messages.reach import PORT_QUESTION, SIMILAR_NETWORKS
     from node.support.home_network import can_identify_router
+    from node.views.messages.reach import PORT_QUESTION, SIMILAR_NETWORKS
 
     if is_dry_run() or not is_at_terminal(caller):
         return
@@ -81,7 +81,7 @@ def warn_if_unreachable(client: Client, nodes: Mapping[str, Sequence[str]]) -> N
 
     nodes: PeerId -> addresses, for each node that the invitation names.
     """
-    from node.api.messages.reach import has_failed_check
+    from node.views.messages.reach import has_failed_check
 
     if is_local_only(address for node in nodes.values() for address in node):
         warn_if_local_only(nodes.values())

@@ -3,8 +3,6 @@
 import sys
 from typing import TYPE_CHECKING
 
-from node.api.schemas import JoinAnswer
-from node.api.schemas.joining import NameAnswer
 from node.cli.actions.signing import unlock_keys
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run, is_dry_run
@@ -13,10 +11,12 @@ from node.cli.terminal.prompts import ask
 from node.client import Client
 from node.client.enrolment import build_request, get_node_proofs, submit_request
 from node.errors import Refused
+from node.views.schemas import JoinAnswer
+from node.views.schemas.joining import NameAnswer
 from protocol.ids import format_did_key, format_operation_id
 
 if TYPE_CHECKING:
-    from node.serialization.invitation_ticket import Ticket
+    from node.engine.serialization.invitation_ticket import Ticket
 
 
 def submit_join_request(

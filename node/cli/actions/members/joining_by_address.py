@@ -13,7 +13,6 @@ from typing import Annotated, Any, Final, TypeVar
 
 import msgspec
 
-from node.api.schemas import CouncilLine, JoinAnswer, MemberAnswer, NodeAnswer
 from node.cli.actions.first_run import connect_or_start_node
 from node.cli.actions.members.device_passes import redeem_device_pass
 from node.cli.actions.signing import unlock_keys
@@ -24,10 +23,11 @@ from node.cli.terminal.formatting import clean_text, print_notes
 from node.cli.terminal.passphrase import choose_passphrase
 from node.cli.terminal.recovery_input import read_person_seed
 from node.client import Client
+from node.engine.home.keystore import Secrets
+from node.engine.serialization.key_offers import DevicePass
 from node.errors import Refused
-from node.home.keystore import Secrets
-from node.serialization.key_offers import DevicePass
 from node.support.hall_requests import parse_hall_origin, post_to_hall
+from node.views.schemas import CouncilLine, JoinAnswer, MemberAnswer, NodeAnswer
 from protocol.codec import encode
 from protocol.council.operations.kinds import enrolment_message
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id

@@ -2,12 +2,12 @@
 
 from collections.abc import Sequence
 
-from node.api.schemas import CouncilLine, MemberAnswer, NodeAnswer
-from node.api.schemas.news import OwnAnswer, OwnNodeAnswer
 from node.cli.actions.members.consequences import describe_node_access
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, print_lines, print_notes
 from node.client import Client
+from node.views.schemas import CouncilLine, MemberAnswer, NodeAnswer
+from node.views.schemas.news import OwnAnswer, OwnNodeAnswer
 
 
 def fetch_own_nodes(client: Client, council: str, membership: str) -> Sequence[OwnNodeAnswer]:

@@ -8,8 +8,8 @@ from node.cli.actions.motions.motions import propose_or_assent
 from node.cli.actions.signing import unlock_keys, unlock_signer
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_notes
+from node.engine.serialization.effect_code import format_effect_code
 from node.errors import Refused
-from node.serialization.effect_code import format_effect_code
 from protocol.council.operations.kinds import Rekey, enrolment_message
 from protocol.ids import parse_did_key, parse_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign

@@ -3,12 +3,12 @@
 from collections.abc import Iterator, Set
 from typing import TYPE_CHECKING, Final
 
-from node.api.schemas import CouncilLine, JoinAnswer, RequestAnswer
 from node.cli.terminal.formatting import clean_text, one_line, short_id
 from node.client import Client
+from node.views.schemas import CouncilLine, JoinAnswer, RequestAnswer
 
 if TYPE_CHECKING:
-    from node.home.keystore import Person
+    from node.engine.home.keystore import Person
 
 _STATES: Final = {
     "waiting": "None of its computers could be reached yet. Leave this computer on.",

@@ -2,12 +2,12 @@
 
 import sys
 
-from node.api.schemas import CharterAnswer
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_lines
 from node.client import Client
-from node.i18n.english import TERMINAL_LANGUAGE
+from node.formats.i18n.english import TERMINAL_LANGUAGE
+from node.views.schemas import CharterAnswer
 
 
 def warn_of_quorum_of_one(caller: CommandContext, client: Client, council: str) -> None:
@@ -16,7 +16,7 @@ def warn_of_quorum_of_one(caller: CommandContext, client: Client, council: str) 
         return
     charter = client.get(f"/v1/councils/{council}/charter", CharterAnswer).charter
     if "assembly" in charter:
-        from node.api.messages.motions.lone_quorum import describe_quorum_of_one
+        from node.views.messages.motions.lone_quorum import describe_quorum_of_one
         from protocol.council.charter import parse_charter
 
         if rules := describe_quorum_of_one(parse_charter(charter), TERMINAL_LANGUAGE):

@@ -13,7 +13,7 @@ import click
 
 from node.cli.terminal.formatting import print_notes
 from node.errors import Refused
-from node.parsing.durations import format_duration, parse_duration
+from node.formats.parsing.durations import format_duration, parse_duration
 from protocol.errors import Malformed
 
 if TYPE_CHECKING:
@@ -305,7 +305,7 @@ def build_changed_charter(
     rules: the versions of the protocol's rules to use, such as `folkmoot/5`.
     """
     from node.client.charters import merge_optional_parts
-    from node.parsing.charter_defaults import DEFAULT_PARTS
+    from node.formats.parsing.charter_defaults import DEFAULT_PARTS
     from protocol.council.charter import parse_charter
 
     new = dict(old)
@@ -339,7 +339,7 @@ def describe_charter_terms(charter: Mapping[str, Any], name_of: Callable[[str], 
     name_of: returns the name for a membership given as text.
     reviewer: the name of the council that reviews this council's decisions, if the charter has one.
     """
-    from node.documents.charter_text import (
+    from node.formats.documents.charter_text import (
         describe_absentee_rule,
         describe_assemblies,
         describe_endorsement,
@@ -347,8 +347,8 @@ def describe_charter_terms(charter: Mapping[str, Any], name_of: Callable[[str], 
         describe_mandate_limits,
         describe_review,
     )
-    from node.parsing.ballot_question import format_threshold
-    from node.parsing.member_classes import describe_classes
+    from node.formats.parsing.ballot_question import format_threshold
+    from node.formats.parsing.member_classes import describe_classes
 
     ballots, durations = charter["ballots"], charter["durations"]
     members = "one member asks" if ballots["supporters"] == 1 else f"{ballots['supporters']} members ask"
@@ -397,8 +397,8 @@ def _parse_share_option(text: str, option: str) -> list[str | int]:
 
 def _describe_secret_votes(charter: Mapping[str, Any]) -> list[str]:
     """Return a sentence on which votes can be secret, if any can."""
-    from node.api.messages.motions.charter_sentences import word_charter
-    from node.i18n.english import TERMINAL_LANGUAGE
+    from node.formats.i18n.english import TERMINAL_LANGUAGE
+    from node.views.messages.motions.charter_sentences import word_charter
     from protocol.council.charter import SECRET_RULES, parse_charter
 
     if SECRET_RULES not in charter["rules"]:
@@ -409,8 +409,8 @@ def _describe_secret_votes(charter: Mapping[str, Any]) -> list[str]:
 
 def _list_assembly_turnouts(charter: Mapping[str, Any]) -> list[str]:
     """Return the sentences on how many have to take part in an assembly's first and second vote."""
-    from node.api.messages.motions.charter_sentences import word_charter
-    from node.i18n.english import TERMINAL_LANGUAGE
+    from node.formats.i18n.english import TERMINAL_LANGUAGE
+    from node.views.messages.motions.charter_sentences import word_charter
     from protocol.council.charter import parse_charter
 
     fields = ("assembly.quorum", "assembly.of", "assembly.second.")

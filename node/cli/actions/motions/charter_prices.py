@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from node.api.schemas import CharterAnswer
 from node.cli.terminal.formatting import print_notes
 from node.errors import Refused
+from node.views.schemas import CharterAnswer
 
 if TYPE_CHECKING:
     from node.client.signer import MemberSigner
@@ -22,7 +22,7 @@ voters_decide_option = click.option(
 
 def add_voters_terms(terms: dict[str, dict[str, Any]], params: dict[str, Any]) -> None:
     """Fill in what `--voters-decide` stands for in a command's parsed `terms` and its other options, `params`."""
-    from node.councils.voters_decide import build_voters_terms
+    from node.engine.councils.voters_decide import build_voters_terms
 
     chosen = build_voters_terms()
     thresholds = [f"{matter}={sort}:{a}/{b}" for matter, (sort, a, b) in chosen.pop("thresholds").items()]
@@ -32,7 +32,7 @@ def add_voters_terms(terms: dict[str, dict[str, Any]], params: dict[str, Any]) -
 
 def check_voters_decide(charter: "Charter") -> None:
     """Raise `Refused` if `--voters-decide` is not meant for a council with this charter."""
-    from node.councils.voters_decide import is_choice_suitable
+    from node.engine.councils.voters_decide import is_choice_suitable
     from protocol.council.rules import NEWEST_RULES
 
     if not charter.behaviour.one_door:
@@ -66,7 +66,7 @@ def fetch_effect_warnings(signer: "MemberSigner", effect: Mapping[str, Any]) -> 
 
 
 def _list_warnings(before: Mapping[str, Any], after: Mapping[str, Any], members: int) -> list[str]:
-    from node.api.messages.motions.charter_prices import list_charter_warnings
-    from node.i18n.english import TERMINAL_LANGUAGE
+    from node.formats.i18n.english import TERMINAL_LANGUAGE
+    from node.views.messages.motions.charter_prices import list_charter_warnings
 
     return list_charter_warnings(before, after, members, TERMINAL_LANGUAGE)

@@ -2,11 +2,11 @@
 
 from collections.abc import Sequence
 
-from node.api.schemas.committees import ComingAnswer, CommitteeAnswer
 from node.cli.actions.signing import Signer
 from node.client import Client
 from node.errors import Refused
 from node.support import name_matching
+from node.views.schemas.committees import ComingAnswer, CommitteeAnswer
 
 
 def list_committees(client: Client, path: str) -> list[CommitteeAnswer]:

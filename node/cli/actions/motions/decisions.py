@@ -1,6 +1,6 @@
 """Tell which decisions are in force, and which of them still have to be carried out."""
 
-from node.api.schemas.news import DecidedAnswer
+from node.views.schemas.news import DecidedAnswer
 
 
 def is_in_force(decision: DecidedAnswer) -> bool:

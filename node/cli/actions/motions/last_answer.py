@@ -1,9 +1,9 @@
 """Print what has become of a member's last answer to a motion, a text or a federation's question."""
 
-from node.api.schemas.log import ProgressAnswer
 from node.cli.actions.answer_hints import suggest_agreement
 from node.cli.terminal.formatting import clean_text, print_lines, short_id
 from node.client import Client
+from node.views.schemas.log import ProgressAnswer
 
 
 def show_last_answer(client: Client, council: str, id: str, me: str | None, *, is_assent: bool = True) -> None:

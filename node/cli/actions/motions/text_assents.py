@@ -9,8 +9,6 @@ from typing import Any, NamedTuple, TypeVar
 
 import click
 
-from node.api.messages.discussion.change_lines import NOT_ARRIVED
-from node.api.schemas import ProposalAnswer, Resolved, VersionAnswer
 from node.cli.actions.discussion.proposals import check_not_withdrawn, get_current, get_latest_version, pick_version
 from node.cli.actions.discussion.seen_versions import load_seen_versions
 from node.cli.actions.discussion.signed_texts import OVERRULE, confirm_missing, confirm_overruling
@@ -29,6 +27,8 @@ from node.cli.terminal.formatting import clean_text, one_line, print_notes, shor
 from node.cli.terminal.selection import command_argument
 from node.errors import Refused
 from node.support.name_matching import LATEST_WORDS, normalized_name
+from node.views.messages.discussion.change_lines import NOT_ARRIVED
+from node.views.schemas import ProposalAnswer, Resolved, VersionAnswer
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 _MAX_RIVALS = 3

@@ -12,8 +12,8 @@ from typing import IO, Final
 
 from node.cli.actions.proofs.log_validity import add_details
 from node.cli.actions.proofs.report import FileKind, ProofReport
+from node.engine.serialization.log_export import LOG_NAME, ZIP_MAGIC, ChunkReader, check_log
 from node.errors import Refused
-from node.serialization.log_export import LOG_NAME, ZIP_MAGIC, ChunkReader, check_log
 from protocol.codec import encode
 from protocol.council.assembly.assembly_file import is_assembly_file
 

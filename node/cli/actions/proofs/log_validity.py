@@ -5,8 +5,8 @@ from typing import Final
 
 from node.cli.actions.proofs.report import ProofReport, refuse_unknown_rules
 from node.cli.terminal.formatting import pluralize
+from node.engine.serialization.log_export import LogCheck
 from node.errors import Refused
-from node.serialization.log_export import LogCheck
 from protocol.ids import format_operation_id
 
 _SHOWN_FAULTS: Final = 10

@@ -4,23 +4,23 @@ from collections.abc import Sequence, Set
 from dataclasses import replace
 from typing import Any, Final
 
-from node.api.messages.motions.effect_lines import list_decided_lines
-from node.api.messages.reader_context import Reader, capitalize
-from node.api.messages.status import describe_decision
-from node.api.queries.motions.decisions import list_decisions
-from node.api.queries.tellers.seals import compute_council_seal, list_earlier_seals
-from node.api.schemas.news import DecidedAnswer
 from node.cli.actions.proofs.log_validity import report_validity
 from node.cli.actions.proofs.report import MAX_TITLE, NO_TITLE, ProofReport, describe_owner, quote_wording
 from node.cli.terminal.formatting import now_ms, one_line, pluralize
-from node.councils.council_service import CouncilService
-from node.councils.exported_council import open_exported_council
-from node.documents.minutes import format_long_time
-from node.documents.proof_limits import NO_SEAL, SEAL_MATCHES, WRONG_SEAL
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.exported_council import open_exported_council
+from node.engine.serialization.log_export import LogCheck
 from node.errors import Refused
-from node.i18n.english import PRINTED_LANGUAGE
-from node.serialization.log_export import LogCheck
+from node.formats.documents.minutes import format_long_time
+from node.formats.documents.proof_limits import NO_SEAL, SEAL_MATCHES, WRONG_SEAL
+from node.formats.i18n.english import PRINTED_LANGUAGE
 from node.support.name_matching import find_by_title
+from node.views.messages.motions.effect_lines import list_decided_lines
+from node.views.messages.reader_context import Reader, capitalize
+from node.views.messages.status import describe_decision
+from node.views.queries.motions.decisions import list_decisions
+from node.views.queries.tellers.seals import compute_council_seal, list_earlier_seals
+from node.views.schemas.news import DecidedAnswer
 from protocol.council.charter import TELLER_PROFILES
 from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id

@@ -8,8 +8,8 @@ from node.cli.actions.own_copy import CheckedFile, compare_with_own_copy
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, one_line, print_json, print_lines, print_notes
-from node.documents.proof_limits import NO_SEAL, add_next_steps
 from node.errors import Refused
+from node.formats.documents.proof_limits import NO_SEAL, add_next_steps
 from protocol.errors import Malformed
 
 FileKind = Literal["log", "certificate", "assembly", "trace"]

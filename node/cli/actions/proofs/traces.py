@@ -7,10 +7,16 @@ import msgspec
 
 from node.cli.actions.proofs.report import ProofReport, describe_owner, refuse_damaged_file
 from node.cli.terminal.formatting import clean_text
-from node.documents.minutes import format_long_time
-from node.documents.proof_limits import EFFECT_LIMIT, NO_SEAL, WRONG_SEAL
-from node.documents.trace_text import TraceLimit, TraceSummary, describe_trace, list_trace_limits, summarize_trace
 from node.errors import Refused
+from node.formats.documents.minutes import format_long_time
+from node.formats.documents.proof_limits import EFFECT_LIMIT, NO_SEAL, WRONG_SEAL
+from node.formats.documents.trace_text import (
+    TraceLimit,
+    TraceSummary,
+    describe_trace,
+    list_trace_limits,
+    summarize_trace,
+)
 from node.support.library_check import check_libsodium
 from protocol.council.voting.seal import compute_seal
 from protocol.errors import Malformed, Refusal

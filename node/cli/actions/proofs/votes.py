@@ -15,11 +15,16 @@ from node.cli.actions.proofs.report import (
     refuse_unknown_rules,
 )
 from node.cli.terminal.formatting import clean_text, one_line, pluralize
-from node.documents.assembly_proof import count_needed_turnout, describe_conditions, describe_invitation, is_withdrawn
-from node.documents.certificate_file import describe_certificate, list_agenda_titles, read_certificate_file
-from node.documents.minutes import format_long_time
-from node.documents.proof_limits import EFFECT_UNPROVED, complete_findings, list_unseated_winners
 from node.errors import Refused
+from node.formats.documents.assembly_proof import (
+    count_needed_turnout,
+    describe_conditions,
+    describe_invitation,
+    is_withdrawn,
+)
+from node.formats.documents.certificate_file import describe_certificate, list_agenda_titles, read_certificate_file
+from node.formats.documents.minutes import format_long_time
+from node.formats.documents.proof_limits import EFFECT_UNPROVED, complete_findings, list_unseated_winners
 from node.support.library_check import check_libsodium
 from protocol.council.assembly.assembly_file import AssemblyVote, is_assembly_file, read_assembly_file, verify_assembly
 from protocol.council.charter import UnknownRules

@@ -4,11 +4,11 @@ import sys
 
 import click
 
-from node.api.schemas.nodes import StaysOnAnswer
 from node.cli.terminal.dry_run import is_dry_run, skip_in_dry_run
 from node.cli.terminal.formatting import print_notes
 from node.client import Client
 from node.client.teller_offers import set_stays_on
+from node.views.schemas.nodes import StaysOnAnswer
 
 stays_on_option = click.option(
     "--stays-on/--no-stays-on",

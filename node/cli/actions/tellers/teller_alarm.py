@@ -1,11 +1,11 @@
 """Warn in the terminal about a council's tellers: a result from former ones, or a change that is due."""
 
-from node.api.messages.tellers.tellers import REAPPOINT_COMMAND, advise_on_exchange, describe_alarm
-from node.api.schemas import CouncilAnswer
 from node.cli.terminal.formatting import clean_text, one_line, short_id
 from node.client import Client
 from node.client.teller_exchange import fetch_teller_exchange
-from node.i18n.languages import TERMINAL_LANGUAGE
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
+from node.views.messages.tellers.tellers import REAPPOINT_COMMAND, advise_on_exchange, describe_alarm
+from node.views.schemas import CouncilAnswer
 
 
 def format_alarm(answer: CouncilAnswer, council_option: str = "") -> list[str]:

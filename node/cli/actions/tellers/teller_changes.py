@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING
 import click
 import msgspec
 
-from node.api.messages.tellers.tellers import advise_on_exchange
-from node.api.schemas import CouncilAnswer
-from node.api.schemas.teller_exchange import TellerExchangeAnswer
 from node.cli.actions.founding import choose_teller_profile
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_notes
 from node.cli.terminal.text_options import read_pasted_text
 from node.errors import Refused
+from node.views.messages.tellers.tellers import advise_on_exchange
+from node.views.schemas import CouncilAnswer
+from node.views.schemas.teller_exchange import TellerExchangeAnswer
 
 if TYPE_CHECKING:
     from protocol.council.operations.kinds import TellersChange
@@ -30,7 +30,7 @@ def choose_tellers(
     caller: CommandContext, offers: Sequence[str], may_be_off: int | None, *, prepared: bool
 ) -> "tuple[Signer, CouncilAnswer, TellersChange]":
     """Unlock the member's key, and return the signer, the council, and the change that a command's arguments name."""
-    from node.serialization.key_offers import TellerOffer
+    from node.engine.serialization.key_offers import TellerOffer
     from protocol.council.operations.kinds import TellersChange
 
     if prepared == bool(offers) or (prepared and may_be_off is not None):

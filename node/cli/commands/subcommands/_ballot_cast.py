@@ -4,11 +4,6 @@ from typing import Final
 
 import click
 
-from node.api.messages import status
-from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.log import ProgressAnswer
-from node.api.schemas.nodes import PeerAnswer
-from node.api.schemas.votes import CastAsked, CastDraft
 from node.cli.actions.ballots.ballots import describe_pledge_needs, pick_ballot, quoted_title
 from node.cli.actions.discussion.signed_texts import show_answered_question, show_voted_texts
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
@@ -39,8 +34,13 @@ from node.cli.terminal.selection import council_argument, council_option, wait_o
 from node.client import Client
 from node.client.signer import cast_vote
 from node.errors import Refused
-from node.parsing.elections import read_ticks
-from node.parsing.pledges import restore_question
+from node.formats.parsing.elections import read_ticks
+from node.formats.parsing.pledges import restore_question
+from node.views.messages import status
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.log import ProgressAnswer
+from node.views.schemas.nodes import PeerAnswer
+from node.views.schemas.votes import CastAsked, CastDraft
 
 _PROMPT: Final = "Your vote"
 _MISSING_RULES: Final = ("not-member", "id-unknown")
@@ -145,7 +145,7 @@ def cast(
         counts: False if your answer contradicts that instruction, and so will not count. Otherwise true.
     """
     from node.cli.actions.ballots.typed_choices import parse_typed_choice
-    from node.parsing.choice import format_choice
+    from node.formats.parsing.choice import format_choice
 
     signer, answer, draft = _prepare_vote(caller, ballot)
     id_text, request = answer.ballot, CastAsked(membership=signer.me.membership)

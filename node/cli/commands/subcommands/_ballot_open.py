@@ -4,8 +4,6 @@ from typing import Any
 
 import click
 
-from node.api.messages.tellers.tellers import REPLACE_TELLERS_COMMAND, needs_all_tellers
-from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.answer_hints import suggest_vote
 from node.cli.actions.ballots.ballots import quoted_title, wait_for_ballot
 from node.cli.actions.ballots.pledge_rounds import check_options
@@ -23,7 +21,9 @@ from node.cli.terminal.formatting import (
 )
 from node.cli.terminal.selection import command_argument, council_option, wait_options
 from node.errors import Refused
-from node.parsing.elections import is_election
+from node.formats.parsing.elections import is_election
+from node.views.messages.tellers.tellers import REPLACE_TELLERS_COMMAND, needs_all_tellers
+from node.views.schemas.ballots import BallotAnswer
 
 
 @click.command("open")
@@ -152,9 +152,9 @@ def open_(
 
     JSON: the BallotAnswer.
     """
-    from node.api.schemas.ballot_drafts import SHORT_NOTICE
     from node.cli.actions.ballots.ballot_opening import open_ballot
-    from node.parsing.ballot_question import list_unaffordable
+    from node.formats.parsing.ballot_question import list_unaffordable
+    from node.views.schemas.ballot_drafts import SHORT_NOTICE
 
     if params["within"] is not None and params["deadline"] is not None:
         raise click.UsageError("Give the deadline with --in SPAN or with --deadline TIME, not both.")

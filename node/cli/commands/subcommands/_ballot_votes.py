@@ -5,7 +5,6 @@ from pathlib import Path
 
 import click
 
-from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.ballots.ballots import pick_ballot, quoted_title
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import in_council
@@ -15,6 +14,7 @@ from node.cli.terminal.formatting import clean_text, pluralize
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
 from node.cli.terminal.selection import pick_council
 from node.errors import Refused
+from node.views.schemas.ballots import BallotAnswer
 from protocol.tellers.question_fields import BallotQuestion
 
 
@@ -41,7 +41,7 @@ def votes(caller: CommandContext, ballot: str, file: str) -> None:
         votes: How many answers were saved.
     """
 
-    from node.serialization.votes_export import FORMATS, format_votes
+    from node.engine.serialization.votes_export import FORMATS, format_votes
 
     suffix = Path(file).suffix.casefold()
     if suffix not in FORMATS:

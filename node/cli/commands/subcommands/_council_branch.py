@@ -5,7 +5,6 @@ A branch is one of several conflicting histories of a council.
 
 import click
 
-from node.api.schemas import Accepted, BranchAsked, CouncilAnswer, RivalAnswer, SideAnswer, SidesAnswer
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council
@@ -14,6 +13,7 @@ from node.cli.terminal.formatting import clean_text, format_time, pluralize, pri
 from node.cli.terminal.selection import pick_council
 from node.client import Client
 from node.errors import Refused
+from node.views.schemas import Accepted, BranchAsked, CouncilAnswer, RivalAnswer, SideAnswer, SidesAnswer
 
 
 @click.command("branch", short_help="Repair a council's history if it has split into conflicting versions.")

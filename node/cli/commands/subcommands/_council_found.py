@@ -6,9 +6,6 @@ from typing import Any
 
 import click
 
-from node.api.messages.rule_versions import join_english_names
-from node.api.messages.tellers.tellers import REPLACE_TELLERS_COMMAND, describe_teller_quorum, needs_all_tellers
-from node.api.schemas import CouncilAnswer
 from node.cli.actions.federation.answer_time import ask_answer_time
 from node.cli.actions.federation.reviews import resolve_reviewer
 from node.cli.actions.federation.seat_applications import NO_ENDORSEMENT, show_seat_invitation
@@ -30,6 +27,9 @@ from node.cli.terminal.dry_run import dry_run_option, is_dry_run
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, print_notes
 from node.cli.terminal.prompts import ask_yes_no
 from node.cli.terminal.selection import council_argument
+from node.views.messages.rule_versions import join_english_names
+from node.views.messages.tellers.tellers import REPLACE_TELLERS_COMMAND, describe_teller_quorum, needs_all_tellers
+from node.views.schemas import CouncilAnswer
 from protocol.council.rules import NEWEST_RULES, get_rules
 
 _PAIR_SIZE = 2

@@ -3,7 +3,6 @@
 import click
 import msgspec
 
-from node.api.schemas.hall import ClaimAnswer, ClaimAsked, KnockAnswer
 from node.cli.actions.members.browser_devices import enrol_browser
 from node.cli.actions.signing import connect_to_node, unlock_keys
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option
@@ -11,6 +10,7 @@ from node.cli.terminal.dry_run import dry_run_option, end_dry_run
 from node.cli.terminal.formatting import clean_text, print_json, print_lines, print_notes
 from node.errors import Refused
 from node.support.hall_requests import parse_hall_origin
+from node.views.schemas.hall import ClaimAnswer, ClaimAsked, KnockAnswer
 from protocol.ids import format_did_key, parse_did_key
 
 
@@ -42,7 +42,7 @@ def add(caller: CommandContext, address: str, digits: tuple[str, ...]) -> None:
     """
 
     from node.cli.actions.members.joining_by_address import ask_hall, sign_challenge
-    from node.serialization.phone_code import format_phone_code
+    from node.engine.serialization.phone_code import format_phone_code
 
     origin, typed = parse_hall_origin(address), "".join(digits).replace("-", "").replace(" ", "")
     client = connect_to_node(caller)

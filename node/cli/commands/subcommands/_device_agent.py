@@ -2,7 +2,6 @@
 
 import click
 
-from node.api.schemas.terminal import AgentKeyAnswer
 from node.cli.actions.members.agent_keys import list_agent_devices, pick_agent_key, remember_agent_key
 from node.cli.actions.signing import unlock_signer
 from node.cli.actions.wait_for_effect import wait_for_effect
@@ -10,8 +9,9 @@ from node.cli.terminal.context import CommandContext, json_option, pass_command_
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import clean_text
 from node.cli.terminal.selection import council_option, wait_options
+from node.engine.home.ssh_agent import format_fingerprint
 from node.errors import Refused
-from node.home.ssh_agent import format_fingerprint
+from node.views.schemas.terminal import AgentKeyAnswer
 from protocol.council.operations.kinds import enrolment_message
 from protocol.ids import format_did_key
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign

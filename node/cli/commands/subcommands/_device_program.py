@@ -8,9 +8,6 @@ from typing import Any, Final
 import click
 
 from node import kind_hooks
-from node.api.schemas import CharterAnswer
-from node.api.schemas.mandates import VoiceAnswer
-from node.api.schemas.nodes import ProgramAnswer, ProgramAsked
 from node.cli.actions.members.agent_keys import list_agent_devices
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.actions.wait_for_effect import wait_for_effect
@@ -22,6 +19,9 @@ from node.cli.terminal.formatting import one_line, print_notes
 from node.cli.terminal.selection import council_option, wait_options
 from node.errors import Refused
 from node.support import private_files
+from node.views.schemas import CharterAnswer
+from node.views.schemas.mandates import VoiceAnswer
+from node.views.schemas.nodes import ProgramAnswer, ProgramAsked
 from protocol.council.operations.kinds import OPERATION_KINDS, enrolment_message
 from protocol.council.operations.members import are_program_kinds, program_message
 from protocol.council.rules import get_rules

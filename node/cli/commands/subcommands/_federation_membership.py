@@ -5,8 +5,6 @@ from typing import Any
 import click
 from msgspec.structs import replace
 
-from node.api.schemas import CouncilLine
-from node.api.schemas.ways import WaysAsked
 from node.cli.actions.federation.delegate_motions import (
     choose_delegates,
     describe_next_step,
@@ -29,9 +27,11 @@ from node.cli.terminal.text_options import read_pasted_text
 from node.client import Client
 from node.client.invitations import create_seat_invitation
 from node.client.parent_motions import fetch_mandate, record_address
+from node.engine.serialization.key_offers import WAY_PREFIX, parse_seat_invitation
 from node.errors import Refused
-from node.serialization.key_offers import WAY_PREFIX, parse_seat_invitation
 from node.support.name_matching import find_by_name
+from node.views.schemas import CouncilLine
+from node.views.schemas.ways import WaysAsked
 from protocol.council.operations.seats import Part
 from protocol.ids import format_operation_id, parse_operation_id
 

@@ -6,7 +6,6 @@ from typing import Final
 
 import click
 
-from node.api.schemas.federation_start import StartAnswer, StartApplicant, StartPlan
 from node.cli.actions.federation.seat_applications import NO_ENDORSEMENT
 from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.signing import Signer, unlock_signer
@@ -28,6 +27,7 @@ from node.client.federation_start import (
 )
 from node.errors import Refused
 from node.support.name_matching import find_by_name
+from node.views.schemas.federation_start import StartAnswer, StartApplicant, StartPlan
 
 _CODE_OR_ID: Final = re.compile(r"[0-9a-f]{4}(-[0-9a-f]{4})+|bafyrei\w*")
 _ADVICE: Final = {

@@ -4,7 +4,6 @@ from functools import partial
 
 import click
 
-from node.api.schemas.terminal import ReadingsAnswer
 from node.cli.actions.federation.reading_passes import FETCH_SECONDS, find_seat_key
 from node.cli.actions.signing import check_can_sign, connect_to_node, unlock_keys
 from node.cli.terminal.confirmation import confirm, yes_option
@@ -13,6 +12,7 @@ from node.cli.terminal.dry_run import dry_run_option, end_dry_run
 from node.cli.terminal.formatting import clean_text
 from node.client.own_computer import is_own_computer
 from node.client.reading_passes import ensure_reading, list_readings, sign_pass
+from node.views.schemas.terminal import ReadingsAnswer
 
 
 @click.command("fetch", short_help="Fetch the councils in which you are a delegate.")

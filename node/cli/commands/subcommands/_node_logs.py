@@ -2,10 +2,10 @@
 
 import click
 
-from node.api.schemas.maintenance import LogLines
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context
 from node.cli.terminal.formatting import clean_lines, print_json, print_lines, print_notes
 from node.errors import Refused
+from node.views.schemas.maintenance import LogLines
 
 
 @click.command("logs", short_help="Show the node's latest messages.")
@@ -23,7 +23,7 @@ def logs(caller: CommandContext, lines: int) -> None:
     JSON: the LogLines.
     """
     from node.cli.commands._shared_home import use_shared_home
-    from node.home.log_file import read_last_lines
+    from node.engine.home.log_file import read_last_lines
 
     use_shared_home("node", "logs")
     config = caller.config_or_defaults()

@@ -3,13 +3,13 @@
 import click
 from msgspec.structs import replace
 
-from node.api.schemas.nodes import PortAsked, ReachAnswer
 from node.cli.actions.members.invitation_reach import ask_router, describe_reach_with_advice, show_reach
 from node.cli.actions.signing import connect_to_node
 from node.cli.commands._shared_home import use_shared_home
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context
 from node.cli.terminal.formatting import now_ms, print_json, print_lines, print_notes
 from node.errors import Refused
+from node.views.schemas.nodes import PortAsked, ReachAnswer
 
 
 @click.group("port", short_help="Let computers outside your home connect to this one.")
@@ -35,8 +35,8 @@ def open_(caller: CommandContext) -> None:
 
     JSON: the ReachAnswer.
     """
-    from node.api.messages.reach import SIMILAR_NETWORKS
     from node.support.home_network import can_identify_router
+    from node.views.messages.reach import SIMILAR_NETWORKS
 
     use_shared_home("node", "port", "open")
     if not can_identify_router():

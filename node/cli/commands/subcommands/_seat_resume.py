@@ -5,7 +5,6 @@ import re
 import click
 import msgspec
 
-from node.api.schemas.seats import RepairAnswer
 from node.cli.actions.motions.motions import sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import moves_in_council
@@ -16,6 +15,7 @@ from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import council_argument
 from node.errors import Refused
+from node.views.schemas.seats import RepairAnswer
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import Effect
 from protocol.council.operations.seats import Resume

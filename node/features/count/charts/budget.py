@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from fractions import Fraction
 
-from node.charts.svg import (
+from node.features.count.counting import CountedElection
+from node.formats.charts.svg import (
     HINT_COLOUR,
     LINE_COLOUR,
     TEXT_COLOUR,
@@ -15,7 +16,6 @@ from node.charts.svg import (
     mix_colour,
     shorten_to_width,
 )
-from node.features.count.counting import CountedElection
 from protocol.counting.elections import BudgetElection, Weight
 from protocol.counting.equal_shares import Purchase, Shortfall
 from protocol.counting.equal_shares_completions import AddedProject, RaisedShares

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from node.charts.svg import (
+from node.features.count.counting import CountedElection
+from node.formats.charts.svg import (
     BAD_COLOUR,
     GOOD_COLOUR,
     HINT_COLOUR,
@@ -13,7 +14,6 @@ from node.charts.svg import (
     mix_colour,
     shorten_to_width,
 )
-from node.features.count.counting import CountedElection
 from protocol.counting.schulze import SchulzeRound
 
 _NAME_SIZE = 15.0

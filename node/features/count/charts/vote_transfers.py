@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from node.charts.svg import (
+from node.features.count.counting import CountedElection
+from node.formats.charts.svg import (
     HINT_COLOUR,
     LINE_COLOUR,
     OTHER_COLOUR,
@@ -16,7 +17,6 @@ from node.charts.svg import (
     shorten_to_width,
     wrap_to_width,
 )
-from node.features.count.counting import CountedElection
 
 from .stages import CountStage, list_stages
 

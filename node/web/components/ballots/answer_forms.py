@@ -5,19 +5,19 @@ An item gets such a form only if the home page can show everything that the read
 
 from typing import Final
 
-from node.api.messages.ballots.assembly_rules import describe_newcomer_shares
-from node.api.messages.ballots.opener_choices import describe_counting_choices
-from node.api.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
-from node.api.messages.discussion.attachments import list_ballot_files
-from node.api.queries import councils
-from node.api.queries.ballots import ballots
-from node.api.queries.ballots.handovers import find_handover
-from node.api.queries.discussion.alternatives import Wording
-from node.api.queries.discussion.proposal_status import ProposalStatuses
-from node.api.queries.federation.seats import is_common_council
-from node.api.schemas.ballots import BallotAnswer
-from node.i18n.languages import Language
-from node.texts.invisible import reveal_controls
+from node.formats.i18n.languages import Language
+from node.formats.texts.invisible import reveal_controls
+from node.views.messages.ballots.assembly_rules import describe_newcomer_shares
+from node.views.messages.ballots.opener_choices import describe_counting_choices
+from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
+from node.views.messages.discussion.attachments import list_ballot_files
+from node.views.queries import councils
+from node.views.queries.ballots import ballots
+from node.views.queries.ballots.handovers import find_handover
+from node.views.queries.discussion.alternatives import Wording
+from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.queries.federation.seats import is_common_council
+from node.views.schemas.ballots import BallotAnswer
 from node.web.components.ballots.voted_texts import can_vote_yes, describe_voted_change
 from node.web.components.discussion.carried_change import build_carried_change, find_successor
 from node.web.components.discussion.change import build_quick_change

@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from hashlib import sha256
 from typing import Any, Final, Literal, NamedTuple
 
-from node.api.queries.federation.advised_choice import MIN_POINTS
-from node.parsing.ballot_question import get_rule, has_unnamed_last
-from node.parsing.elections import is_election, read_ticks
-from node.parsing.pledges import PledgeQuestion, read_pledge_question
+from node.formats.parsing.ballot_question import get_rule, has_unnamed_last
+from node.formats.parsing.elections import is_election, read_ticks
+from node.formats.parsing.pledges import PledgeQuestion, read_pledge_question
+from node.views.queries.federation.advised_choice import MIN_POINTS
 from protocol.counting.elections import (
     ApprovalElection,
     BudgetElection,

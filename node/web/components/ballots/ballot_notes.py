@@ -3,15 +3,15 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from node.api.messages.ballots.door_needs import NEEDS_BACKING, list_ballot_needs
-from node.api.messages.ballots.opener_choices import describe_counting_choices, describe_people_choices
-from node.api.messages.ballots.shown_question import build_shown_question
-from node.api.messages.motions.committees import format_committee_name
-from node.api.messages.motions.motion_details import list_motion_consequences
-from node.api.messages.phrases import format_task
-from node.api.queries.ballots.ballot_warnings import list_ballot_warnings
-from node.api.queries.ballots.proxies import find_present_member
-from node.parsing.opened_ballots import has_chosen_weights, list_candidates, opens_election
+from node.formats.parsing.opened_ballots import has_chosen_weights, list_candidates, opens_election
+from node.views.messages.ballots.door_needs import NEEDS_BACKING, list_ballot_needs
+from node.views.messages.ballots.opener_choices import describe_counting_choices, describe_people_choices
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.motions.committees import format_committee_name
+from node.views.messages.motions.motion_details import list_motion_consequences
+from node.views.messages.phrases import format_task
+from node.views.queries.ballots.ballot_warnings import list_ballot_warnings
+from node.views.queries.ballots.proxies import find_present_member
 from node.web import hooks
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot

@@ -2,9 +2,9 @@
 
 from typing import NamedTuple
 
-from node.api.queries.ballots.ballots import build_ballot_line
-from node.api.queries.ballots.withdrawals import WithdrawalCount, count_withdrawers
-from node.api.queries.discussion.discussions import get_writer
+from node.views.queries.ballots.ballots import build_ballot_line
+from node.views.queries.ballots.withdrawals import WithdrawalCount, count_withdrawers
+from node.views.queries.discussion.discussions import get_writer
 from node.web.components.discussion.voices import Voice, find_last_message
 from node.web.visits import Visit
 from protocol.council.voting.ballot import Ballot

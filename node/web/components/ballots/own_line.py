@@ -2,10 +2,10 @@
 
 from typing import Any, Literal, NamedTuple
 
-from node.api.messages.ballots.fate_lines import FateSetting, list_fate_sentences
-from node.api.queries.ballots.text_votes import read_vote_reason
-from node.api.schemas.fates import LastAnswer
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages.ballots.fate_lines import FateSetting, list_fate_sentences
+from node.views.queries.ballots.text_votes import read_vote_reason
+from node.views.schemas.fates import LastAnswer
 from node.web.components.ballots.ballot_form import BallotForm
 from node.web.rendering import get_reader
 from node.web.visits import Visit

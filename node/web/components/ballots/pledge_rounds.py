@@ -8,17 +8,17 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from node.api.messages.ballots.pledges import AmountsByName, suggest_proposal_texts
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.queries.ballots import ballots
-from node.api.queries.ballots.ballot_results import list_pledge_totals as counted
-from node.api.queries.ballots.ballot_results import list_votes_by_member
-from node.api.queries.federation.pledges_between_councils import (
+from node.views.messages.ballots.pledges import AmountsByName, suggest_proposal_texts
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.queries.ballots import ballots
+from node.views.queries.ballots.ballot_results import list_pledge_totals as counted
+from node.views.queries.ballots.ballot_results import list_votes_by_member
+from node.views.queries.federation.pledges_between_councils import (
     find_matching_ballot,
     find_pledge_question,
     sum_own_pledges,
 )
-from node.api.schemas.ballots import ResultLine
+from node.views.schemas.ballots import ResultLine
 from node.web.components.federation.parent_council import get_parent_ballot
 from node.web.rendering import get_reader
 from node.web.visits import Visit

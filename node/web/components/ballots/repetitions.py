@@ -3,20 +3,20 @@
 from typing import Final, NamedTuple
 from urllib.parse import urlencode
 
-from node.api.messages.discussion.attachments import (
+from node.formats.parsing.elections import NO_ONE, count_ticks
+from node.views.messages.discussion.attachments import (
     attachment_text,
     list_attached_files,
     list_ballot_files,
     proposal_title,
 )
-from node.api.messages.discussion.current_text import find_current_text
-from node.api.messages.phrases import format_task
-from node.api.pending.ballots import list_allowed_openers
-from node.api.queries.ballots import ballots
-from node.api.queries.motions.committee_elections import has_empty_seat, list_elections, read_subject
-from node.api.schemas import FileAnswer, ProposalAnswer
-from node.api.schemas.ballots import BallotAnswer
-from node.parsing.elections import NO_ONE, count_ticks
+from node.views.messages.discussion.current_text import find_current_text
+from node.views.messages.phrases import format_task
+from node.views.pending.ballots import list_allowed_openers
+from node.views.queries.ballots import ballots
+from node.views.queries.motions.committee_elections import has_empty_seat, list_elections, read_subject
+from node.views.schemas import FileAnswer, ProposalAnswer
+from node.views.schemas.ballots import BallotAnswer
 from node.web import hooks
 from node.web.components.motions.committees import is_in_committee
 from node.web.hooks import ElectionDefaults, FormDefaults

@@ -4,25 +4,25 @@ from collections.abc import Iterable
 from typing import Any, Final, NamedTuple
 from urllib.parse import urlencode
 
-from node.api.messages.ballots.ballot_outcomes import is_unconfirmed_lot
-from node.api.messages.ballots.budget_results import (
+from node.formats.documents.result_explanation import get_median_marks, list_winners
+from node.formats.i18n.languages import Language
+from node.formats.parsing.opened_ballots import has_chosen_weights
+from node.formats.parsing.pledges import restore_question
+from node.views.messages.ballots.ballot_outcomes import is_unconfirmed_lot
+from node.views.messages.ballots.budget_results import (
     describe_completion,
     describe_shares,
     describe_wishes,
     get_money_left,
     list_affordable_options,
 )
-from node.api.messages.ballots.count_rounds import describe_threshold
-from node.api.messages.ballots.vote_counts import describe_count_chart
-from node.api.messages.effects import describe_effect
-from node.api.messages.reader_context import capitalize
-from node.api.queries.ballots import ballots
-from node.api.queries.motions.committee_elections import match_members, read_subject
-from node.api.schemas.ballots import BallotAnswer
-from node.documents.result_explanation import get_median_marks, list_winners
-from node.i18n.languages import Language
-from node.parsing.opened_ballots import has_chosen_weights
-from node.parsing.pledges import restore_question
+from node.views.messages.ballots.count_rounds import describe_threshold
+from node.views.messages.ballots.vote_counts import describe_count_chart
+from node.views.messages.effects import describe_effect
+from node.views.messages.reader_context import capitalize
+from node.views.queries.ballots import ballots
+from node.views.queries.motions.committee_elections import match_members, read_subject
+from node.views.schemas.ballots import BallotAnswer
 from node.web.components.ballots.repetitions import find_second_round
 from node.web.hooks import FormDefaults
 from node.web.rendering import get_reader

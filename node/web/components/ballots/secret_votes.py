@@ -6,21 +6,21 @@ The page shows who could look at the votes, or what the council has to change to
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from node.api.messages.ballots.secret_ballots import (
+from node.formats.i18n.languages import Language
+from node.views.messages.ballots.secret_ballots import (
     describe_opening_quorum,
     find_sole_observer,
     format_administrators,
     format_secret_label,
 )
-from node.api.messages.motions.motion_details import preview_assent_count
-from node.api.messages.motions.rule_changes import describe_vote_observers
-from node.api.messages.rule_versions import FORMER_TELLER_WARNING, list_outdated_nodes, list_unknown_nodes
-from node.api.queries import councils
-from node.api.queries.ballots.secret_ballots import build_secrecy_answer
-from node.api.queries.federation.seats import list_outdated_seats
-from node.api.schemas import ListedNode
-from node.api.schemas.votes import SecrecyAnswer
-from node.i18n.languages import Language
+from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.messages.motions.rule_changes import describe_vote_observers
+from node.views.messages.rule_versions import FORMER_TELLER_WARNING, list_outdated_nodes, list_unknown_nodes
+from node.views.queries import councils
+from node.views.queries.ballots.secret_ballots import build_secrecy_answer
+from node.views.queries.federation.seats import list_outdated_seats
+from node.views.schemas import ListedNode
+from node.views.schemas.votes import SecrecyAnswer
 from node.web.components.first_evening import build_base_charter
 from node.web.rendering import get_reader
 from node.web.visits import Visit

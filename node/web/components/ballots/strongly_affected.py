@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from node.api.messages.reader_context import Reader
-from node.api.queries.ballots.handovers import can_hand_over
-from node.api.schemas.annotations import TouchAnswer
+from node.views.messages.reader_context import Reader
+from node.views.queries.ballots.handovers import can_hand_over
+from node.views.schemas.annotations import TouchAnswer
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.discussion.proposals import Proposal

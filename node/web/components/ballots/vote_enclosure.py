@@ -9,8 +9,8 @@ from typing import Any, Final
 
 import msgspec
 
-from node.api.queries.ballots.ballots import build_vote_draft
 from node.errors import Refused
+from node.views.queries.ballots.ballots import build_vote_draft
 from node.web.log_copies import pack_epochs, pack_record
 from node.web.operations import build_log_position
 from node.web.visits import Visit

@@ -5,13 +5,13 @@ from dataclasses import replace
 
 from msgspec import structs
 
-from node.api.messages.discussion.attachments import attachment_text, find_missing_part
-from node.api.messages.federation.relay_notes import describe_blind_yes
-from node.api.queries.ballots.ballot_texts import build_pinned_texts
-from node.api.queries.ballots.text_votes import find_overruling_warning
-from node.api.queries.discussion.proposal_status import find_proposed_matter
-from node.api.queries.discussion.text_changes import compare_in_thread, locate_version
-from node.texts.text_diff import MAX_TEXT_LENGTH
+from node.formats.texts.text_diff import MAX_TEXT_LENGTH
+from node.views.messages.discussion.attachments import attachment_text, find_missing_part
+from node.views.messages.federation.relay_notes import describe_blind_yes
+from node.views.queries.ballots.ballot_texts import build_pinned_texts
+from node.views.queries.ballots.text_votes import find_overruling_warning
+from node.views.queries.discussion.proposal_status import find_proposed_matter
+from node.views.queries.discussion.text_changes import compare_in_thread, locate_version
 from node.web.components.discussion.change import ChangeView, build_change
 from node.web.components.discussion.voices import Voices
 from node.web.components.federation.matters import describe_scope

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from node.api.messages.discussion.attachments import proposal_title, signed_at
-from node.api.messages.motions.objections import list_objections
-from node.api.queries.discussion.proposal_status import ProposalStatuses
+from node.views.messages.discussion.attachments import proposal_title, signed_at
+from node.views.messages.motions.objections import list_objections
+from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.web.hooks import PastEvent
 from node.web.visits import Visit
 

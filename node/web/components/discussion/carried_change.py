@@ -6,12 +6,12 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from node.api.messages.discussion.attachments import proposal_title
-from node.api.messages.discussion.current_text import find_base_version
-from node.api.queries.discussion.proposal_status import ProposalStatuses
-from node.api.queries.discussion.text_changes import compare_versions, read_whole_text
-from node.texts.changes import Differences, compare_texts
-from node.texts.text_diff import MAX_TEXT_LENGTH
+from node.formats.texts.changes import Differences, compare_texts
+from node.formats.texts.text_diff import MAX_TEXT_LENGTH
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.discussion.current_text import find_base_version
+from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.queries.discussion.text_changes import compare_versions, read_whole_text
 from node.web.components.discussion.change import ChangeView, build_quick_change
 from node.web.visits import Visit
 from protocol.council.discussion.proposals import Proposal, Version

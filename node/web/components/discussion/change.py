@@ -7,16 +7,18 @@ from typing import Final, Literal, NamedTuple
 
 from msgspec.structs import replace
 
-from node.api.messages.discussion.attachments import (
+from node.formats.texts.changes import MAX_SHORT_LENGTH, Differences
+from node.formats.texts.text_diff import MAX_TEXT_LENGTH
+from node.views.messages.discussion.attachments import (
     attachment_text,
     find_missing_part,
     format_version_title,
     proposal_title,
 )
-from node.api.queries.ballots.ballot_texts import build_pinned_text
-from node.api.queries.ballots.text_votes import find_deciding_vote
-from node.api.queries.discussion.proposal_status import trace_version
-from node.api.queries.discussion.text_changes import (
+from node.views.queries.ballots.ballot_texts import build_pinned_text
+from node.views.queries.ballots.text_votes import find_deciding_vote
+from node.views.queries.discussion.proposal_status import trace_version
+from node.views.queries.discussion.text_changes import (
     Basis,
     Why,
     compare_in_thread,
@@ -27,10 +29,8 @@ from node.api.queries.discussion.text_changes import (
     list_effects,
     locate_version,
 )
-from node.api.schemas import PersonAnswer
-from node.api.schemas.ballots import PinnedText
-from node.texts.changes import MAX_SHORT_LENGTH, Differences
-from node.texts.text_diff import MAX_TEXT_LENGTH
+from node.views.schemas import PersonAnswer
+from node.views.schemas.ballots import PinnedText
 from node.web.components.discussion.voices import Voices, list_voices
 from node.web.visits import Visit
 from protocol.council.operations.ballot_effects import read_effect

@@ -1,9 +1,9 @@
 """Put their changes into the messages that are suggestions or new versions of a proposal."""
 
-from node.api.messages.discussion.current_text import is_version_erased
-from node.api.queries.discussion.proposal_status import ProposalStatuses
-from node.api.queries.discussion.suggestions import is_base_erased
-from node.api.queries.discussion.text_changes import compare_in_thread
+from node.views.messages.discussion.current_text import is_version_erased
+from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.queries.discussion.suggestions import is_base_erased
+from node.views.queries.discussion.text_changes import compare_in_thread
 from node.web.components.discussion.discussion import Discussion
 from node.web.components.discussion.text_comparisons import Compared, compare_for_cards
 from node.web.visits import Visit

@@ -6,18 +6,18 @@ from heapq import nlargest
 from typing import Final, NamedTuple
 from urllib.parse import urlencode
 
-from node.api.messages.discussion.comment_texts import list_edits
-from node.api.messages.members.contact_details import parse_contact_details
-from node.api.queries.discussion.comments import find_informed_replies
-from node.api.queries.discussion.discussions import (
+from node.views.messages.discussion.comment_texts import list_edits
+from node.views.messages.members.contact_details import parse_contact_details
+from node.views.queries.discussion.comments import find_informed_replies
+from node.views.queries.discussion.discussions import (
     find_comment_target,
     find_discussion,
     get_writer,
     list_contributions,
     list_roots,
 )
-from node.api.queries.federation.foreign_debates import list_received_arguments
-from node.api.schemas.asked import CommuneArguments
+from node.views.queries.federation.foreign_debates import list_received_arguments
+from node.views.schemas.asked import CommuneArguments
 from node.web.components.discussion.messages import Message, cite_message, read_message
 from node.web.components.discussion.paragraph_notes import QuotedTexts
 from node.web.components.discussion.unread_comments import get_reading, read_new

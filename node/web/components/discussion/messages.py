@@ -4,14 +4,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final, Literal, NamedTuple
 
-from node.api.messages.discussion.attachments import attachment_text, list_operation_files
-from node.api.messages.discussion.comment_texts import comment_text, list_edits
-from node.api.messages.motions.objections import parse_objection
-from node.api.queries.discussion.discussions import get_writer
-from node.api.queries.discussion.hidden_comments import build_hiding_answer
-from node.api.schemas import FileAnswer, PersonAnswer
-from node.api.schemas.annotations import FoldingAnswer
-from node.texts.changes import Differences
+from node.formats.texts.changes import Differences
+from node.views.messages.discussion.attachments import attachment_text, list_operation_files
+from node.views.messages.discussion.comment_texts import comment_text, list_edits
+from node.views.messages.motions.objections import parse_objection
+from node.views.queries.discussion.discussions import get_writer
+from node.views.queries.discussion.hidden_comments import build_hiding_answer
+from node.views.schemas import FileAnswer, PersonAnswer
+from node.views.schemas.annotations import FoldingAnswer
 from node.web.attachments import is_picture
 from node.web.components.discussion.unread_comments import find_muted
 from node.web.member_texts import find_body

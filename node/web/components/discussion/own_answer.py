@@ -3,12 +3,12 @@
 from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
-from node.api.messages.discussion.current_text import find_base_version
-from node.api.messages.motions.objections import list_objections
-from node.api.queries.ballots.text_votes import find_overruling_warning
-from node.api.queries.discussion.alternatives import Wording, list_bases
-from node.api.queries.discussion.proposal_status import ProposalStatuses, find_proposed_matter
-from node.api.schemas import StandingAnswer
+from node.views.messages.discussion.current_text import find_base_version
+from node.views.messages.motions.objections import list_objections
+from node.views.queries.ballots.text_votes import find_overruling_warning
+from node.views.queries.discussion.alternatives import Wording, list_bases
+from node.views.queries.discussion.proposal_status import ProposalStatuses, find_proposed_matter
+from node.views.schemas import StandingAnswer
 from node.web.components.pending_items import describe_silent_members
 from node.web.rendering import get_reader
 from node.web.visits import Visit

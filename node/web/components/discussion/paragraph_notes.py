@@ -6,12 +6,12 @@ from collections.abc import Iterable, Mapping
 from itertools import pairwise
 from typing import NamedTuple
 
-from node.api.messages.discussion.comment_texts import comment_text
-from node.api.queries.discussion.hidden_comments import is_hidden
-from node.texts.pairing import MAX_LINES
-from node.texts.paragraphs import normalize_line_breaks
-from node.texts.quotes import QuotedText
-from node.texts.text_diff import MAX_TEXT_LENGTH
+from node.formats.texts.pairing import MAX_LINES
+from node.formats.texts.paragraphs import normalize_line_breaks
+from node.formats.texts.quotes import QuotedText
+from node.formats.texts.text_diff import MAX_TEXT_LENGTH
+from node.views.messages.discussion.comment_texts import comment_text
+from node.views.queries.discussion.hidden_comments import is_hidden
 from node.web.components.discussion.messages import Citation, Message
 from node.web.components.discussion.text_comparisons import read_text
 from node.web.visits import Visit

@@ -6,15 +6,15 @@ from typing import Annotated, Final, NamedTuple
 import msgspec
 import trio
 
-from node.api.messages.discussion.attachments import attachment_text, list_attached_files, load_title, proposal_title
-from node.api.queries.discussion.alternatives import list_bases
-from node.api.queries.discussion.hidden_comments import is_hidden
-from node.api.queries.discussion.suggestions import is_base_erased, list_suggestions
-from node.api.queries.discussion.text_changes import compare_in_thread
-from node.texts.changes import Differences, compare_texts
-from node.texts.merge import Draft, Question, merge_changes
-from node.texts.paragraphs import normalize_line_breaks
-from node.texts.text_diff import MAX_TEXT_LENGTH
+from node.formats.texts.changes import Differences, compare_texts
+from node.formats.texts.merge import Draft, Question, merge_changes
+from node.formats.texts.paragraphs import normalize_line_breaks
+from node.formats.texts.text_diff import MAX_TEXT_LENGTH
+from node.views.messages.discussion.attachments import attachment_text, list_attached_files, load_title, proposal_title
+from node.views.queries.discussion.alternatives import list_bases
+from node.views.queries.discussion.hidden_comments import is_hidden
+from node.views.queries.discussion.suggestions import is_base_erased, list_suggestions
+from node.views.queries.discussion.text_changes import compare_in_thread
 from node.web.components.discussion.proposal_editing import get_version
 from node.web.components.discussion.text_comparisons import Compared, compare_for_cards, read_text
 from node.web.visits import MEMBER_SUFFIX_LENGTH, Visit

@@ -2,11 +2,11 @@
 
 from typing import Final, NamedTuple
 
-from node.api.messages.discussion.attachments import list_attached_files, proposal_title
-from node.api.messages.discussion.current_text import find_base_version
-from node.api.queries.discussion.alternatives import carries_data
-from node.api.queries.discussion.proposal_status import ProposalStatuses, is_reserved
-from node.api.schemas import FileAnswer
+from node.views.messages.discussion.attachments import list_attached_files, proposal_title
+from node.views.messages.discussion.current_text import find_base_version
+from node.views.queries.discussion.alternatives import carries_data
+from node.views.queries.discussion.proposal_status import ProposalStatuses, is_reserved
+from node.views.schemas import FileAnswer
 from node.web.components.discussion.text_comparisons import read_text
 from node.web.visits import AccessDenied, Visit
 from protocol.council.discussion.proposals import Proposal, Version

@@ -2,9 +2,9 @@
 
 from typing import Literal, NamedTuple
 
-from node.api.messages.discussion.attachments import attachment_text, list_attached_files, load_title
-from node.api.queries.discussion.hidden_comments import is_hidden
-from node.api.schemas import FileAnswer
+from node.views.messages.discussion.attachments import attachment_text, list_attached_files, load_title
+from node.views.queries.discussion.hidden_comments import is_hidden
+from node.views.schemas import FileAnswer
 from node.web.components.discussion.unread_comments import find_muted
 from node.web.rendering import get_reader
 from node.web.visits import AccessDenied, Visit

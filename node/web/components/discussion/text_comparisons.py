@@ -6,10 +6,10 @@ from weakref import WeakKeyDictionary
 
 import trio
 
-from node.api.queries.discussion.text_changes import read_whole_text
-from node.texts.changes import list_changes
-from node.texts.outcomes import OutcomeFinder
-from node.texts.text_diff import MAX_TEXT_LENGTH
+from node.formats.texts.changes import list_changes
+from node.formats.texts.outcomes import OutcomeFinder
+from node.formats.texts.text_diff import MAX_TEXT_LENGTH
+from node.views.queries.discussion.text_changes import read_whole_text
 from node.web.visits import Visit
 from protocol.council.council import Council
 

@@ -4,9 +4,9 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from node.api.messages.discussion.attachments import signed_at
-from node.api.queries.cache import cached_by_epochs
-from node.api.queries.endings import is_ending
+from node.views.messages.discussion.attachments import signed_at
+from node.views.queries.cache import cached_by_epochs
+from node.views.queries.endings import is_ending
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.council import Council

@@ -5,12 +5,12 @@ from datetime import datetime
 from functools import cache, partial
 from typing import Final, NamedTuple
 
-from node.api.messages.discussion.attachments import attachment_text
-from node.api.messages.motions.objections import parse_objection
-from node.api.queries.discussion.discussion_news import read_words
-from node.api.queries.discussion.discussions import find_discussion, get_writer, list_contributions
-from node.api.queries.operations import find_title
-from node.api.schemas.people import PersonAnswer
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.motions.objections import parse_objection
+from node.views.queries.discussion.discussion_news import read_words
+from node.views.queries.discussion.discussions import find_discussion, get_writer, list_contributions
+from node.views.queries.operations import find_title
+from node.views.schemas.people import PersonAnswer
 from node.web.components.discussion.talks import build_talk_heading
 from node.web.components.discussion.unread_comments import read_new, read_visible
 from node.web.rendering import get_reader

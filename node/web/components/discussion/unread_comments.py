@@ -4,9 +4,9 @@ import re
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 
-from node.api.queries.discussion.discussions import get_writer, list_contributions, read_announced_text
-from node.api.queries.discussion.drafts import is_draft
-from node.api.queries.discussion.hidden_comments import is_hidden
+from node.views.queries.discussion.discussions import get_writer, list_contributions, read_announced_text
+from node.views.queries.discussion.drafts import is_draft
+from node.views.queries.discussion.hidden_comments import is_hidden
 from node.web.read_marks import get_discussion_key
 from node.web.visits import MEMBER_SUFFIX_LENGTH, Visit
 from protocol.ids import format_operation_id

@@ -3,16 +3,16 @@
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, Literal, NamedTuple
 
-from node.api.messages.discussion.comment_texts import comment_text, is_editable
-from node.api.messages.motions.objections import list_objections, parse_objection
-from node.api.queries.ballots.strongly_affected import list_affected_by_ballot, list_affected_by_proposal
-from node.api.queries.ballots.text_votes import list_blocks, map_version_ballots, read_vote_reason
-from node.api.queries.discussion.alternatives import compute_wording_digest, list_bases
-from node.api.queries.discussion.discussion_news import read_words
-from node.api.queries.discussion.discussions import find_discussion, get_writer, list_contributions
-from node.api.queries.discussion.hidden_comments import is_hidden
-from node.api.queries.discussion.text_changes import list_assents, locate_version
-from node.api.schemas import PersonAnswer
+from node.views.messages.discussion.comment_texts import comment_text, is_editable
+from node.views.messages.motions.objections import list_objections, parse_objection
+from node.views.queries.ballots.strongly_affected import list_affected_by_ballot, list_affected_by_proposal
+from node.views.queries.ballots.text_votes import list_blocks, map_version_ballots, read_vote_reason
+from node.views.queries.discussion.alternatives import compute_wording_digest, list_bases
+from node.views.queries.discussion.discussion_news import read_words
+from node.views.queries.discussion.discussions import find_discussion, get_writer, list_contributions
+from node.views.queries.discussion.hidden_comments import is_hidden
+from node.views.queries.discussion.text_changes import list_assents, locate_version
+from node.views.schemas import PersonAnswer
 from node.web.components.discussion.discussion import MAX_COMMENTS
 from node.web.components.discussion.unread_comments import find_muted
 from node.web.visits import Visit

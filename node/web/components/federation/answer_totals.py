@@ -2,12 +2,12 @@
 
 from typing import Any, NamedTuple
 
-from node.api.messages.federation.answer_totals import MEASURE_LABELS
-from node.api.messages.federation.seat_status import translate_choice
-from node.api.queries.federation.answer_totals import build_answer_totals
-from node.api.queries.federation.seat_votes import is_against_instruction
-from node.api.queries.federation.tier_ballots import find_tier_question
-from node.api.schemas.answer_totals import AnswerTotals
+from node.views.messages.federation.answer_totals import MEASURE_LABELS
+from node.views.messages.federation.seat_status import translate_choice
+from node.views.queries.federation.answer_totals import build_answer_totals
+from node.views.queries.federation.seat_votes import is_against_instruction
+from node.views.queries.federation.tier_ballots import find_tier_question
+from node.views.schemas.answer_totals import AnswerTotals
 from node.web.visits import Visit
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot

@@ -6,14 +6,14 @@ in the parent council.
 
 from typing import NamedTuple
 
-from node.api.messages.ballots.vote_counts import format_choice
-from node.api.messages.federation import parent_council as words
-from node.api.messages.federation.seat_status import translate_choice
-from node.api.queries.federation.requested_instructions import list_requested_instructions
-from node.api.schemas.answer_totals import AnswerTotals
-from node.api.schemas.ballots import BallotAnswer, VoterAnswer
-from node.api.schemas.mandates import WordAnswer
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
+from node.views.messages.ballots.vote_counts import format_choice
+from node.views.messages.federation import parent_council as words
+from node.views.messages.federation.seat_status import translate_choice
+from node.views.queries.federation.requested_instructions import list_requested_instructions
+from node.views.schemas.answer_totals import AnswerTotals
+from node.views.schemas.ballots import BallotAnswer, VoterAnswer
+from node.views.schemas.mandates import WordAnswer
 from node.web.components.motions.last_answer import build_answer_line
 from node.web.rendering import get_reader
 from node.web.visits import Visit

@@ -6,11 +6,11 @@ Nothing here reads what happens inside a commune, so a shared host shows what a 
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.federation.councils_above import list_paths, shares_debate
-from node.api.queries.federation.federation_state import map_seat_tellers
-from node.api.queries.federation.quiet_seats import list_quiet_seats
-from node.api.queries.federation.seats import find_seat
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.councils_above import list_paths, shares_debate
+from node.views.queries.federation.federation_state import map_seat_tellers
+from node.views.queries.federation.quiet_seats import list_quiet_seats
+from node.views.queries.federation.seats import find_seat
 from node.web.components.federation.federation_picture import PictureCommune, UpperTier
 from node.web.components.tellers.tellers import TellerStatus, list_teller_status
 from node.web.visits import Visit

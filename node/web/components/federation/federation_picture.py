@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Final, Literal, NamedTuple
 
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
 from node.web.components.federation.picture_labels import estimate_width, omit_shared_words, shorten, wrap_name
 
 MAX_RINGS: Final = 6

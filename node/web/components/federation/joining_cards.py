@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator, Mapping
 
-from node.api.messages.federation.waiting_effects import find_asked_effect
-from node.api.queries.federation.councils_above import find_item_above
+from node.views.messages.federation.waiting_effects import find_asked_effect
+from node.views.queries.federation.councils_above import find_item_above
 from node.web.hooks import AnswerForm
 from node.web.visits import Visit
 from protocol.council.operations.seats import Join, Mandated

@@ -6,11 +6,11 @@ A matter is a subject on which a commune lets its common council decide.
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from node.api.messages.discussion.attachments import format_version_title
-from node.api.messages.phrases import format_one_line
-from node.api.queries.discussion.drafts import is_draft
-from node.api.queries.endings import is_ending
-from node.api.queries.federation.matters import group_seats_by_matter, group_texts_by_matter, list_bound_councils
+from node.views.messages.discussion.attachments import format_version_title
+from node.views.messages.phrases import format_one_line
+from node.views.queries.discussion.drafts import is_draft
+from node.views.queries.endings import is_ending
+from node.views.queries.federation.matters import group_seats_by_matter, group_texts_by_matter, list_bound_councils
 from node.web.delegate_roles import is_closed_to_reader
 from node.web.rendering import get_reader
 from node.web.visits import Visit

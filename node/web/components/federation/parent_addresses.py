@@ -2,9 +2,9 @@
 
 from litestar import Response
 
-from node.api.queries.federation.unheard_seats import list_unbelieving_parents
-from node.federation.parent_councils import has_new_addresses, list_parent_addresses
-from node.serialization.key_offers import CouncilAddress
+from node.engine.federation.parent_councils import has_new_addresses, list_parent_addresses
+from node.engine.serialization.key_offers import CouncilAddress
+from node.views.queries.federation.unheard_seats import list_unbelieving_parents
 from node.web.rendering import render_page
 from node.web.visits import Visit
 from protocol.ids import format_operation_id

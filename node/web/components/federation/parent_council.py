@@ -1,13 +1,13 @@
 """A parent council as the members of a member council see it: whether they belong to it, and their delegate."""
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.federation.councils_above import list_questions
-from node.api.queries.federation.mandates import list_mandates
-from node.api.queries.federation.seats import find_seat, is_reviewer, is_suspended, list_applications
-from node.api.queries.federation.unheard_seats import list_unbelieving_parents
-from node.api.queries.federation.upward_proposals import list_upward_proposals
-from node.api.schemas.mandates import DelegateAnswer, MandateAnswer
-from node.api.schemas.upward_proposals import UpwardProposalAnswer
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.councils_above import list_questions
+from node.views.queries.federation.mandates import list_mandates
+from node.views.queries.federation.seats import find_seat, is_reviewer, is_suspended, list_applications
+from node.views.queries.federation.unheard_seats import list_unbelieving_parents
+from node.views.queries.federation.upward_proposals import list_upward_proposals
+from node.views.schemas.mandates import DelegateAnswer, MandateAnswer
+from node.views.schemas.upward_proposals import UpwardProposalAnswer
 from node.web.rendering import get_reader
 from node.web.visits import AccessDenied, Visit
 from protocol.council.council import Council

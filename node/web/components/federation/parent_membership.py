@@ -6,9 +6,9 @@ They check whether a person can leave such a council to its member councils, and
 import json
 from collections.abc import Iterator, Sequence
 
-from node.api.queries.federation.federation_start import can_start
-from node.api.queries.federation.seats import is_common_council
-from node.councils.representation import find_acting_person
+from node.engine.councils.representation import find_acting_person
+from node.views.queries.federation.federation_start import can_start
+from node.views.queries.federation.seats import is_common_council
 from node.web.visits import Visit
 from protocol.light_client.mandate import Delegate
 

@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from node.api.messages.members.consequences import list_parting_warnings
+from node.views.messages.members.consequences import list_parting_warnings
 from node.web.components.tellers.tellers import list_leaving_warnings
 from node.web.visits import Visit
 

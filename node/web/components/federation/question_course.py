@@ -3,25 +3,25 @@
 from dataclasses import replace
 from typing import Any, Literal, NamedTuple
 
-from node.api.messages.failure_reasons import describe_failure
-from node.api.messages.federation.parent_council import describe_seat_vote
-from node.api.messages.federation.relay_notes import build_relay_notes
-from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet, find_asked_effect
-from node.api.messages.people import PeopleNames
-from node.api.queries.discussion.text_changes import compare_in_thread
-from node.api.queries.federation.councils_above import shares_debate
-from node.api.queries.federation.delegate_votes import asks_member_councils
-from node.api.queries.federation.endorsement_subjects import find_epoch_in_force
-from node.api.queries.federation.endorsements import get_endorsement
-from node.api.queries.federation.federation_questions import (
+from node.formats.i18n.languages import Language
+from node.views.messages.failure_reasons import describe_failure
+from node.views.messages.federation.parent_council import describe_seat_vote
+from node.views.messages.federation.relay_notes import build_relay_notes
+from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet, find_asked_effect
+from node.views.messages.people import PeopleNames
+from node.views.queries.discussion.text_changes import compare_in_thread
+from node.views.queries.federation.councils_above import shares_debate
+from node.views.queries.federation.delegate_votes import asks_member_councils
+from node.views.queries.federation.endorsement_subjects import find_epoch_in_force
+from node.views.queries.federation.endorsements import get_endorsement
+from node.views.queries.federation.federation_questions import (
     FederationQuestion,
     find_delegate_assent,
     find_question_title,
 )
-from node.api.queries.federation.late_instructions import find_referral_failure
-from node.api.queries.federation.seat_votes import build_seat_vote
-from node.api.schemas.endorsements import EndorsementAnswer
-from node.i18n.languages import Language
+from node.views.queries.federation.late_instructions import find_referral_failure
+from node.views.queries.federation.seat_votes import build_seat_vote
+from node.views.schemas.endorsements import EndorsementAnswer
 from node.web.components.ballots.voted_texts import make_foreign
 from node.web.components.discussion.change import ChangeView, build_change
 from node.web.components.federation.commune_questions import describe_question

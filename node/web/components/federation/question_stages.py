@@ -2,11 +2,11 @@
 
 from typing import Final
 
-from node.api.messages.federation.binding_decisions import get_decision_outcome
-from node.api.messages.overview import describe_decision, describe_reporter
-from node.api.queries.ballots.ballot_states import is_undecided
-from node.api.schemas.news import DecidedAnswer, TextOutcome
-from node.i18n.languages import gettext_noop
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages.federation.binding_decisions import get_decision_outcome
+from node.views.messages.overview import describe_decision, describe_reporter
+from node.views.queries.ballots.ballot_states import is_undecided
+from node.views.schemas.news import DecidedAnswer, TextOutcome
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.voting.ballot import Ballot

@@ -2,10 +2,10 @@
 
 from typing import Final, Literal, NamedTuple
 
-from node.api.messages.federation.referrals import find_waiting
-from node.api.queries.ballots.ballot_states import is_open
-from node.api.queries.federation.federation_margin import FederationMargin, SeatDecision, find_way
-from node.api.queries.motions.motion_drafts import build_motion_plan
+from node.views.messages.federation.referrals import find_waiting
+from node.views.queries.ballots.ballot_states import is_open
+from node.views.queries.federation.federation_margin import FederationMargin, SeatDecision, find_way
+from node.views.queries.motions.motion_drafts import build_motion_plan
 from node.web.visits import Visit
 from protocol.codec import encode
 from protocol.council.operations.ballot_effects import read_effect

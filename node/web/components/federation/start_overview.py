@@ -5,13 +5,13 @@ from collections.abc import Collection
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from node.api.messages.federation.majorities import Majorities, count_majorities
-from node.api.messages.federation.referrals import find_waiting
-from node.api.queries.federation.applicant_codes import find_own_code
-from node.api.queries.federation.federation_start import plan_start
-from node.api.queries.federation.founder_decisions import describe_lone_decisions
-from node.api.queries.federation.parent_membership import list_join_motions
-from node.api.schemas.federation_start import StartApplicant, StartPlan
+from node.views.messages.federation.majorities import Majorities, count_majorities
+from node.views.messages.federation.referrals import find_waiting
+from node.views.queries.federation.applicant_codes import find_own_code
+from node.views.queries.federation.federation_start import plan_start
+from node.views.queries.federation.founder_decisions import describe_lone_decisions
+from node.views.queries.federation.parent_membership import list_join_motions
+from node.views.schemas.federation_start import StartApplicant, StartPlan
 from node.web.components.federation.federation_picture import Picture, PictureCommune, draw_federation
 from node.web.visits import Visit
 from protocol.codec import decode

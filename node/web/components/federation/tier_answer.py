@@ -3,17 +3,17 @@
 import json
 from typing import Any, NamedTuple
 
-from node.api.messages.ballots.ballot_ends import describe_until
-from node.api.messages.ballots.opener_choices import describe_counting_choices
-from node.api.messages.ballots.shown_question import build_shown_question
-from node.api.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
-from node.api.messages.discussion.attachments import find_missing_part
-from node.api.messages.federation.answer_force import describe_answer_force
-from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballots import NO_VOTER, build_ballot_answer
-from node.api.queries.federation.answer_force import build_tier_force
-from node.api.queries.federation.member_answers import map_member_answers
-from node.api.queries.federation.tier_ballots import TierQuestion
+from node.views.messages.ballots.ballot_ends import describe_until
+from node.views.messages.ballots.opener_choices import describe_counting_choices
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
+from node.views.messages.discussion.attachments import find_missing_part
+from node.views.messages.federation.answer_force import describe_answer_force
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
+from node.views.queries.federation.answer_force import build_tier_force
+from node.views.queries.federation.member_answers import map_member_answers
+from node.views.queries.federation.tier_ballots import TierQuestion
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
 from node.web.components.ballots.voted_texts import can_show_all
 from node.web.components.discussion.change import ChangeView

@@ -2,11 +2,11 @@
 
 from typing import NamedTuple
 
-from node.api.messages.motions.motion_details import preview_assent_count
-from node.api.messages.motions.objections import list_objections
-from node.api.messages.status import describe_progress
-from node.api.queries import councils
-from node.api.schemas import RequestAnswer
+from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.messages.motions.objections import list_objections
+from node.views.messages.status import describe_progress
+from node.views.queries import councils
+from node.views.schemas import RequestAnswer
 from node.web.visits import Visit
 from protocol.council.operations.kinds import Admit
 from protocol.ids import parse_operation_id

@@ -7,8 +7,8 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from node.api.queries.members.invitations import SentInvitation
 from node.support.name_matching import normalized_name
+from node.views.queries.members.invitations import SentInvitation
 from node.web.visits import Visit
 from protocol.ids import format_operation_id
 

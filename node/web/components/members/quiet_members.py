@@ -4,16 +4,16 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
-from node.api.messages.members.contact_details import find_contact_details
-from node.api.messages.motions.motions import describe_motion
-from node.api.messages.motions.objections import list_objections
-from node.api.messages.status import list_reasons
-from node.api.queries.members.margin import find_return, list_quiet_members, list_revived_motions
-from node.api.queries.motions.motions import build_motion_answer
-from node.api.queries.motions.twins import group_twins
-from node.api.schemas import MotionAnswer
-from node.api.schemas.pending import TurnAnswer
-from node.api.schemas.people import PersonAnswer
+from node.views.messages.members.contact_details import find_contact_details
+from node.views.messages.motions.motions import describe_motion
+from node.views.messages.motions.objections import list_objections
+from node.views.messages.status import list_reasons
+from node.views.queries.members.margin import find_return, list_quiet_members, list_revived_motions
+from node.views.queries.motions.motions import build_motion_answer
+from node.views.queries.motions.twins import group_twins
+from node.views.schemas import MotionAnswer
+from node.views.schemas.pending import TurnAnswer
+from node.views.schemas.people import PersonAnswer
 from node.web.components.home_cards import HomeCard
 from node.web.components.pending_items import find_removal, get_item_key
 from node.web.hooks import AnswerForm

@@ -1,7 +1,7 @@
 """Tell the owner of a new phone which of their councils and groups have not confirmed it yet."""
 
-from node.councils.lost_devices import has_revoked
-from node.i18n.languages import Language
+from node.engine.councils.lost_devices import has_revoked
+from node.formats.i18n.languages import Language
 from node.web.visits import Hall
 from protocol.ids import Membership
 

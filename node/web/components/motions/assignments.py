@@ -2,14 +2,14 @@
 
 from typing import Final, NamedTuple
 
-from node.api.messages import status
-from node.api.messages.motions.assignments import describe_assignment, describe_review
-from node.api.messages.motions.frozen_labels import find_rule_label
-from node.api.messages.reader_context import StatusText
-from node.api.pending.inbox import list_inbox_items
-from node.api.queries.motions.rules_and_tasks import find_subject, get_author
-from node.api.schemas.annotations import UndertakingAnswer
-from node.parsing.dates import today
+from node.formats.parsing.dates import today
+from node.views.messages import status
+from node.views.messages.motions.assignments import describe_assignment, describe_review
+from node.views.messages.motions.frozen_labels import find_rule_label
+from node.views.messages.reader_context import StatusText
+from node.views.pending.inbox import list_inbox_items
+from node.views.queries.motions.rules_and_tasks import find_subject, get_author
+from node.views.schemas.annotations import UndertakingAnswer
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.ids import format_operation_id

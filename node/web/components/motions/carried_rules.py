@@ -3,11 +3,11 @@
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from node.api.messages.motions.charter_sentences import find_changed_rules
-from node.api.messages.motions.motion_details import preview_assent_count
-from node.api.queries.members.invitations import list_choices_to_withdraw
-from node.api.queries.motions.overtaken_rules import OvertakenChange, list_supporters
-from node.api.schemas import PersonAnswer
+from node.views.messages.motions.charter_sentences import find_changed_rules
+from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.queries.members.invitations import list_choices_to_withdraw
+from node.views.queries.motions.overtaken_rules import OvertakenChange, list_supporters
+from node.views.schemas import PersonAnswer
 from node.web.effect_views import EffectView, view_effect
 from node.web.visits import Visit
 from protocol.codec import encode

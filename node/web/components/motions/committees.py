@@ -3,11 +3,11 @@
 from itertools import groupby
 from typing import Any, NamedTuple
 
-from node.api.queries.motions.committee_elections import describe_empty_seats, has_empty_seat, list_elections
-from node.api.queries.motions.obsolete_motions import find_obsolete_reason, find_superseded_reason
-from node.api.queries.motions.twins import group_twins
-from node.api.schemas import PersonAnswer
-from node.api.schemas.committees import CommitteeElection
+from node.views.queries.motions.committee_elections import describe_empty_seats, has_empty_seat, list_elections
+from node.views.queries.motions.obsolete_motions import find_obsolete_reason, find_superseded_reason
+from node.views.queries.motions.twins import group_twins
+from node.views.schemas import PersonAnswer
+from node.views.schemas.committees import CommitteeElection
 from node.web.visits import AccessDenied, Visit
 from protocol.council.operations.committees import Form
 from protocol.council.voting.ballot_terms import filter_voters

@@ -2,16 +2,16 @@
 
 from typing import Final, NamedTuple
 
-from node.api.messages import status
-from node.api.messages.ballots.ballot_outcomes import describe_lot
-from node.api.messages.ballots.elections import describe_candidates
-from node.api.messages.discussion.attachments import proposal_title
-from node.api.messages.motions.assignments import describe_assignment
-from node.api.messages.motions.effect_sentences import format_question, summarize_effect
-from node.api.queries.discussion.proposal_status import ProposalStatuses
-from node.api.queries.discussion.text_changes import compare_versions
-from node.api.schemas.news import DecidedAnswer
-from node.texts.changes import Differences
+from node.formats.texts.changes import Differences
+from node.views.messages import status
+from node.views.messages.ballots.ballot_outcomes import describe_lot
+from node.views.messages.ballots.elections import describe_candidates
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.motions.assignments import describe_assignment
+from node.views.messages.motions.effect_sentences import format_question, summarize_effect
+from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.queries.discussion.text_changes import compare_versions
+from node.views.schemas.news import DecidedAnswer
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.discussion.proposals import Proposal, Version

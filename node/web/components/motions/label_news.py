@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from node.api.messages.discussion.attachments import proposal_title
-from node.api.messages.motions.frozen_labels import find_rule_label
-from node.api.queries.ballots.ballots import find_ballot_title
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.motions.frozen_labels import find_rule_label
+from node.views.queries.ballots.ballots import find_ballot_title
 from node.web.hooks import PastEvent
 from node.web.visits import Visit
 from protocol.council.council import Council

@@ -2,8 +2,8 @@
 
 from typing import NamedTuple
 
-from node.api.queries.motions.assent_fate import find_item_fate
-from node.api.queries.motions.assent_lines import describe_assent_fate
+from node.views.queries.motions.assent_fate import find_item_fate
+from node.views.queries.motions.assent_lines import describe_assent_fate
 from node.web.visits import Visit
 
 

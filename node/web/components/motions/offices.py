@@ -2,9 +2,9 @@
 
 from typing import NamedTuple
 
-from node.api.messages.phrases import EARLIER_TASK_NAMES, TASKS, format_task
-from node.api.queries import councils
-from node.api.schemas import PersonAnswer
+from node.views.messages.phrases import EARLIER_TASK_NAMES, TASKS, format_task
+from node.views.queries import councils
+from node.views.schemas import PersonAnswer
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 

@@ -5,11 +5,11 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import Any, Final, Literal, NamedTuple
 
-from node.api.messages.motions import charter_sentences as sentences
-from node.api.messages.motions.charter_notes import count_needed, get_name
-from node.documents.assembly_notice import add_clock_change, compute_notice_seconds
 from node.errors import Refused
-from node.i18n.english import Language, gettext_noop
+from node.formats.documents.assembly_notice import add_clock_change, compute_notice_seconds
+from node.formats.i18n.english import Language, gettext_noop
+from node.views.messages.motions import charter_sentences as sentences
+from node.views.messages.motions.charter_notes import count_needed, get_name
 from node.web.components.motions.rule_edits import ANYONE, NEEDS_MAJORITY, get_preset, get_range, set_rule
 from node.web.visits import Visit
 from protocol.council.charter import MAJORITY_MATTERS, Charter, Threshold, parse_charter

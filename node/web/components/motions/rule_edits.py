@@ -5,11 +5,11 @@ from typing import Any, Final
 
 from msgspec import inspect
 
-from node.api.messages.motions.charter_notes import describe_size_conflict
-from node.api.messages.motions.charter_sentences import Rule
 from node.errors import Refused
-from node.i18n.english import Language, gettext_noop
-from node.parsing.charter_defaults import DEFAULT_PARTS
+from node.formats.i18n.english import Language, gettext_noop
+from node.formats.parsing.charter_defaults import DEFAULT_PARTS
+from node.views.messages.motions.charter_notes import describe_size_conflict
+from node.views.messages.motions.charter_sentences import Rule
 from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES, Charter, parse_charter
 from protocol.council.council import Council
 from protocol.council.epoch.motions import can_decide_while_forming

@@ -5,11 +5,11 @@ from typing import Any, NamedTuple
 
 from litestar import Response
 
-from node.api.messages.motions.charter_notes import describe_changes, list_consequences, list_warnings
-from node.api.messages.motions.motion_details import preview_assent_count
-from node.api.messages.rule_versions import CHOICES_WARNING
-from node.api.queries.members.invitations import list_choices_to_withdraw
 from node.errors import Refused
+from node.views.messages.motions.charter_notes import describe_changes, list_consequences, list_warnings
+from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.messages.rule_versions import CHOICES_WARNING
+from node.views.queries.members.invitations import list_choices_to_withdraw
 from node.web.components.ballots.secret_votes import check_programs
 from node.web.components.first_evening import build_base_charter
 from node.web.components.motions.rule_controls import Control

@@ -8,13 +8,13 @@ from urllib.parse import urlencode
 
 from markupsafe import Markup, escape
 
-from node.api.messages.motions import charter_sentences as sentences
-from node.api.messages.motions.charter_notes import Needed, count_needed, describe_extension_cap, get_name
-from node.api.messages.motions.effect_sentences import EffectWording
-from node.api.messages.people import PeopleNames
-from node.api.schemas.effects import EffectRow
-from node.i18n.english import Language
-from node.texts.text_diff import diff_texts
+from node.formats.i18n.english import Language
+from node.formats.texts.text_diff import diff_texts
+from node.views.messages.motions import charter_sentences as sentences
+from node.views.messages.motions.charter_notes import Needed, count_needed, describe_extension_cap, get_name
+from node.views.messages.motions.effect_sentences import EffectWording
+from node.views.messages.people import PeopleNames
+from node.views.schemas.effects import EffectRow
 from node.web import hooks
 from node.web.components.motions.rule_controls import NO_SECOND_VOTE, SECOND_VOTE
 from node.web.effect_views import EffectView, lay_out

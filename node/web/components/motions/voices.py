@@ -2,9 +2,9 @@
 
 from collections.abc import Iterable, Mapping
 
-from node.api.messages.discussion.comment_texts import comment_text
-from node.api.messages.motions.objections import parse_objection
-from node.api.queries.discussion.hidden_comments import is_hidden
+from node.views.messages.discussion.comment_texts import comment_text
+from node.views.messages.motions.objections import parse_objection
+from node.views.queries.discussion.hidden_comments import is_hidden
 from node.web.components.discussion.unread_comments import find_muted
 from node.web.components.discussion.voices import Voice, Voices, arrange_voices, find_last_message
 from node.web.visits import Visit

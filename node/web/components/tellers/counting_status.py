@@ -6,8 +6,8 @@ If they cannot, ballots that have ended get no result until a person acts.
 from collections.abc import Collection
 from typing import NamedTuple
 
-from node.api.context import NodeContext
-from node.api.queries.tellers.teller_silence import list_reachable_nodes
+from node.engine.context import NodeContext
+from node.views.queries.tellers.teller_silence import list_reachable_nodes
 from protocol.council.council import Council
 from protocol.ids import format_node_key
 

@@ -7,11 +7,11 @@ import msgspec
 from litestar import post
 from litestar.params import JSONBody, RawBody
 
-from node.api.queries.councils import list_rival_epochs
-from node.api.queries.tellers.teller_exchange import plan_sole_teller
-from node.api.queries.tellers.teller_replacements import find_reappointment, list_open_replacements, offer_replacement
 from node.api.routes.signed_operations import raise_if_rejected, submit_signed
-from node.api.schemas import Accepted, ReplacementAnswer
+from node.views.queries.councils import list_rival_epochs
+from node.views.queries.tellers.teller_exchange import plan_sole_teller
+from node.views.queries.tellers.teller_replacements import find_reappointment, list_open_replacements, offer_replacement
+from node.views.schemas import Accepted, ReplacementAnswer
 from node.web.components.tellers.tellers import (
     SigningStep,
     build_epoch_step,

@@ -47,7 +47,7 @@ export class CouncilCopy extends CopyReader {
     return !needed.size;
   }
 
-  // Return the copy as an exported log (node/serialization/log_export.py). Only a complete one can be restored.
+  // Return the copy as an exported log (node/engine/serialization/log_export.py). Only a complete one can be restored.
   async buildFile() {
     const operations = await this.readAll(), council = parseOperation(this.store.council);
     const head = { format: "folkmoot log", version: 1, council, operations: operations.length, state_digest: new Uint8Array() };

@@ -27,7 +27,7 @@ addEventListener("submit", ({ submitter }) => {
 }, true);
 
 // Return whether an effect only replaces the rules of a group's first day by the usual ones, which the founder's phone
-// proposes without a press (node/councils/founding_rules.py).
+// proposes without a press (node/engine/councils/founding_rules.py).
 async function setsUsualRules(effect, records) {
   const before = effect?.kind === "charter" && (await records.findCharter(effect.replaces));
   if (!before || !isSame(before.thresholds.admission, ["at_least", 1, 12])) return false;

@@ -7,7 +7,7 @@ import { isSame } from "../proofs/proof_signatures.js";
 import { findRecord } from "../copy/signed_records.js";
 
 // Motions for the same change have equal values in these fields. Names and terms may be spelled differently, and only
-// the hall knows how (`is_same_effect` in node/api/messages/json_data.py).
+// the hall knows how (`is_same_effect` in node/views/messages/json_data.py).
 const SUBJECT_FIELDS = ["kind", "proposal", "request", "membership", "person", "parent", "ballot", "seat", "operation", "subject"];
 const ANSWER_FIELDS = ["version", "attachment", "members", "delegates", "suspended", "handed", "epoch", "question", "split", "allowed"];
 

@@ -10,7 +10,7 @@ import { isSame, readPart } from "../proofs/proof_signatures.js";
 import { findRecord } from "../copy/signed_records.js";
 import { Away, call } from "../sending/submit_operation.js";
 
-// As in node/api/messages/federation/answer_title.py.
+// As in node/views/messages/federation/answer_title.py.
 const TITLE = "Do we say yes to the common council's question?";
 const QUESTION = { rule: "majority-simple/1" };
 export const MARGIN_MS = 36 * 3600000;

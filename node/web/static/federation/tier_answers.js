@@ -1,4 +1,4 @@
-// Answer a vote above a middle tier in its own terms (node/api/queries/federation/tier_ballots.py). The hall only names
+// Answer a vote above a middle tier in its own terms (node/views/queries/federation/tier_ballots.py). The hall only names
 // ballots and answers. The phone reads from their signed records which vote stands for the member's answer.
 import { castOrThrow, hasOnly, MARGIN_MS } from "./answer_votes.js";
 import { tell } from "./parent_council.js";
@@ -11,7 +11,7 @@ import { isSame, readText } from "../proofs/proof_signatures.js";
 import { findRecord } from "../copy/signed_records.js";
 import { call } from "../sending/submit_operation.js";
 
-// As in node/api/messages/federation/answer_title.py.
+// As in node/views/messages/federation/answer_title.py.
 const TITLE = "Do we give this answer to the common council's question?";
 const QUESTION = { rule: "majority-absolute/1" };
 const SIDES = ["yes", "no", "agree", "disagree"];

@@ -1,4 +1,4 @@
-// Convert 32 bytes to 24 words (BIP 39) and back. node/home/recovery_words.py reads the same texts in the same way, for
+// Convert 32 bytes to 24 words (BIP 39) and back. node/engine/home/recovery_words.py reads the same texts in the same way, for
 // the terminal.
 import { text } from "./word_lists.js";
 

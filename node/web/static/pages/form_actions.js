@@ -40,7 +40,7 @@ export * from "./guest_settings.js";
 
 export const markTextRead = ({ path }, { version }) => call(`${path}/read/${version}`, {});
 
-// A refusal is a comment that begins with this sign (node/api/messages/motions/objections.py).
+// A refusal is a comment that begins with this sign (node/views/messages/motions/objections.py).
 // earlier: the earlier texts to which the member agrees, and may no longer want to.
 export async function refuse(context, { on, holds, earlier }, formData) {
   if (formData.get("earlier") === "withdraw") await disagree(context, { what: earlier, holds });

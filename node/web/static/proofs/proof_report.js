@@ -169,7 +169,7 @@ export class Report {
   // isWhole: whether the file is that of the whole assembly, so that items without a vote are listed too.
   *describeAssembly(votes, isWhole) {
     const [{ item: { call }, file }] = votes, begins = Number(call.body.begins), known = Math.max(...votes.map(({ item }) => item.known));
-    // The rules may leave an hour for the start of summer time (node/documents/assembly_notice.py).
+    // The rules may leave an hour for the start of summer time (node/formats/documents/assembly_notice.py).
     const hour = DAY / 24, clockChange = (file.charter.assembly.notice * 1000 + hour) % DAY ? 0 : hour;
     const notice = this.say("notice", { date: this.formatDate(known), days: Math.floor((begins - known + clockChange) / DAY) });
     yield ["title", this.say("when", { time: this.formatDate(begins, { timeStyle: "short" }) })];

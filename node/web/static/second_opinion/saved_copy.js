@@ -1,4 +1,4 @@
-// Read a saved copy of a council (node/serialization/log_export.py). False scripts may have written the file, so
+// Read a saved copy of a council (node/engine/serialization/log_export.py). False scripts may have written the file, so
 // nothing in it is believed without a signature. Nothing here needs a page, storage or a network.
 import { decode, encode } from "../base/codec.js";
 import { readEnvelope } from "../proofs/copy_epochs.js";

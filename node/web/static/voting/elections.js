@@ -1,4 +1,4 @@
-// Offices, and elections in which voters tick candidates (node/parsing/elections.py).
+// Offices, and elections in which voters tick candidates (node/formats/parsing/elections.py).
 
 export const ELECTION_RULE = "schulze-winning/1";
 

@@ -1,5 +1,5 @@
 // The values for the table of effects, from signed records alone. They match those of nodes (effect_formats.py and
-// council_formats.py in node/api/messages/motions/). A name or title that cannot be found is replaced by a code.
+// council_formats.py in node/views/messages/motions/). A name or title that cannot be found is replaced by a code.
 //
 // `records` looks things up, and verifies them. Ids and digests are bytes. Those after the first five are optional.
 //   council               the council's id
@@ -80,7 +80,7 @@ export class EffectFormats {
     return wordSentence("moment", { date: DATE.format(time), hour: HOUR.format(time) });
   }
 
-  // As in node/serialization/effect_code.py. The founder of a federation chooses its first tellers alone, so no one has
+  // As in node/engine/serialization/effect_code.py. The founder of a federation chooses its first tellers alone, so no one has
   // a code to compare.
   formatCode() {
     const { kind, profile, tellers } = this.effect;

@@ -1,6 +1,6 @@
-// Fill in the table of effects, as node/api/messages/motions/effect_sentences.py does and describes.
+// Fill in the table of effects, as node/views/messages/motions/effect_sentences.py does and describes.
 import { gettext as translate, ngettext as translatePlural } from "../base/phone_words.js";
-import TABLE from "../../../api/messages/motions/effect_sentences.json" with { type: "json" };
+import TABLE from "../../../views/messages/motions/effect_sentences.json" with { type: "json" };
 
 const isKnown = (value) => value !== null && value !== undefined;
 const isFilled = (value) => (Array.isArray(value) ? value.length : value);

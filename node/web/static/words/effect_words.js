@@ -3,7 +3,7 @@ import { EffectFormats, computeCode } from "./effect_formats.js";
 import { fillTable, wordSentence } from "./effect_table.js";
 import { gettext } from "../base/phone_words.js";
 
-// Return {title, rows, isReadable}. Each row is {label, before, after}, as in node/api/schemas/effects.py.
+// Return {title, rows, isReadable}. Each row is {label, before, after}, as in node/views/schemas/effects.py.
 // records: as in effect_formats.js. question: that of the ballot which has this effect, if one does.
 export async function describeEffect(effect, records, question = null) {
   const formats = new EffectFormats(effect, records, question);

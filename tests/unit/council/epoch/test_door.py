@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from msgspec import structs
 
-from node.councils.founding_rules import build_usual_charter
+from node.engine.councils.founding_rules import build_usual_charter
 from protocol.council.epoch.consent import Consent
 from protocol.council.epoch.door import find_fault, has_enough_signatures, has_share_majority
 from protocol.council.membership.roll import Member

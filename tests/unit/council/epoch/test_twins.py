@@ -7,7 +7,7 @@ from types import FrameType
 
 import pytest
 
-from node.councils.state_cache import pack_state, unpack_state
+from node.engine.councils.state_cache import pack_state, unpack_state
 from protocol.council.charter import UnknownRules
 from protocol.council.epoch.twins import compute_twin_key
 from protocol.council.operations.kinds import TellerKeys, TellersChange

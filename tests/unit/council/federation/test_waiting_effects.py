@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.councils.state_cache import pack_state, unpack_state
+from node.engine.councils.state_cache import pack_state, unpack_state
 from protocol.council import lapse_reasons
 from protocol.council.accounting.closed_periods import compute_balances_digest
 from protocol.council.federation import waiting_effects

@@ -13,10 +13,10 @@ from typing import Any
 
 import pytest
 
-from node.api.messages.motions.charter_sentences import word_charter
+from node.engine.serialization.invitation_ticket import Ticket, format_ticket
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.i18n.languages import load_language
-from node.serialization.invitation_ticket import Ticket, format_ticket
+from node.formats.i18n.languages import load_language
+from node.views.messages.motions.charter_sentences import word_charter
 from node.web.admin.founding_choices import create_chosen_charter
 from node.web.auth.local_users import is_administrator
 from protocol.codec import decode

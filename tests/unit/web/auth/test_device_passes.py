@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from node.serialization.key_offers import DevicePass
+from node.engine.serialization.key_offers import DevicePass
 from protocol.codec import encode
 from protocol.council.operations.members import revocation_message
 from protocol.ids import format_did_key, format_operation_id

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from node.api.routes.signed_operations import submit_signed
-from node.councils.submission_result import Rejected
+from node.engine.councils.submission_result import Rejected
 from node.web.auth.new_phones import LostPhone, NewPhone
 from node.web.notifications.email_digests import build_digest
 from node.web.notifications.push_messages import build_push_message

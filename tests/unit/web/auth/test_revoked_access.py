@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.home.start_record import RESTORE_FACT
+from node.engine.home.start_record import RESTORE_FACT
 from node.web.auth.revoked_access import Revocation, list_reminders, list_revocations, submit_revocations
 from node.web.visits import Visit
 from protocol.council.epoch.transition import revocation_message

@@ -8,9 +8,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from node.engine.serialization.phone_code import format_phone_code
 from node.errors import Refused
-from node.serialization.phone_code import format_phone_code
-from node.texts.text_diff import diff_texts
+from node.formats.texts.text_diff import diff_texts
 from node.web.auth.code_attempt_limit import AttemptLimit
 from node.web.auth.invitation_codes import InvitationCodes, parse_digits
 from node.web.auth.key_renewals import KeyRenewal, KeyRenewals

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from node.home.hosted_room import HostedRoom, HostNotice
+from node.engine.home.hosted_room import HostedRoom, HostNotice
 from node.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse
 from node.web.notifications.chat_messages import find_next_chat_time, list_unreachable_chats, post_news
 from protocol.council.teller_tasks.next_action import TellerTasks

@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.asymmetric.utils import encode_dss_signature
 
 from node.errors import Refused
-from node.i18n.languages import load_language
+from node.formats.i18n.languages import load_language
 from node.web.notifications.email_delivery import MailServer
 from node.web.notifications.push_messages import (
     find_next_message_time,

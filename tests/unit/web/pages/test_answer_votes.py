@@ -4,8 +4,8 @@ from base64 import b64decode
 
 import pytest
 
-from node.api.messages.federation.answer_title import ANSWER_TITLE
-from node.api.queries.federation.instructions import own_instruction
+from node.views.messages.federation.answer_title import ANSWER_TITLE
+from node.views.queries.federation.instructions import own_instruction
 from protocol.codec import decode
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.real_charters import HOUR

@@ -10,11 +10,11 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.discussion.discussion_news import list_discussion_events, summarize_events
-from node.api.queries.federation.asked import fetch_asked, fetch_asked_lines
 from node.cli.actions.federation.asked import show_asked
-from node.p2p.above import ask_teller
+from node.engine.p2p.above import ask_teller
+from node.views.messages.people import PeopleNames
+from node.views.queries.discussion.discussion_news import list_discussion_events, summarize_events
+from node.views.queries.federation.asked import fetch_asked, fetch_asked_lines
 from node.web.notifications.chat_connection import ChatConnector
 from node.web.notifications.chat_messages import post_news
 from node.web.notifications.push_messages import send_push_messages

@@ -5,7 +5,7 @@ from html import unescape
 
 import pytest
 
-from node.api.queries.discussion.change_summary import summarize_change
+from node.views.queries.discussion.change_summary import summarize_change
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id

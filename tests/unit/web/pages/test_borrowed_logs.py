@@ -5,8 +5,8 @@ from html import unescape
 
 import pytest
 
-from node.councils.visitor_view import VisitorView
-from node.home.keystore import NodeKeys
+from node.engine.councils.visitor_view import VisitorView
+from node.engine.home.keystore import NodeKeys
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
 from protocol.ids import format_operation_id

@@ -8,18 +8,18 @@ from typing import Any
 
 import pytest
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballot_drafts import build_ballot_draft
-from node.api.queries.discussion.proposals import build_proposal_answer
-from node.api.queries.motions.committees import list_committees
-from node.api.schemas.ballot_drafts import BallotAsked
 from node.cli.actions.discussion.proposal_output import ProposalView, show_proposal
 from node.cli.terminal.reader_language import terminal_reader
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_drafts import build_ballot_draft
+from node.views.queries.discussion.proposals import build_proposal_answer
+from node.views.queries.motions.committees import list_committees
+from node.views.schemas.ballot_drafts import BallotAsked
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode
-from tests.unit.api.queries.test_proposals import hall, membership
+from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode
+from tests.unit.views.queries.test_proposals import hall, membership
 from tests.unit.web.pages.test_feature_combinations import pass_motion
 
 __all__ = ["hall"]

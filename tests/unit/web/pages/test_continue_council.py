@@ -2,11 +2,11 @@
 
 import pytest
 
-from node.api.pending.inbox import list_inbox_items
-from node.councils.continuation import copy_charter, find_predecessor, format_predecessor_fact
-from node.councils.founding_rules import create_founding_charter, is_founding_charter
-from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from node.hosting.counting_duty import CountingDuty
+from node.engine.councils.continuation import copy_charter, find_predecessor, format_predecessor_fact
+from node.engine.councils.founding_rules import create_founding_charter, is_founding_charter
+from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from node.runtime.hosting.counting_duty import CountingDuty
+from node.views.pending.inbox import list_inbox_items
 from protocol.codec import decode
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.council import Council

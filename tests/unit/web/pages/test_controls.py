@@ -2,11 +2,11 @@
 
 import pytest
 
-from node.api.messages.motions.charter_notes import list_consequences
-from node.api.messages.people import PeopleNames
-from node.api.pending.inbox import list_inbox_items
-from node.i18n.english import Language
-from node.parsing.charter_defaults import DEFAULT_PARTS
+from node.formats.i18n.english import Language
+from node.formats.parsing.charter_defaults import DEFAULT_PARTS
+from node.views.messages.motions.charter_notes import list_consequences
+from node.views.messages.people import PeopleNames
+from node.views.pending.inbox import list_inbox_items
 from protocol.council.charter import NEWEST_RULES, SECRET_RULES, parse_charter
 from protocol.ids import format_operation_id
 from tests.support.councils.real_charters import DAY, Street, build_setup_charter

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.api.queries.news import list_news
+from node.views.queries.news import list_news
 from protocol.ids import format_operation_id as text_id
 from tests.support.harness.step_counter import count_instructions
 from tests.support.pages.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street

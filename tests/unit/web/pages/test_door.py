@@ -5,11 +5,11 @@ import re
 
 import pytest
 
-from node.api.messages.status import Reader
-from node.api.queries.ballots.ballots import build_ballot_answer, encode_certificate
-from node.api.queries.ineffective_operations import reason_without_effect
 from node.cli.actions.ballots.ballots import BallotHints, show_ballot
-from node.i18n.languages import TERMINAL_LANGUAGE
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
+from node.views.messages.status import Reader
+from node.views.queries.ballots.ballots import build_ballot_answer, encode_certificate
+from node.views.queries.ineffective_operations import reason_without_effect
 from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.ids import format_operation_id

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.i18n.languages import Language
+from node.formats.i18n.languages import Language
 from protocol.ids import format_operation_id
 from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text

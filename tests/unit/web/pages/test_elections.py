@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from node.documents.certificate_file import describe_certificate, read_certificate_file, to_json
 from node.errors import Refused
-from node.parsing.choice import format_choice, parse_choice
-from node.parsing.elections import NO_ONE, TickedElection
-from node.parsing.opened_ballots import opens_election
+from node.formats.documents.certificate_file import describe_certificate, read_certificate_file, to_json
+from node.formats.parsing.choice import format_choice, parse_choice
+from node.formats.parsing.elections import NO_ONE, TickedElection
+from node.formats.parsing.opened_ballots import opens_election
 from protocol.council.assembly.elections import build_election_terms
 from protocol.council.voting.certificate import build_certificate
 from protocol.ids import format_operation_id

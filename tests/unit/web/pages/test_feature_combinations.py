@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
-from node.api.pending.inbox import list_inbox_items
-from node.api.queries.news import list_news
-from node.councils.scheduled_returns import find_return_time, schedule_return
+from node.engine.councils.scheduled_returns import find_return_time, schedule_return
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.pending.inbox import list_inbox_items
+from node.views.queries.news import list_news
 from node.web.pages import paper_votes
 from node.web.search_index import SearchIndex
 from protocol.ids import format_operation_id
@@ -18,9 +18,9 @@ from tests.attacks.councils import leave, revoke
 from tests.attacks.test_roll import enrol, rekey
 from tests.support.councils.small_councils import Person
 from tests.support.pages.page_client import open_pages
-from tests.unit.api.queries.test_assignments import DAY, date_in_days, pending_assignments, write_assignment
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
-from tests.unit.api.queries.test_proposals import admit, hall, membership, move_adoption, proposal_answer
+from tests.unit.views.queries.test_assignments import DAY, date_in_days, pending_assignments, write_assignment
+from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
+from tests.unit.views.queries.test_proposals import admit, hall, membership, move_adoption, proposal_answer
 from tests.unit.web.pages import test_pledge_rounds
 from tests.unit.web.pages.test_pledge_rounds import make_council
 

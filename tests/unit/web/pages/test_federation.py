@@ -9,10 +9,10 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.api.messages.json_data import effect_data
-from node.api.messages.people import PeopleNames
-from node.api.queries.motions.related_items import list_related_items
-from node.parsing.office_elections import build_ticked_question
+from node.formats.parsing.office_elections import build_ticked_question
+from node.views.messages.json_data import effect_data
+from node.views.messages.people import PeopleNames
+from node.views.queries.motions.related_items import list_related_items
 from node.web.components.federation.picture_labels import omit_shared_words
 from protocol.codec import decode
 from protocol.council.operations.seats import Recall

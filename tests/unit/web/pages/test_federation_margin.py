@@ -6,14 +6,14 @@ from typing import Any
 
 import pytest
 
-from node.api.queries.federation.federation_margin import assess_federation
-from node.api.queries.federation.federation_verdict import judge_federation
-from node.api.queries.federation.federation_warnings import build_federation_margins
-from node.api.queries.federation.quiet_seats import list_missing_seats, list_quiet_seats
-from node.api.queries.federation.seat_repair import find_repair
-from node.home.keystore import NodeKeys
-from node.maintenance.federation_doctor import examine_federation
-from node.p2p.peer_connections import KnownPeer
+from node.engine.home.keystore import NodeKeys
+from node.engine.p2p.peer_connections import KnownPeer
+from node.runtime.maintenance.federation_doctor import examine_federation
+from node.views.queries.federation.federation_margin import assess_federation
+from node.views.queries.federation.federation_verdict import judge_federation
+from node.views.queries.federation.federation_warnings import build_federation_margins
+from node.views.queries.federation.quiet_seats import list_missing_seats, list_quiet_seats
+from node.views.queries.federation.seat_repair import find_repair
 from protocol.codec import decode
 from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_PARTS

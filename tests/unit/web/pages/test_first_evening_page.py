@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
-from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from node.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
+from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from protocol.ids import format_operation_id
 from tests.pages.halls import request_to_join
 from tests.support.councils.small_councils import Person, World

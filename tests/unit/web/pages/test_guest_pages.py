@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.api.queries.tellers.seals import compute_council_seal
+from node.views.queries.tellers.seals import compute_council_seal
 from protocol.council.voting.certificate import read_certificate, verify_certificate
 from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal

@@ -8,7 +8,7 @@ from itertools import pairwise, product
 
 import pytest
 
-from node.api.queries.federation.mandate_renewal import plan_renewal
+from node.views.queries.federation.mandate_renewal import plan_renewal
 from node.web.app import build_litestar_app
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest

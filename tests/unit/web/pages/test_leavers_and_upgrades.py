@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.p2p.peer_connections import KnownPeer
+from node.engine.p2p.peer_connections import KnownPeer
 from protocol.council.charter import KNOWN_RULES as KNOWN
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave

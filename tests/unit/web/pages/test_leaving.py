@@ -4,19 +4,19 @@ from pathlib import Path
 
 import pytest
 
-from node.api.messages import status
-from node.api.messages.reader_context import Reader
-from node.api.queries.ballots.ballots import build_ballot_answer as shown_vote
-from node.api.queries.ballots.ballots import list_ballots
-from node.api.queries.news import list_news
+from node.views.messages import status
+from node.views.messages.reader_context import Reader
+from node.views.queries.ballots.ballots import build_ballot_answer as shown_vote
+from node.views.queries.ballots.ballots import list_ballots
+from node.views.queries.news import list_news
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
 from tests.life.stories import commune_after
 from tests.support.pages.page_client import open_pages
-from tests.unit.api.queries.test_ballots import CouncilOnNode
-from tests.unit.api.queries.test_lost_assents import upgrade_rules
-from tests.unit.api.queries.test_proposals import hall
-from tests.unit.api.queries.test_proposals import membership as member
+from tests.unit.views.queries.test_ballots import CouncilOnNode
+from tests.unit.views.queries.test_lost_assents import upgrade_rules
+from tests.unit.views.queries.test_proposals import hall
+from tests.unit.views.queries.test_proposals import membership as member
 from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
 
 __all__ = ["hall"]

@@ -5,9 +5,9 @@ import time
 import pytest
 from msgspec.structs import replace
 
-from node.api.schemas import CouncilLine, Outcome
 from node.features.assembly.round_queries import get_vote_state
-from node.maintenance.council_doctor import examine_council
+from node.runtime.maintenance.council_doctor import examine_council
+from node.views.schemas import CouncilLine, Outcome
 from protocol.ids import format_operation_id
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 from tests.support.councils.secret_ballots import DAY, SecretCouncil

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.api.queries.members.own_nodes import list_own_nodes
+from node.views.queries.members.own_nodes import list_own_nodes
 from protocol.council.operations.members import revocation_message
 from protocol.ids import format_did_key
 from protocol.keys import REVOCATION_DOMAIN, sign

@@ -4,9 +4,14 @@ from pathlib import Path
 
 import pytest
 
-from node.api.queries.members.margin import find_margin, list_outdated_signers, list_quiet_members, list_revived_motions
-from node.i18n.languages import load_language
-from node.maintenance.margin_doctor import examine_margin
+from node.formats.i18n.languages import load_language
+from node.runtime.maintenance.margin_doctor import examine_margin
+from node.views.queries.members.margin import (
+    find_margin,
+    list_outdated_signers,
+    list_quiet_members,
+    list_revived_motions,
+)
 from node.web.notifications.push_messages import build_push_message
 from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
 from protocol.council.rules import NEWEST_RULES

@@ -5,15 +5,15 @@ from pathlib import Path
 
 import pytest
 
-from node.api.messages.members.contact_details import find_contact_details
-from node.api.queries.members.member_activity import list_contributions
+from node.views.messages.members.contact_details import find_contact_details
+from node.views.queries.members.member_activity import list_contributions
 from protocol.ids import format_operation_id
 from tests.pages.halls import admit_member, request_to_join
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
-from tests.unit.api.queries.test_proposals import hall as founded
-from tests.unit.api.queries.test_proposals import membership
+from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
+from tests.unit.views.queries.test_proposals import hall as founded
+from tests.unit.views.queries.test_proposals import membership
 
 __all__ = ["founded"]
 

@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from node.api.queries.ballots.ballot_drafts import build_ballot_draft
-from node.api.schemas.ballot_drafts import SHORT_NOTICE, BallotAsked
 from node.testing import node_at
+from node.views.queries.ballots.ballot_drafts import build_ballot_draft
+from node.views.schemas.ballot_drafts import SHORT_NOTICE, BallotAsked
 from protocol.codec import decode
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members

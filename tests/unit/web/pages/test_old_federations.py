@@ -6,7 +6,7 @@ import pytest
 from trio.testing import wait_all_tasks_blocked
 
 from bench.old_federation import create_logs, measure_pages, measure_size
-from node.api.queries.motions.decisions import list_decisions
+from node.views.queries.motions.decisions import list_decisions
 from tests.support.councils.small_councils import World, wire
 from tests.support.harness.step_counter import count_instructions
 from tests.support.pages.page_client import open_pages

@@ -6,8 +6,8 @@ from html import unescape
 
 import pytest
 
-from node.api.queries.ballots.ballot_results import is_decision_in_force
-from node.documents.certificate_file import read_certificate_file, to_json
+from node.formats.documents.certificate_file import read_certificate_file, to_json
+from node.views.queries.ballots.ballot_results import is_decision_in_force
 from protocol.council.voting.certificate import build_certificate
 from protocol.ids import format_operation_id
 from tests.pages.halls import admit_member

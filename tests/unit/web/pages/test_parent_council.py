@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.serialization.key_offers import CouncilAddress
+from node.engine.serialization.key_offers import CouncilAddress
 from protocol.ids import format_did_key, format_operation_id
 from tests.support.councils.small_councils import wire
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune

@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.federation.delegate_assents import list_delegate_assents
-from node.api.queries.federation.federation_questions import list_federation_questions
 from node.cli.actions.federation.delegate_assents import show_delegate_assents
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.delegate_assents import list_delegate_assents
+from node.views.queries.federation.federation_questions import list_federation_questions
 from protocol.ids import format_operation_id
 from tests.network.councils import all_envelopes, submit
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE, DelegateFederation, read_part

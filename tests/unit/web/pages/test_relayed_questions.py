@@ -5,14 +5,14 @@ from contextlib import asynccontextmanager
 
 import pytest
 
-from node.api.pending.inbox import list_inbox_items
-from node.api.queries.federation.asked import build_report, fetch_asked
-from node.api.queries.federation.councils_above import list_paths
-from node.api.queries.federation.endorsements import build_endorsements
-from node.api.queries.federation.federation_warnings import build_federation_margins
 from node.cli.actions.federation.asked import show_asked
-from node.councils.visitor_view import VisitorView
-from node.maintenance.federation_doctor import examine_federation
+from node.engine.councils.visitor_view import VisitorView
+from node.runtime.maintenance.federation_doctor import examine_federation
+from node.views.pending.inbox import list_inbox_items
+from node.views.queries.federation.asked import build_report, fetch_asked
+from node.views.queries.federation.councils_above import list_paths
+from node.views.queries.federation.endorsements import build_endorsements
+from node.views.queries.federation.federation_warnings import build_federation_margins
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
 from protocol.council.operations.seats import Instruct

@@ -7,17 +7,17 @@ from urllib.parse import parse_qsl, urlencode
 
 import pytest
 
-from node.api.messages.federation.majorities import count_majorities
-from node.api.messages.motions.charter_history import list_revisions
-from node.api.messages.motions.charter_notes import count_needed
-from node.api.messages.motions.charter_sentences import find_changed_rules
-from node.api.messages.motions.motion_details import preview_assent_count
-from node.api.messages.people import PeopleNames
-from node.api.queries.motions.decision_status import find_end_reason
 from node.cli.actions.motions.charter import describe_charter_terms
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.i18n.english import Language
-from node.parsing.charter_defaults import DEFAULT_PARTS
+from node.formats.i18n.english import Language
+from node.formats.parsing.charter_defaults import DEFAULT_PARTS
+from node.views.messages.federation.majorities import count_majorities
+from node.views.messages.motions.charter_history import list_revisions
+from node.views.messages.motions.charter_notes import count_needed
+from node.views.messages.motions.charter_sentences import find_changed_rules
+from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.messages.people import PeopleNames
+from node.views.queries.motions.decision_status import find_end_reason
 from node.web.components.motions.rule_edits import set_rule
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES, SHARES_RULES, VERSIONS, parse_charter
 from protocol.council.operations.kinds import CharterChange, Office, Remove

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from node.api.queries.federation.endorsements import get_endorsement
+from node.views.queries.federation.endorsements import get_endorsement
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import wire
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune

@@ -5,7 +5,7 @@ from html import unescape
 
 import pytest
 
-from node.api.messages.people import PeopleNames
+from node.views.messages.people import PeopleNames
 from node.web.search_index import MAX_RESULTS
 from protocol.council.charter import SECRET_RULES, parse_charter
 from protocol.council.teller_tasks.next_action import TellerTasks

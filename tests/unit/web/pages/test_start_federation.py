@@ -12,11 +12,11 @@ from typing import Any
 
 import pytest
 
-from node.api.queries.federation.applicant_codes import find_own_code
-from node.federation.seat_applications import build_application, verify_application
-from node.federation.teller_offers import sign_offer
-from node.home.keystore import NodeKeys
-from node.serialization.seat_application import pack_application
+from node.engine.federation.seat_applications import build_application, verify_application
+from node.engine.federation.teller_offers import sign_offer
+from node.engine.home.keystore import NodeKeys
+from node.engine.serialization.seat_application import pack_application
+from node.views.queries.federation.applicant_codes import find_own_code
 from protocol.codec import encode
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, template_charter, wire

@@ -4,15 +4,15 @@ from html import unescape
 
 import pytest
 
-from node.api.messages.ballots.ballot_events import describe_ballot_operation
-from node.api.messages.federation.binding_decisions import describe_binding_decision
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
-from node.api.queries.ballots.ballots import build_ballot_answer
-from node.api.queries.tellers.teller_waits import list_teller_waits
-from node.api.schemas.endorsements import BindingAnswer
-from node.i18n.languages import Language
-from node.p2p.peer_connections import KnownPeer
+from node.engine.p2p.peer_connections import KnownPeer
+from node.formats.i18n.languages import Language
+from node.views.messages.ballots.ballot_events import describe_ballot_operation
+from node.views.messages.federation.binding_decisions import describe_binding_decision
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.queries.ballots.ballots import build_ballot_answer
+from node.views.queries.tellers.teller_waits import list_teller_waits
+from node.views.schemas.endorsements import BindingAnswer
 from protocol.council.operations.kinds import parse_body
 from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
 from protocol.council.teller_tasks.next_action import TellerTasks

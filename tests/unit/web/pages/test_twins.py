@@ -4,15 +4,15 @@ from pathlib import Path
 
 import pytest
 
-from node.api.messages.json_data import is_same_effect
-from node.api.messages.people import PeopleNames
-from node.api.messages.status import SHARES_NOTE
-from node.api.pending.registry import list_pending_items
-from node.api.queries.federation.instructions import list_proposed_instructions
-from node.api.queries.motions.assent_operations import build_assent_plan
-from node.api.queries.motions.motions import list_motions
-from node.api.queries.motions.twins import group_twins
-from node.home.keystore import NodeKeys
+from node.engine.home.keystore import NodeKeys
+from node.views.messages.json_data import is_same_effect
+from node.views.messages.people import PeopleNames
+from node.views.messages.status import SHARES_NOTE
+from node.views.pending.registry import list_pending_items
+from node.views.queries.federation.instructions import list_proposed_instructions
+from node.views.queries.motions.assent_operations import build_assent_plan
+from node.views.queries.motions.motions import list_motions
+from node.views.queries.motions.twins import group_twins
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, seed

@@ -7,10 +7,10 @@ from urllib.parse import urlencode
 
 import pytest
 
-from node.api.messages.federation.waiting_details import describe_asked_effect
-from node.api.messages.federation.waiting_effects import find_asked_effect
-from node.i18n.english import Language
-from node.serialization.key_offers import CouncilAddress, parse_seat_invitation
+from node.engine.serialization.key_offers import CouncilAddress, parse_seat_invitation
+from node.formats.i18n.english import Language
+from node.views.messages.federation.waiting_details import describe_asked_effect
+from node.views.messages.federation.waiting_effects import find_asked_effect
 from node.web.components.federation.start_overview import is_joining
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import list_links, sign, sign_motion, vote

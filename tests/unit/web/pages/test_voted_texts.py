@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from node.texts.text_diff import MAX_TEXT_LENGTH
+from node.formats.texts.text_diff import MAX_TEXT_LENGTH
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id

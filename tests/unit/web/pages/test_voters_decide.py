@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from node.api.messages.motions.charter_prices import describe_prices, list_charter_warnings
 from node.client.charters import DEFAULT_PARTS
-from node.councils.voters_decide import build_voters_terms, let_voters_decide
-from node.i18n.english import TERMINAL_LANGUAGE
+from node.engine.councils.voters_decide import build_voters_terms, let_voters_decide
+from node.formats.i18n.english import TERMINAL_LANGUAGE
+from node.views.messages.motions.charter_prices import describe_prices, list_charter_warnings
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership, remove

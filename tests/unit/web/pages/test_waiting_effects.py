@@ -4,16 +4,16 @@ from typing import get_args
 
 import pytest
 
-from node.api.messages.federation.waiting_details import describe_asked_effect, word_question
-from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet, format_effect_title
-from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballot_results import build_ballot_result
-from node.api.queries.federation.endorsements import get_endorsement
-from node.api.queries.impersonal_items import is_impersonal_item
-from node.api.queries.motions.motions import build_motion_answer
-from node.i18n.languages import Language
-from node.parsing.effect_sheet import format_sheet, read_sheet
-from node.tellers.relayed_questions import check_relay
+from node.engine.tellers.relayed_questions import check_relay
+from node.formats.i18n.languages import Language
+from node.formats.parsing.effect_sheet import format_sheet, read_sheet
+from node.views.messages.federation.waiting_details import describe_asked_effect, word_question
+from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet, format_effect_title
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_results import build_ballot_result
+from node.views.queries.federation.endorsements import get_endorsement
+from node.views.queries.impersonal_items import is_impersonal_item
+from node.views.queries.motions.motions import build_motion_answer
 from protocol.codec import encode
 from protocol.council.federation.waiting_effects import has_to_wait
 from protocol.council.operations.kinds import Effect

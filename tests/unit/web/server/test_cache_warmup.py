@@ -8,8 +8,8 @@ from trio.testing import MockClock
 
 from node.web.search_index import SearchIndex
 from node.web.server.cache_warmup import keep_caches_warm
-from tests.unit.api.queries.test_ballots import ADA, BEN, CouncilOnNode
-from tests.unit.api.queries.test_proposals import hall
+from tests.unit.views.queries.test_ballots import ADA, BEN, CouncilOnNode
+from tests.unit.views.queries.test_proposals import hall
 
 __all__ = ["hall"]
 

@@ -9,7 +9,7 @@ import pytest
 import trio
 import trio.testing
 
-from node.i18n.languages import load_language
+from node.formats.i18n.languages import load_language
 from node.web.error_messages import describe_refusal, get_refusal_messages
 from node.web.server.address import HallAddress
 from node.web.server.https_redirect import build_https_notice, build_https_redirect

@@ -1,0 +1,1 @@
+"""Keep the logs of councils, replicate them, and certify their decisions."""

@@ -1,0 +1,131 @@
+"""The reading passes that name this node, and the logs that it has *borrowed* with them."""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Set
+from typing import Final, Literal
+
+from node.engine.councils.reading_passes import MAX_AHEAD_MS, NODES_PER_WITNESS, load_passes, save_passes
+from node.engine.storage.store import Store
+from node.errors import Refused
+from node.support.reading_pass import ReadingPass, Verdict
+from protocol.council.council import Council
+from protocol.light_client.mandate import Mandate
+
+_FACT_NAME: Final = "own reading passes"
+_CONFIRMATIONS_FACT: Final = "own reading confirmations"
+
+
+class OwnPasses:
+    """The passes that delegates have given to this node.
+
+    clock: returns ms since 1970. changed: called after a pass was added.
+    """
+
+    def __init__(
+        self,
+        store: Store,
+        councils: Mapping[bytes, Council],
+        node: bytes,
+        clock: Callable[[], int],
+        changed: Callable[[], None],
+    ) -> None:
+        self._store, self._councils, self._node, self._clock = store, councils, node, clock
+        self._changed = changed
+        self._passes: dict[tuple[bytes, bytes], ReadingPass] = {}
+        """(council, delegate's key) -> her latest pass. Ended ones stay, since they mark the log as borrowed."""
+        self._confirmations: list[ReadingPass] = []
+        self.answers: Final[dict[bytes, dict[bytes, Verdict | Literal["asked", "outdated"]]]] = {}
+        """Council -> peer -> how it has answered these passes."""
+        self.ask_soon: Callable[[], None] = lambda: None
+        """Shows the passes to peers again, because a person is waiting. The network sets it."""
+
+    def load(self) -> None:
+        """Load the saved passes."""
+        self._passes = {(one.council, one.signer): one for one in load_passes(self._store, _FACT_NAME)}
+        self._confirmations = load_passes(self._store, _CONFIRMATIONS_FACT)
+
+    def find(self, council: bytes, key: bytes) -> ReadingPass | None:
+        """Return the latest pass of the delegate with this key, even if it has ended.
+
+        One from a clock that was ahead is left out: other nodes ignore it, and no later one could be signed.
+        """
+        own = self._passes.get((council, key))
+        return own if own is not None and own.issued <= self._clock() + MAX_AHEAD_MS else None
+
+    def list_mandates(self) -> Iterator[tuple[Council, bytes, Mandate]]:
+        """Yield `(child, parent's id, mandate)` for the running mandates in the logs that this node may read.
+
+        A borrowed log only counts while a mandate beneath it does: no one sends it the epoch that ends the pass.
+        """
+        now, reached = self._clock(), [one for one in self._councils.values() if one.entitled(self._node)]
+        for child in reached:
+            for id, mandate in sorted(child.head.mandates.items()):
+                if now <= mandate.until:
+                    yield child, id, mandate
+                    own, parent = self.find(id, mandate.delegates[0][1]), self._councils.get(id)
+                    if own and now <= own.until and parent is not None and all(one is not parent for one in reached):
+                        reached.append(parent)
+
+    def list_current(self) -> Iterator[tuple[Council, ReadingPass]]:
+        """Yield the passes and withdrawals of sitting delegates, each after the council that she represents."""
+        for child, id, mandate in self.list_mandates() if self._passes else ():
+            if (own := self.find(id, mandate.delegates[0][1])) is not None:
+                yield child, own
+
+    def has_pass(self, council: bytes) -> bool:
+        """Return whether this node has a valid pass for a council, as far as it can tell by itself."""
+        return any(own.council == council and self._clock() <= own.until for _, own in self.list_current())
+
+    def may_fetch_from(self, council: bytes, peer: bytes) -> bool:
+        """Return whether to ask a peer for a borrowed log. Asking shows it the ids of the operations that are here.
+
+        A copy that does not know the delegate yet may not know the peer either.
+        """
+        copy = self._councils.get(council)
+        if copy is None:
+            return True
+        return any(
+            (peer in child.head.listed() and own.signer not in copy.head.devices_ever)
+            or any(teller.node == peer for teller in child.head.tellers)
+            or copy.entitled(peer)
+            for child, own in self.list_current()
+            if own.council == council
+        )
+
+    def list_borrowed(self) -> Set[bytes]:
+        """Return the ids of the councils whose logs are only here because of a pass, which may have ended."""
+        here = {id for id, _ in self._passes if id in self._councils}
+        return {id for id in here if not self._councils[id].entitled(self._node)}
+
+    def add(self, own: ReadingPass) -> None:
+        """Save a sitting delegate's pass for this node, or its withdrawal. Raise `Refused` for any other."""
+        now, earlier = self._clock(), self.find(own.council, own.signer)
+        keys = {mandate.delegates[0][1] for _, id, mandate in self.list_mandates() if id == own.council}
+        if own.node != self._node:
+            raise Refused("reading-pass", "This reading pass is for another computer. Sign one for this computer.")
+        if own.signer not in keys or not own.is_signed():
+            raise Refused("reading-pass", "This reading pass was not signed by a sitting delegate.")
+        if own.issued > now + MAX_AHEAD_MS or 0 < own.until < now or (earlier and own.rank < earlier.rank):
+            raise Refused("reading-pass", "This reading pass is not valid now. Sign a new one.")
+        self._passes[own.council, own.signer] = own
+        save_passes(self._store, _FACT_NAME, self._passes.values())
+        if own != earlier:
+            self.answers.pop(own.council, None)
+        self._changed()
+        self.ask_soon()
+
+    def list_confirmations(self, council: bytes) -> list[ReadingPass]:
+        """List the latest passes of witnesses for this node, which it shows together with its delegate's."""
+        return [one for one in self._confirmations if one.council == council]
+
+    def add_confirmations(self, council: bytes, passes: Iterable[ReadingPass]) -> None:
+        """Save those of the passes that a witness has signed for this node. A forged one would get it blocked."""
+        witnesses = {key for child, own in self.list_current() if own.council == council for key in child.head.listed()}
+        before = self.list_confirmations(council)
+        mine = (one for one in passes if (one.council, one.node) == (council, self._node) and one.signer in witnesses)
+        new = [one for one in mine if one not in before and one.is_signed()]
+        timely = (one for one in (*before, *new) if one.issued <= self._clock() + MAX_AHEAD_MS)
+        latest = {one.signer: one for one in sorted(timely, key=lambda one: one.rank)}
+        after = sorted(latest.values(), key=lambda one: one.rank)[-NODES_PER_WITNESS:]
+        if set(after) != set(before):
+            self._confirmations = [one for one in self._confirmations if one.council != council] + after
+            save_passes(self._store, _CONFIRMATIONS_FACT, self._confirmations)

@@ -1,0 +1,152 @@
+"""Keep other councils' applications for a seat in this node's councils, until a member enters them in the log.
+
+A seat is a council's place in another council.
+"""
+
+from collections.abc import Callable
+from typing import Final, NamedTuple
+
+from protocol.council.council import Council
+from protocol.council.federation.carried_epochs import CarriedEpochPool
+from protocol.council.operations.kinds import TellerKeys
+from protocol.light_client.epoch_link import EpochLink
+
+_MAX_APPLICATIONS: Final = 32
+"""The highest number of applications for a seat in one council that are kept. The oldest ones are dropped.
+
+A seat is a council's place in another council.
+"""
+
+
+class ReceivedApplication(NamedTuple):
+    """A verified application by another council to become a member of a council on this node (to get a seat in it).
+
+    link: the applicant's latest epoch.
+    file_data: the whole application as a file.
+    """
+
+    link: EpochLink
+    name: str
+    """The name that the applying council had when it was founded."""
+    file_data: bytes
+    time: int
+    """The time at which the application arrived, in ms since 1970."""
+    epochs: CarriedEpochPool
+    """Its epochs, as the log would hold them."""
+    offer: TellerKeys | None = None
+    """The offer to count that came with it. `node.engine.federation.teller_offers.list_offers` decides whether it counts."""
+
+
+def has_left(parent: Council, child: bytes, since: int = 0) -> bool:
+    """Return whether a child council's latest known epoch shows that it has left its parent.
+
+    since: ignore epochs of the child up to this number.
+    """
+    links = [link for entry in parent.fold.seats.carried.values() for link in entry.links if link.council == child]
+    passed = {digest for link in links for digest in (link.previous, *link.resumes)}
+    last = max((link for link in links if link.digest not in passed), key=lambda link: link.number, default=None)
+    return last is not None and last.number > since and parent.id not in last.parents
+
+
+def was_rescued(council: Council, parent: bytes) -> bool:
+    """Return whether the members have replaced a council's tellers since it joined `parent`."""
+    for entry in (entry for link in reversed(council.branch.links) for entry in link.effects):
+        if entry["kind"] == "join" and entry["parent"] == parent:
+            break
+        if entry["kind"] == "tellers" and entry.get("by") == "members":
+            return True
+    return False
+
+
+class SeatApplications:
+    """An in-memory list of applications by other councils to become members of the councils on this node.
+
+    Such a membership is called a seat. `node.engine.federation.seat_applications` saves the applications that others have
+    sent.
+
+    changed: called when the list changes.
+    """
+
+    def __init__(self, changed: Callable[[], None]) -> None:
+        self._applications: dict[bytes, dict[bytes, ReceivedApplication]] = {}
+        self._splits: dict[tuple[bytes, bytes], bytes | None] = {}
+        self._changed = changed
+        self.offers: dict[tuple[bytes, bytes], TellerKeys | None] = {}
+        """(parent, node) -> the offer to count that the node has sent itself, or None if it said that it makes none."""
+        self.send_soon: Callable[[], None] = lambda: None
+        """Wakes the task that sends this node's own applications and offers."""
+        self.carry_soon: Callable[[bytes], None] = lambda _: None
+        """Wakes the task that enters rescues in the log of the given parent council."""
+        self.delivered: set[tuple[bytes, bytes]] = set()
+        """`(parent, child)` for this node's applications that another node has accepted since the start."""
+
+    def note_delivery(self, parent: bytes, child: bytes) -> None:
+        """Record that a node of `parent` has accepted the application of `child`."""
+        self.note_split(parent, child, None)
+        if (parent, child) not in self.delivered:
+            self.delivered.add((parent, child))
+            self._changed()
+
+    def note_offer(self, parent: bytes, node: bytes, offer: TellerKeys | None) -> bool:
+        """Record a node's offer to count for `parent`, or that it makes none. Return whether that is new."""
+        if (parent, node) in self.offers and self.offers[parent, node] == offer:
+            return False
+        self.offers[parent, node] = offer
+        self._changed()
+        return True
+
+    def note_split(self, parent: bytes, child: bytes, tip: bytes | None) -> None:
+        """Record that an application was refused since `parent` follows the epoch `tip`, or with None, that it was not."""
+        if self.find_split(parent, child) != tip:
+            self._splits[parent, child] = tip
+            self._changed()
+
+    def find_split(self, parent: bytes, child: bytes) -> bytes | None:
+        """Return the digest for which this node or a peer last refused an application with `seat-split`, or None."""
+        return self._splits.get((parent, child))
+
+    def add(self, parent: bytes, application: ReceivedApplication, *, is_rescue: bool = False) -> None:
+        """Keep the application `application`, by which another council asks to become a member of the council `parent`.
+
+        Of several applications by the same council, only the one with its latest signed state is kept.
+        """
+        by_child = self._applications.setdefault(parent, {})
+        previous = by_child.pop(application.link.council, None)
+        # After a rescue, the new tellers may go on from an earlier epoch.
+        if previous is not None and previous.link.number > application.link.number and not is_rescue:
+            application = previous
+        by_child[application.link.council] = application
+        while len(by_child) > _MAX_APPLICATIONS:
+            del by_child[next(iter(by_child))]
+        if previous is None or (previous.link, previous.offer) != (application.link, application.offer):
+            self._changed()
+
+    def find(self, parent: bytes, child: bytes) -> ReceivedApplication | None:
+        """Return the latest application by the council `child` to `parent`, or None."""
+        return self._applications.get(parent, {}).get(child)
+
+    def list_all(self) -> list[tuple[bytes, ReceivedApplication]]:
+        """Return all applications for seats in this node's councils, as (id of the parent council, application).
+
+        The latest comes first. A seat is a council's place in another council, its parent.
+        """
+        pairs = [(parent, item) for parent, by_child in self._applications.items() for item in by_child.values()]
+        return sorted(pairs, key=lambda pair: -pair[1].time)
+
+    def list_waiting(self, parent: Council) -> list[ReceivedApplication]:
+        """Return the applications for a seat in `parent` that no member has entered in its log, the oldest first.
+
+        A seat is a council's place in another council.
+        """
+        by_child = self._applications.get(parent.id)
+        if not by_child:
+            return []
+        seated = {link.council for link in parent.head.seats.values()}
+        in_log = {
+            link.council
+            for pool in parent.pending().carried.values()
+            if (link := pool.begin()) is not None
+            and any(parent.id in epoch.parents for epoch, _ in pool.links.values())
+        }
+        waiting = [item for child, item in by_child.items() if child not in seated | in_log]
+        return [item for item in waiting if not has_left(parent, item.link.council, item.link.number)]

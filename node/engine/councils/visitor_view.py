@@ -1,0 +1,135 @@
+"""Give visitors of the web pages a view of this node's councils, in their language and without petnames."""
+
+from collections.abc import Iterable, Iterator, Mapping, Set
+from typing import Final, TypeAlias
+
+import trio
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.representation import find_acting_person
+from node.engine.councils.unlisted_keys import UnlistedKeys
+from node.formats.i18n.english import Language
+from protocol.council.council import Council
+
+ANY_READER: Final = b"any"
+"""The `reader` of a view whose user checks by itself who may see a borrowed log."""
+
+
+class _VisibleCouncils(Mapping[bytes, Council]):
+    """A node's councils, without the logs that it has borrowed for other people. It changes with them."""
+
+    def __init__(self, service: CouncilService, home: bytes, reader: bytes | None) -> None:
+        self._service, self._all, self._home, self._reader = service, service.councils, home, reader
+        self._hidden: tuple[str, Set[bytes]] = "", frozenset()
+
+    def _list_hidden(self) -> Set[bytes]:
+        service = self._service
+        if self._hidden[0] != service.state_id:
+            self._hidden = service.state_id, {id for id in service.own_passes.list_borrowed() if not self._is_open(id)}
+        return self._hidden[1]
+
+    def _is_open(self, id: bytes) -> bool:
+        if id == self._home:
+            return True
+        if self._reader is None or not self._service.own_passes.has_pass(id):
+            return False
+        council, now = self._all[id], self._service.clock()
+        people = (find_acting_person(council, membership, now) for membership in council.head.members)
+        return self._reader == ANY_READER or self._reader in people
+
+    def __getitem__(self, id: bytes) -> Council:
+        if id in self._list_hidden():
+            raise KeyError(id)
+        return self._all[id]
+
+    def __iter__(self) -> Iterator[bytes]:
+        hidden = self._list_hidden()
+        return (id for id in self._all if id not in hidden)
+
+    def __len__(self) -> int:
+        return len(self._all) - len(self._list_hidden())
+
+
+class VisitorView:
+    """The part of a `CouncilService` that pages and notifications use, together with their reader's language.
+
+    It has no `petnames`, which are private to this computer's user. `CouncilService` documents the attributes.
+
+    host: the name of the people who run this node for a hosted council, or empty.
+    reader: the visitor's personal key. A log that is here by a reading pass is left out unless she acts in it.
+    home: the id of a council to which all readers belong, and whose members they therefore know by name.
+        Its log is never left out.
+    """
+
+    def __init__(
+        self,
+        service: CouncilService,
+        language: Language | None = None,
+        host: str = "",
+        home: bytes = b"",
+        reader: bytes | None = None,
+    ) -> None:
+        self._service: Final = service
+        self.language: Final = language or Language()
+        self.host: Final = host
+        self.home: Final = home
+        self._reader: Final = reader
+        self.councils: Final[Mapping[bytes, Council]] = _VisibleCouncils(service, home, reader)
+        self.count_new_rivals: Final = service.count_new_rivals
+        self.count_until_row: Final = service.count_until_row
+        self.faults: Final = service.faults
+        self.find_attachment: Final = service.find_attachment
+        self.find_baseless_epoch: Final = service.find_baseless_epoch
+        self.find_envelope: Final = service.find_envelope
+        self.find_unknown_rules: Final = service.find_unknown_rules
+        self.get_author_room: Final = service.get_author_room
+        self.get_council: Final = service.get_council
+        self.get_heads: Final = service.get_heads
+        self.get_rows: Final = service.get_rows
+        self.list_missing_attachments: Final = service.list_missing_attachments
+        self.list_operations_by_prefix: Final = service.list_operations_by_prefix
+        self.list_pending_joins: Final = service.list_pending_joins
+        self.list_rivals: Final = service.list_rivals
+        self.list_texts: Final = service.list_texts
+        self.load_envelopes: Final = service.load_envelopes
+        self.load_fact: Final = service.load_fact
+        self.may_read: Final = service.may_read
+        self.node: Final = service.node
+        self.open_attachment: Final = service.open_attachment
+        self.own_passes: Final = service.own_passes
+        self.peer_branches: Final = service.peer_branches
+        self.predict_outcome: Final = service.predict_outcome
+        self.seat_applications: Final = service.seat_applications
+        self.signal_change: Final = service.signal_change
+        self.subscribe: Final = service.subscribe
+
+    def with_home(self, home: bytes) -> "VisitorView":
+        """Return this view for the members of the council with this id."""
+        return self if home == self.home else VisitorView(self._service, self.language, self.host, home, self._reader)
+
+    # The service replaces these while it runs, so they are looked up each time.
+
+    @property
+    def changed(self) -> trio.Event:
+        return self._service.changed
+
+    @property
+    def state_id(self) -> str:
+        return self._service.state_id
+
+    @property
+    def teller(self) -> bytes | None:
+        return self._service.teller
+
+    def clock(self) -> int:
+        return self._service.clock()
+
+    def earliest_clock(self) -> int:
+        return self._service.earliest_clock()
+
+    def list_unlisted_keys(self, council: Council) -> Iterable[UnlistedKeys]:
+        return self._service.list_unlisted_keys(council)
+
+
+CouncilSource: TypeAlias = CouncilService | VisitorView
+"""What a query reads from: the service itself for this computer's user, or a view for a visitor."""

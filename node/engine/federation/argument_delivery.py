@@ -1,0 +1,149 @@
+"""Repeat the arguments that members pass on in the parent council's log, and end the copies of erased ones."""
+
+import logging
+from collections.abc import Callable, Iterator, Sequence
+from os import urandom
+from typing import Final, NamedTuple
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.event_feed import AttachmentsArrived
+from node.engine.councils.foreign_subjects import can_pass, find_subject
+from node.engine.councils.submission_result import Accepted
+from node.engine.federation.teller_messages import TellerTask
+from node.support.isolated_tasks import FaultCounter
+from protocol.council.council import Council
+from protocol.council.discussion.passes import Argument
+from protocol.council.operation_outcomes import AttachmentsErased, EpochEntered
+from protocol.council.operations.talks import MAX_ARGUMENT_LENGTH, About, Pass
+from protocol.errors import Refusal
+from protocol.log.operation import Content, Draft
+
+log = logging.getLogger("folkmoot.passing")
+
+_REPLACEMENT_INTERVAL: Final = 3_600_000
+"""How long after a member's argument was carried the next one on that subject is, ms."""
+
+
+class _Copy(NamedTuple):
+    """A pass that a parent's log lacks.
+
+    subject: the pass in the log of `council` to repeat.
+    about: its subject, as far as this node knows the councils above.
+    ends: whether to write it without text.
+    not_before: ms since 1970.
+    """
+
+    council: bytes
+    subject: bytes
+    parent: bytes
+    seat: bytes
+    about: About
+    ends: bool
+    not_before: int
+
+
+class ArgumentCarrier(TellerTask[_Copy]):
+    """Carries arguments one tier up from each council in which this node is a teller.
+
+    host_seed: the node's secret key, with which it signs in the parent's log.
+    name_seat: returns the name of the council that has, or had, a seat in the given one.
+    """
+
+    triggers = frozenset(
+        {EpochEntered, AttachmentsArrived, AttachmentsErased, "talk.pass", "proposal.open", "ballot.open"}
+    )
+
+    def __init__(
+        self,
+        service: CouncilService,
+        host_seed: bytes,
+        teller_seed: bytes,
+        name_seat: Callable[[Council, bytes], str],
+        patience: float,
+        faults: FaultCounter | None = None,
+        *,
+        waits: Callable[[bytes], bool] = lambda council: False,
+    ) -> None:
+        super().__init__(service, teller_seed, patience, faults, waits=waits)
+        self._host_seed, self._name_seat = host_seed, name_seat
+
+    def _compute_due_time(self, council: Council, errand: _Copy) -> float:
+        wait = min(max(0, errand.not_before - self._service.clock()), _REPLACEMENT_INTERVAL)
+        return super()._compute_due_time(council, errand) + wait / 1000
+
+    def _list_errands(self, council: Council) -> Iterator[_Copy]:
+        councils = self._service.councils
+        parents = [councils[id] for id in sorted(council.head.parents & councils.keys())]
+        by_subject: dict[About, list[Argument]] = {}
+        for one in council.passes.arguments() if parents else ():
+            if one.body.name is None:  # An argument travels two tiers at most.
+                by_subject.setdefault(find_subject(councils, one.body.council, one.body.on), []).append(one)
+        for parent in filter(can_pass, parents):
+            for seat, link in parent.head.seats.items():
+                if link.council == council.id and any(node == self._service.node for _, node in link.tellers):
+                    for about, arguments in by_subject.items():
+                        yield from self._list_copies(council, parent, seat, about, arguments)
+
+    def _list_copies(
+        self, council: Council, parent: Council, seat: bytes, about: About, arguments: Sequence[Argument]
+    ) -> Iterator[_Copy]:
+        """Yield what a parent's log lacks, given all of a council's arguments on one subject."""
+        standing = council.passes.select(arguments)
+        above = {one: copy for one in arguments for copy in parent.passes.copies(seat, one.onward_source)[:1]}
+        last = {one.author: one for one in arguments if one.body.seat is None}
+        next_turn = {one.author: copy.time + _REPLACEMENT_INTERVAL for one, copy in above.items() if not one.body.seat}
+        for one, copy in above.items():
+            # A replaced argument stays until its successor has arrived.
+            newer = one if one.body.seat else last[one.author]
+            is_replaced = newer is not one and (newer in above or newer not in standing)
+            if (is_replaced or council.passes.is_ended(one)) and not parent.passes.is_ended(copy):
+                yield _Copy(council.id, one.id, parent.id, seat, about, True, 0)
+        for one in standing:
+            if one not in above and self._leads_to(parent, about) and self._read_words(council, one) is not None:
+                not_before = 0 if one.body.seat else next_turn.get(one.author, 0)
+                yield _Copy(council.id, one.id, parent.id, seat, about, False, not_before)
+
+    def _leads_to(self, parent: Council, about: About) -> bool:
+        """Return whether a subject is a proposal or a ballot of `parent`, or of one of its parents."""
+        if about.council != parent.id and about.council not in parent.head.parents:
+            return False
+        top = self._service.councils.get(about.council)
+        if top is not None and (about.on in top.talk.proposals or about.on in top.box.ballots):
+            return True
+        return any(find_subject({parent.id: parent}, parent.id, id) == about for id in parent.box.ballots)
+
+    def _read_words(self, council: Council, argument: Argument) -> bytes | None:
+        """Return an argument's text, or None if it has not arrived or is too long."""
+        assert argument.body.text is not None
+        content = self._service.find_attachment(council.id, argument.id, argument.body.text)
+        if content is None or len(content.data.decode("utf-8", "replace")) > MAX_ARGUMENT_LENGTH:
+            return None
+        return content.data
+
+    async def _run_errand(self, council: Council, errand: _Copy) -> None:
+        if errand not in self._list_errands(council):
+            return
+        parent, argument = self._service.councils[errand.parent], council.passes.said[errand.subject]
+        texts: dict[str, bytes] = {}
+        if not errand.ends and (words := self._read_words(council, argument)) is not None:
+            texts["text"] = words
+            if argument.body.seat is not None:
+                texts["name"] = self._name_seat(council, argument.body.seat).encode()
+        indexes = {field: index for index, field in enumerate(texts)}
+        heads = parent.draft()
+        assert not isinstance(heads, Refusal)
+        draft = Draft(
+            council=parent.id,
+            author=self._service.node,
+            depth=heads.depth,
+            deps=heads.deps,
+            time=self._service.clock(),
+            kind="talk.pass",
+            body=Pass(errand.about.council, errand.about.on, argument.onward_source, errand.seat, **indexes).data(),
+            contents=tuple(Content(urandom(16), text) for text in texts.values()),
+        )
+        envelope = draft.signed(self._host_seed)
+        # A pass without effect would be written again and again.
+        outcome = parent.foresee(envelope) or (await self._service.submit([envelope.encode()]))[0]
+        if not isinstance(outcome, Accepted):
+            log.error("An argument could not be passed on to %s: %s", parent.charter.name, outcome)

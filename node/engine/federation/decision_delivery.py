@@ -1,0 +1,103 @@
+"""Deliver parent councils' decisions, so that each council's log shows the results of the questions it answered.
+
+Members of a council can read the log of its parent, but not of councils further up. A council's teller therefore
+writes a trace (the proof of the decision) of each ballot in the parent that counted the council's vote into the
+council's own log, and the tellers of its member councils do the same from there. No one has to ask for the trace, and
+it is available offline.
+"""
+
+import logging
+from collections.abc import Iterator
+from typing import NamedTuple
+
+import trio
+
+from node.engine.councils.submission_result import Accepted
+from node.engine.federation import tracing
+from node.engine.federation.teller_messages import TellerTask
+from protocol.council.council import Council
+from protocol.council.federation.trace_legs import build_next_leg
+from protocol.council.operation_outcomes import EpochEntered
+from protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep
+from protocol.light_client.trace_leg import TraceLeg
+from protocol.log.operation import MAX_PARTS
+
+log = logging.getLogger("folkmoot.bringing")
+
+
+class _Trace(NamedTuple):
+    """Identifies a trace that is missing in a council's log: the proof of how a council above it decided a ballot.
+
+    council: the council whose log lacks it.
+    parent: the council from whose log it is taken.
+    subject: the ballot.
+    """
+
+    council: bytes
+    parent: bytes
+    subject: bytes
+
+
+class DecisionCarrier(TellerTask[_Trace]):
+    """A background task that copies proofs of higher councils' decisions (traces) into their member councils' logs.
+
+    It does so for each council in which this node is a teller (counts votes), so that members can verify those results.
+    """
+
+    triggers = frozenset({EpochEntered, "teller.certify", "trace.bring"})  # An epoch can make this node a teller.
+
+    def _list_errands(self, council: Council) -> Iterator[_Trace]:
+        """Yield the decisions of higher councils whose proofs (traces) are still missing in this council's log.
+
+        This includes those that a former teller did not write before it was replaced.
+        """
+        delivered = set(council.fold.brought.values())
+        for parent_id in sorted(council.head.parents & self._service.councils.keys()):
+            parent = self._service.councils[parent_id]
+            decided = {ballot.id for ballot in parent.box.ballots.values() if ballot.certified}
+            brought = set(parent.fold.brought.values()) - parent.head.parents  # These name addresses, not ballots.
+            for ballot in sorted((decided | brought) - delivered):
+                if (trace := _Trace(council.id, parent_id, ballot)) not in self._tried:
+                    yield trace
+
+    async def _run_errand(self, council: Council, errand: _Trace) -> None:
+        parent, ballot = self._service.councils[errand.parent], errand.subject
+        if ballot not in council.fold.brought.values() and await self._submit_trace(council, parent, ballot):
+            self._tried[errand] = trio.current_time()
+
+    async def _submit_trace(self, child: Council, parent: Council, ballot: bytes) -> bool:
+        """Write the proof (trace) of a parent's ballot into the child council's log, if the child's vote counted there.
+
+        Returns True if trying again would be useless.
+        """
+        is_awaited = False
+        for legs, step in tracing.list_trace_paths(self._service, parent, ballot):
+            counted = tracing.list_counted_operations(self._service, parent, step)
+            next_leg = build_next_leg(child, tracing.build_operation_loader(self._service, child), step, counted)
+            if not isinstance(next_leg, TraceLeg):
+                is_awaited = is_awaited or _has_counted_vote(parent, child, step)
+                continue
+            encoded = Trace(1, TRACE_FORMAT, list(legs), next_leg.spoken).encode()
+            if len(encoded) > MAX_PARTS:
+                log.warning(
+                    "The decisions of %s are too long to be delivered to %s.", parent.charter.name, child.charter.name
+                )
+                continue
+            outcome = await self._sign_bring(child, ballot, encoded)
+            if not isinstance(outcome, Accepted):
+                log.error(
+                    "The decisions of %s could not be delivered to its member councils: %s",
+                    parent.charter.name,
+                    outcome,
+                )
+            return not isinstance(outcome, Accepted)
+        return ballot in parent.box.ballots and not is_awaited
+
+
+def _has_counted_vote(parent: Council, child: Council, step: TraceStep) -> bool:
+    """Return whether a vote of the child council counted in a ballot of its parent.
+
+    step: the part of a trace (the chain of decisions down to a person's vote) that describes this ballot.
+    """
+    seats = parent.branch.seats_of(child.id)
+    return any(seat in seats for seat, _ in step.voices.values())

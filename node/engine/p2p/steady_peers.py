@@ -1,0 +1,342 @@
+"""Find out whether a teller is cut off, by testing the other tellers and the peers that are usually connected to it.
+
+A peer is *steady* if it was connected for three quarters of the time that this node ran, since its first connection
+and within the last 30 days on which this node ran. A laptop that is rarely used is not, so its absence extends no
+ballot.
+"""
+
+import logging
+import math
+from collections.abc import Callable, Sequence, Set
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
+
+import msgspec
+import trio
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.storage.store import Store
+from node.engine.transport import Host
+from node.engine.transport.errors import HostError
+from node.support.isolated_tasks import FaultCounter, IsolatedNursery
+from protocol.council.council import Council
+from protocol.council.epoch.record import list_carriers
+from protocol.council.teller_tasks.ballots import ATTENDANCE_PERIOD
+from protocol.council.voting.ballot import Ballot
+from protocol.errors import Malformed
+from protocol.ids import format_node_key
+
+log = logging.getLogger("folkmoot.peers")
+
+_FACT_NAME: Final = "steady peers"
+_STEADY_SHARE: Final = 0.75
+_DAYS: Final = 30
+_DAY_MS: Final = 86_400_000
+_SAVE_SECONDS: Final = 600.0
+_SHORT_VOTE_MS: Final = 3_600_000
+"""The length up to which a ballot is taken to be held among people who are present, as at an assembly."""
+_CATCH_UP_MS: Final = 30_000
+"""How long a peer has to be connected to count without a complete sync. Some never sync, such as outdated ones."""
+_PAUSE_MS: Final = 10_000
+"""The shortest sleep of this computer that is noticed, and the time that it gets to reconnect after one or a start."""
+ANSWER_SECONDS: Final = 30.0
+"""How long a test waits for the answers of connected peers."""
+
+
+class ConnectionTimes:
+    """For each peer and day, how long this node ran and how long the peer was connected.
+
+    saved: an earlier result of `encode`, or None.
+    """
+
+    def __init__(self, saved: bytes | None) -> None:
+        # Peer in hex -> day since 1970 -> (ms that this node ran, ms that the peer was connected).
+        self._peers = {} if saved is None else msgspec.json.decode(saved, type=dict[str, dict[int, tuple[int, int]]])
+        self._today: int | None = None
+
+    def encode(self) -> bytes:
+        """Return the times as JSON."""
+        return msgspec.json.encode(self._peers)
+
+    def add(self, now: int, elapsed: int, watched: Set[bytes], connected: Set[bytes]) -> None:
+        """Record that this node has run for `elapsed` ms, and forget old days.
+
+        now: ms since 1970.
+        watched: the peers whose times are needed.
+        connected: the peers that were connected throughout that time.
+        """
+        today = now // _DAY_MS
+        for peer in watched:
+            if peer in connected or peer.hex() in self._peers:
+                days = self._peers.setdefault(peer.hex(), {})
+                ran, present = days.get(today, (0, 0))
+                days[today] = ran + elapsed, present + (elapsed if peer in connected else 0)
+        if today != self._today:
+            self._today = today
+            # Days without a record do not count, so that neither a long pause nor a wrong date erases the times.
+            recorded = {today}.union(*self._peers.values())
+            kept = sorted(recorded, key=lambda day: abs(today - day))[:_DAYS]
+            recent = {
+                peer: {day: times for day, times in days.items() if day in kept} for peer, days in self._peers.items()
+            }
+            self._peers = {peer: days for peer, days in recent.items() if days}
+
+    def is_steady(self, peer: bytes, since: int) -> bool:
+        """Return whether a peer is steady, or was when a day ended after `since` (ms since 1970).
+
+        The latter needs 24 hours of connection in all. It keeps a long outage from becoming the norm during a ballot.
+        """
+        ran = present = 0
+        for day, times in sorted(self._peers.get(peer.hex(), {}).items()):
+            ran, present = ran + times[0], present + times[1]
+            if day >= since // _DAY_MS and present >= max(_DAY_MS, _STEADY_SHARE * ran):
+                return True
+        return 0 < _STEADY_SHARE * ran <= present
+
+
+@dataclass(slots=True)
+class _Connection:
+    """An unbroken connection to a peer. Times are in ms, by the clock of `SteadyPeers`."""
+
+    since: int
+    synced_at: dict[bytes, int] = field(default_factory=dict)
+    """Council -> when its first sync over this connection ended."""
+
+
+@dataclass(slots=True)
+class _ConnectionTest:
+    """One test of a council's steady peers. Its result is None while it runs."""
+
+    started_at: int
+    was_off: bool
+    """Whether this node started or woke at about the deadline, so that a failure does not show that it is cut off."""
+    result: bool | None = None
+
+
+class _Requirement(NamedTuple):
+    """A condition of a test: in `needed` of these groups of peers, at least one peer has to answer."""
+
+    groups: Sequence[Set[bytes]]
+    needed: int
+
+    def is_met(self, answered: Set[bytes]) -> bool:
+        return sum(not group.isdisjoint(answered) for group in self.groups) >= self.needed
+
+
+class SteadyPeers:
+    """Records which of a teller's peers are steady, and tests them when a ballot ends.
+
+    run_clock: a clock, in ms, that stands still while the computer sleeps.
+    is_resting: returns whether a peer exits when idle. Such a peer is never steady.
+    received: returns when an operation arrived at the teller, in ms since 1970, or None.
+    on_result: called when a test has ended.
+    """
+
+    def __init__(
+        self,
+        host: Host,
+        service: CouncilService,
+        store: Store,
+        run_clock: Callable[[], int],
+        is_resting: Callable[[bytes], bool],
+        received: Callable[[bytes], int | None],
+        on_result: Callable[[], None],
+        faults: FaultCounter,
+    ) -> None:
+        self._host, self._service, self._store, self._faults = host, service, store, faults
+        self._run_clock, self._is_resting, self._on_result = run_clock, is_resting, on_result
+        self._received = received
+        self.list_gates: Callable[[], Set[bytes]] = frozenset
+        """Returns the gateways and meeting points that this node uses."""
+        self._times = ConnectionTimes(store.load_fact(_FACT_NAME))
+        self._saved = self._times.encode()
+        self._started_at = self._awake_since = self._recorded_at = run_clock()
+        self._clock_offset = service.clock() - self._started_at
+        self._connections: dict[bytes, _Connection] = {}
+        self._seen_at: dict[bytes, int] = {}  # Peer of a council -> when it was last connected, by `run_clock`.
+        self._tests: dict[bytes, dict[int, _ConnectionTest]] = {}  # Council -> deadline -> test.
+        self._nursery: IsolatedNursery
+
+    def start(self, nursery: trio.Nursery) -> None:
+        """Record the times of connections until the nursery ends."""
+        self._nursery = IsolatedNursery(nursery, "peers", self._faults)
+        self._nursery.keep_running(self._follow_connections)
+        self._nursery.keep_running(self._watch_for_sleep)
+
+    async def _watch_for_sleep(self) -> None:
+        while True:
+            await trio.sleep(_PAUSE_MS / 2000)
+            self._update_time()
+
+    def _update_time(self) -> int:
+        """Return the time of `run_clock`. If the computer has slept or its clock has leapt, treat connections as new."""
+        at = self._run_clock()
+        previous, self._clock_offset = self._clock_offset, self._service.clock() - at
+        if self._clock_offset - previous > _PAUSE_MS:
+            self._awake_since = at
+            self._connections = {peer: _Connection(at) for peer in self._connections}
+        return at
+
+    def handle_synced(self, council: bytes, peer: bytes) -> None:
+        """Record that a sync of a council with a peer is complete, so that its votes have arrived."""
+        at = self._update_time()
+        if peer in self._connections:
+            self._connections[peer].synced_at.setdefault(council, at)
+
+    async def _follow_connections(self) -> None:
+        while True:
+            save_at = trio.current_time() + _SAVE_SECONDS
+            while trio.current_time() < save_at:
+                changed = self._host.peers_changed
+                self._record()
+                with trio.move_on_at(save_at):
+                    await changed.wait()
+            self.save()
+
+    def save(self) -> None:
+        """Save the times for this node's next start."""
+        self._record()
+        if (encoded := self._times.encode()) != self._saved:
+            self._store.save_facts({_FACT_NAME: encoded}, wait_for_disk=False)
+            self._saved = encoded
+
+    def _record(self) -> None:
+        """Add the time since the last call, for the peers of all councils in which this node is a teller."""
+        watched: set[bytes] = set()
+        for council in self._service.councils.values():
+            if any(teller.node == self._service.node for teller in (*council.head.tellers, *council.head.former)):
+                watched |= self._list_peers(council)
+        at = self._update_time()
+        self._times.add(self._service.clock(), max(0, at - self._recorded_at), watched, self._connections.keys())
+        self._recorded_at = at
+        self._seen_at.update(dict.fromkeys(watched & self._connections.keys(), at))
+        self._connections = {
+            peer: self._connections.get(peer) or _Connection(at) for peer in self._host.list_connected_peers()
+        }
+
+    def _list_peers(self, council: Council) -> set[bytes]:
+        peers = {*council.head.listed(), *council.head.carriers(), *self.list_gates()} - {self._service.node}
+        return {peer for peer in peers if not self._is_resting(peer)}
+
+    def check_connection(self, council: Council, deadline: int) -> bool | None:
+        """Return whether enough of a council's tellers and steady peers could deliver votes until a deadline, and answer now.
+
+        True if it has none. None while they are being tested, which the first call begins.
+
+        deadline: the end of one of its running ballots, in ms since 1970.
+        """
+        now, running = self._service.clock(), {ballot.current.deadline for ballot in council.box.running.values()}
+        tests = self._tests[council.id] = {
+            end: test
+            for end, test in self._tests.get(council.id, {}).items()
+            if end in running and test.started_at <= now
+        }
+        if deadline not in tests:
+            tests[deadline] = self._start_test(council, deadline)
+        test = tests[deadline]
+        if test.result is False and test.was_off and now < deadline + ATTENDANCE_PERIOD:
+            return None  # Readers take a close in that period to mean that the teller was on, but cut off.
+        return test.result
+
+    def _start_test(self, council: Council, deadline: int) -> _ConnectionTest:
+        self._record()
+        end = deadline - self._clock_offset  # The deadline by `run_clock`.
+        test = _ConnectionTest(self._service.clock(), was_off=self._awake_since > end - _PAUSE_MS)
+        requirements = self._list_requirements(council, deadline)
+        peers = {peer for requirement in requirements for group in requirement.groups for peer in group}
+        resting = set(filter(self._is_resting, peers))  # For hosted tellers, `Teller.count_contacts` decides.
+        if all(requirement.is_met(resting) for requirement in requirements):
+            test.result = True
+        else:
+            ready = {peer for peer in peers - resting if self._was_ready(council, peer, end)}
+            self._nursery.start_isolated(self._run_test, test, requirements, ready, resting, deadline)
+        return test
+
+    def _list_requirements(self, council: Council, deadline: int) -> list[_Requirement]:
+        """Return who has to answer for the ballots that end at `deadline` (ms since 1970).
+
+        A sole teller needs half of its steady peers. One of several needs f + 1 other tellers, or all. At a first
+        deadline it also needs half of the tellers and steady members, itself included. A member counts once, so that
+        no one can extend a ballot by switching off many nodes.
+        """
+        head, profile = council.head, council.charter.profile()
+        ballots = [one for one in council.box.running.values() if one.current.deadline == deadline and one.accepted()]
+        is_first = all(one.current.number == 0 and one.charter.durations.extensions for one in ballots)
+        if all(ballot.profile.n == 1 for ballot in ballots):
+            steady = self._list_expected(council, ballots, deadline)
+            return [_Requirement([{peer} for peer in steady], math.ceil(len(steady) / 2))]
+        nodes = {teller.node for teller in head.tellers} - {self._service.node}
+        tellers = [{node} for node in nodes]
+        requirements = [_Requirement(tellers, min(profile.f + 1, len(tellers)))]
+        if is_first:
+            steady = self._list_expected(council, ballots, deadline) - nodes
+            members = [steady.intersection(member.nodes) for member in head.members.values() if member.seat is None]
+            members += [steady & list_carriers({seat: link}) for seat, link in head.seats.items()]
+            groups = [*tellers, *filter(None, members)]
+            requirements.append(_Requirement(groups, len(groups) // 2))
+        return requirements
+
+    def _list_expected(self, council: Council, ballots: Sequence[Ballot], deadline: int) -> set[bytes]:
+        """Return the steady peers that may have votes for ballots that end at `deadline` (ms since 1970).
+
+        In a short ballot, those that were away throughout are left out. They have not seen it, so a vote in a room
+        without internet need not wait for them.
+        """
+        opened = min(
+            min(council.dag.time[council.dag.rows[ballot.id]], self._received(ballot.id) or deadline)
+            for ballot in ballots
+        )
+        steady = {peer for peer in self._list_peers(council) if self._times.is_steady(peer, opened)}
+        if deadline - opened > _SHORT_VOTE_MS:
+            return steady
+        return {peer for peer in steady if self._seen_at.get(peer, self._started_at) >= opened - self._clock_offset}
+
+    def _was_ready(self, council: Council, peer: bytes, end: int) -> bool:
+        """Return whether a peer has been connected since before `end` (by `run_clock`), and had sent its votes by then."""
+        connection = self._connections.get(peer)
+        if connection is None or connection.since >= end:
+            return False
+        return (
+            connection.since <= end - _CATCH_UP_MS
+            or connection.synced_at.get(council.id, end) < end
+            or peer not in council.head.entitled()  # It has no log to sync, as with a gateway.
+        )
+
+    async def _run_test(
+        self,
+        test: _ConnectionTest,
+        requirements: Sequence[_Requirement],
+        ready: Set[bytes],
+        answered: set[bytes],
+        deadline: int,
+    ) -> None:
+        def has_passed() -> bool:
+            return all(requirement.is_met(answered) for requirement in requirements)
+
+        async def ask(peer: bytes, scope: trio.CancelScope) -> None:
+            try:
+                await self._host.fetch_addresses(peer)  # Nodes of every version, and gateways, answer this at once.
+            except (HostError, Malformed) as error:
+                log.debug("%s did not answer at the end of a vote: %s", format_node_key(peer), error)
+                return
+            answered.add(peer)
+            if has_passed():
+                scope.cancel()
+
+        try:
+            with trio.move_on_after(ANSWER_SECONDS) as scope:
+                async with trio.open_nursery() as nursery:
+                    tasks = IsolatedNursery(nursery, "peers", self._faults)
+                    for peer in ready:
+                        tasks.start_isolated(ask, peer, scope)
+        finally:
+            test.result = has_passed()
+            self._on_result()
+        if not test.result and test.was_off:
+            await trio.sleep(max(0, deadline + ATTENDANCE_PERIOD + 1 - self._service.clock()) / 1000)
+            self._on_result()
+        elif not test.result:
+            log.warning(
+                "This node seems to be cut off at the end of a vote: only %d of its usual peers answered.",
+                len(answered),
+            )

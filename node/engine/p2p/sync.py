@@ -1,0 +1,613 @@
+"""Decide when to sync, and with whom: on connecting, from time to time, and when something is missing.
+
+Push is fast but may lose operations, and sync finds those. Every connected peer that may read a council is asked when
+it connects and at randomised times, and at once when an operation arrives whose dependencies are missing. There is one
+sync at a time with each peer, and the total number is limited.
+"""
+
+import logging
+import random
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from math import inf
+from typing import TYPE_CHECKING, Final, Protocol
+
+import trio
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.event_feed import MissedEvents
+from node.engine.councils.operation_observers import StoredOperation
+from node.engine.p2p.council_download import CouncilDownloads
+from node.engine.p2p.deferred_requests import DeferredRequests
+from node.engine.p2p.gossip import format_topic
+from node.engine.p2p.join_requests import JOIN_PROTOCOL, answer_join_request
+from node.engine.p2p.retry_interval import RetryIntervals
+from node.engine.p2p.sync_initiator import AttachmentKey, SyncInitiator
+from node.engine.p2p.sync_messages import RefusalFrame, encode_frame
+from node.engine.p2p.sync_responder import SyncResponder
+from node.engine.p2p.sync_session import SYNC_PROTOCOL, SyncReport, describe_missing_protocol
+from node.engine.storage.metadata import PendingJoin
+from node.engine.transport import Host, Stream
+from node.engine.transport.errors import HostError, ProtocolUnsupported
+from node.engine.transport.events import Connected, Disconnected
+from node.support.clock_limits import MAX_OFFSET_MS, RECENT_MS
+from node.support.isolated_tasks import FaultCounter, IsolatedNursery
+from protocol.council.council import Council
+from protocol.council.operation_outcomes import EpochEntered
+from protocol.errors import Malformed
+from protocol.ids import format_node_key, format_operation_id
+
+if TYPE_CHECKING:
+    from trio_typing import TaskStatus
+
+log = logging.getLogger("folkmoot.sync")
+
+_MAX_OWN_SESSIONS: Final = 16
+"""The highest number of syncs started by this node that run at the same time."""
+_MAX_SESSIONS_PER_PEER: Final = 4
+"""The highest number of syncs started by one peer that run at the same time."""
+_MAX_SESSIONS: Final = 64
+"""The highest number of syncs started by all peers together that run at the same time."""
+_MAX_JOIN_REQUESTS: Final = 16
+"""The highest number of requests to join, which strangers send, that are handled at the same time."""
+_CLOCK_PEERS: Final = 7
+"""The number of peers, apart from tellers, with which a member's node compares its clock if one of them differs."""
+_CLOCK_INTERVAL: Final = 0.7 * RECENT_MS / 1000
+"""The seconds between such comparisons. The next one comes before the results expire."""
+BUSY: Final = RefusalFrame(
+    "later", "Your node is already exchanging data with this one. Ask again when it has finished."
+)
+CROWDED: Final = RefusalFrame("later", "Too many nodes are asking that one at the moment. Ask again soon.")
+
+
+class SyncObserver(Protocol):
+    """Callbacks for the outcomes of log syncs with peers, such as success, a protocol violation or a clock offset."""
+
+    def handle_violation(self, peer: bytes, error: Malformed) -> None:
+        """Called when a peer has violated the sync protocol."""
+
+    def handle_version_mismatch(self, peer: bytes, reason: str) -> None:
+        """Called when a peer turns out to run an incompatible program.
+
+        reason: an explanation for the user.
+        """
+
+    def handle_clock_offset(self, peer: bytes, ahead: int) -> None:
+        """Called when a peer's clock is found to be at least `ahead` ms ahead of ours (negative if it is behind)."""
+
+    def handle_known_rules(self, peer: bytes, rules: tuple[str, ...]) -> None:
+        """Called with the versions of the protocol rules that a peer supports, such as `folkmoot/5`."""
+
+    def handle_synced(self, council: bytes, peer: bytes) -> None:
+        """Called after a sync that this node started, when it has all of the peer's operations of the council."""
+
+    def handle_answered(self, council: bytes, peer: bytes) -> None:
+        """Called after the successful end of a sync that the peer started."""
+
+    def handle_equal(self, council: bytes, peer: bytes) -> None:
+        """Called when a peer is found to have the same operations of a council as this node."""
+
+
+@dataclass(slots=True)
+class _PeerState:
+    """The schedule of log syncs with one connected peer, the syncs that are running, and what earlier ones found.
+
+    due: council -> when to sync it with this peer, by trio's clock.
+    """
+
+    scope: trio.CancelScope
+    due: dict[bytes, float] = field(default_factory=dict)
+    answering: set[bytes] = field(default_factory=set)
+    """Councils for which the peer has started a sync that is still running."""
+    changed: trio.Event = field(default_factory=trio.Event)
+    shared_epochs: dict[bytes, int] = field(default_factory=dict)
+    """Council -> the number of the last epoch that both nodes had when they last synced it.
+
+    An epoch is a numbered, signed state of a council.
+    """
+    offered: set[bytes] = field(default_factory=set)
+    """Councils whose founding operation was sent to the peer."""
+    asking: set[bytes] = field(default_factory=set)
+    """Councils for which this node has started a sync with the peer that is still running."""
+    incomplete: set[bytes] = field(default_factory=set)
+    """Councils in `asking` that received an operation during the sync, but not the operations on which it builds."""
+    fruitless: set[bytes] = field(default_factory=set)
+    """Councils for which a sync with the peer did not bring missing dependencies.
+
+    This node refuses them, or cannot check them. The peer is not asked again until something new is saved in the
+    council.
+    """
+    unsupported: bool = False
+    clock_differs: bool = False
+    """Whether the peer's clock was far from this node's at the last sync."""
+    synced_at: dict[bytes, int] = field(default_factory=dict)
+    """Council -> the end of the last complete sync, whoever started it, in ms since 1970, so that sleep counts."""
+
+    def schedule(self, council: bytes, at: float) -> None:
+        if at < self.due.get(council, at + 1):
+            self.due[council] = at
+            self.changed.set()
+
+
+def _is_deciding(council: Council, now: int) -> bool:
+    """Return whether an epoch is proposed, or a ballot is unanswered, near its deadline or past it. now: ms."""
+    epoch = council.box.epochs.get(council.head.digest)
+    return (epoch is not None and bool(epoch.agreement.proposals)) or any(
+        not ballot.accepted() or ballot.current.deadline <= now + RECENT_MS
+        for ballot in council.box.running.values()
+        if not ballot.refused() and ballot.epoch >= council.head.replaced
+    )
+
+
+class Syncer:
+    """Keeps the councils of this node in sync with its peers.
+
+    observer: is notified of the outcome of each sync.
+    rng: the random source that varies the times of syncs.
+    """
+
+    PEERS_PER_ROUND: Final = 3
+    """The number of peers with which each council is synced in a regular round."""
+    QUIET_ROUNDS: Final = 16
+    """The number of regular rounds in which a council without news is synced at least once."""
+    TELLER_ROUNDS: Final = 8
+    """The pause between the syncs of two idle tellers, in rounds. It leaves time for retries within `RECENT_MS`."""
+
+    def __init__(
+        self,
+        host: Host,
+        service: CouncilService,
+        observer: SyncObserver,
+        rng: random.Random,
+        intervals: RetryIntervals | None = None,
+        faults: FaultCounter | None = None,
+    ) -> None:
+        self._faults = faults or FaultCounter()
+        self._host = host
+        self._service = service
+        self._observer = observer
+        self._chance = rng
+        self._intervals = intervals or RetryIntervals()
+        self._peers: dict[bytes, _PeerState] = {}
+        self._limiter = trio.CapacityLimiter(_MAX_OWN_SESSIONS)
+        self._serving: Counter[bytes] = Counter()
+        self._receiving = 0
+        self._fetching: set[bytes] = set()
+        self._partial_attachments: dict[AttachmentKey, bytes] = {}
+        self._quiet_rounds: dict[bytes, int] = {}
+        """Council -> rounds since something new was saved there."""
+        self._clocks_compared_at: dict[bytes, float] = {}
+        """Council -> when `_compare_clocks` last asked its peers, by trio's clock."""
+        self._listed_peers: dict[bytes, set[bytes]] = {}
+        """Council -> the peers to ask about it when its roll was last checked."""
+        self._deferred_requests: DeferredRequests
+        self._nursery: IsolatedNursery
+        self._downloads: CouncilDownloads
+
+    async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+        """Exchange missing operations with peers, on connecting and periodically, and answer their sync requests.
+
+        This runs until cancelled. Raise `StoreFailed` if the disk fails.
+        """
+        async with trio.open_nursery() as nursery:
+            self._nursery = tasks = IsolatedNursery(nursery, "sync", self._faults)
+            self._downloads = CouncilDownloads(
+                self._host,
+                self._service,
+                tasks,
+                self._chance,
+                self._intervals,
+                self.sync_now,
+                self._observer.handle_violation,
+            )
+            self._deferred_requests = DeferredRequests(self._host, tasks)
+            self._host.handle(SYNC_PROTOCOL, self._serve)
+            self._host.handle(JOIN_PROTOCOL, self._receive, timeout=60)
+            tasks.keep_running(self._follow_connections)
+            tasks.keep_running(self._run_rounds)
+            self._listed_peers = {id: self._list_peers_of(council) for id, council in self._service.councils.items()}
+            tasks.keep_running(self._follow_rolls)
+            for pending in self._service.list_open_joins():
+                self.handle_pending_join(pending)
+            task_status.started()
+
+    @property
+    def is_active(self) -> bool:
+        """Whether a council is being synced with any peer."""
+        return bool(self._serving) or any(peer.asking for peer in self._peers.values())
+
+    def sync_soon(self, council: bytes, peer: bytes) -> None:
+        """Schedule an immediate sync of a council with a connected peer."""
+        if peer in self._peers:
+            self._peers[peer].schedule(council, trio.current_time())
+
+    def resync(self, council: bytes, peer: bytes | None) -> None:
+        """Schedule an immediate sync of a council with a connected peer, or with all of them if `peer` is None.
+
+        The cached record of how much of the log both sides already have is discarded first.
+        """
+        loaded = self._service.councils.get(council)
+        for target in sorted(self._list_peers_of(loaded)) if loaded is not None and peer is None else [peer]:
+            if target in self._peers:
+                self._peers[target].shared_epochs.pop(council, None)
+                self.sync_soon(council, target)
+
+    # Events that trigger a sync
+
+    def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
+        """Handle new operations: sync their councils more often for a while, to check whether they arrived everywhere.
+
+        Gossip sends the operations themselves. Requests to join that waited for one of them are handled again.
+        """
+        self._deferred_requests.handle_saved(arrivals)
+        self._downloads.handle_saved(arrivals)
+        for council in {arrival.council for arrival in arrivals}:
+            self._quiet_rounds.pop(council, None)
+            for peer in self._peers.values():
+                peer.fruitless.discard(council)
+
+    def handle_missing(self, council: bytes, source: bytes | None) -> None:
+        """Fetch the missing operations on which a new one builds.
+
+        source: the peer that sent the new one. If this is None or not connected, ask some other peers.
+        """
+        if source in self._peers:
+            peer_state = self._peers[source]
+            if council in peer_state.asking:
+                peer_state.incomplete.add(council)
+            elif council not in peer_state.fruitless:
+                self.sync_soon(council, source)
+            return
+        for peer in self._sample_peers(council):
+            self.sync_soon(council, peer)
+
+    def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
+        """Ignore the notification that an attachment has arrived. `Gossip` announces it, and other nodes fetch it."""
+
+    def handle_pending_join(self, pending: PendingJoin) -> None:
+        """Start downloading the log of a council that this node wants to join, from the nodes in its invitation.
+
+        The nodes are asked again until the log has arrived.
+        """
+        self._downloads.start_download(pending)
+
+    def _list_peers_of(self, council: Council) -> set[bytes]:
+        """Return the connected peers with which to sync a council.
+
+        These are the nodes that may read its log, if this node may too; the subscribers of its topic, if it is public;
+        and the nodes from which it is being fetched.
+        """
+        peers = set[bytes]()
+        if self._service.may_read(council, self._service.node):
+            peers |= self._service.list_partners(council)
+        if council.charter.visibility == "public":
+            peers |= self._host.list_subscribers(format_topic(council.id))
+        followed = self._service.list_councils_to_fetch().get(council.id)
+        if followed is not None:
+            peers |= {node for node, _ in followed.nodes}
+        return peers & self._peers.keys()
+
+    def _sample_peers(self, council: bytes) -> list[bytes]:
+        """Return some random peers of a council. A teller's include a member's node, to show that it is not cut off."""
+        loaded = self._service.councils.get(council)
+        if loaded is None:
+            return []
+        peers, tellers = self._list_peers_of(loaded), {teller.node for teller in loaded.head.tellers}
+        sample = self._sample(peers, self.PEERS_PER_ROUND)
+        if self._service.node in tellers:
+            members = (peers & loaded.head.entitled()) - tellers
+            members.difference_update(self._service.peer_branches.list_refusing_peers(council))
+            if members.isdisjoint(sample):
+                sample += self._sample(members, 1)
+        return sample
+
+    def _sample(self, peers: set[bytes], count: int) -> list[bytes]:
+        return self._chance.sample(sorted(peers), min(count, len(peers)))
+
+    def _note_clock(self, council: bytes, peer: bytes, ahead: int) -> None:
+        self._observer.handle_clock_offset(peer, ahead)
+        if peer_state := self._peers.get(peer):
+            peer_state.clock_differs = abs(ahead) > MAX_OFFSET_MS
+            if peer_state.clock_differs and council in self._service.councils:
+                self._compare_clocks(council)
+
+    def _compare_clocks(self, council: bytes) -> None:
+        """Sync with the tellers and several others from time to time, as long as some peer's clock differs.
+
+        An idle member's node has only one or two recent contacts, which cannot show whose clock is wrong.
+        """
+        loaded, now = self._service.councils[council], trio.current_time()
+        if now < self._clocks_compared_at.get(council, -inf) + _CLOCK_INTERVAL:
+            return
+        differing = {peer for peer, peer_state in self._peers.items() if peer_state.clock_differs}
+        tellers = {teller.node for teller in loaded.head.tellers}
+        if not differing or self._service.node in tellers:
+            return
+        peers = self._list_peers_of(loaded)
+        if differing & peers:
+            self._clocks_compared_at[council] = now
+            for peer in (*sorted(peers & tellers), *self._sample(peers - tellers, _CLOCK_PEERS)):
+                self.sync_soon(council, peer)
+
+    async def _follow_connections(self) -> None:
+        async for event in self._host.events():
+            with self._nursery.isolate(f"news of {format_node_key(event.peer)}"):
+                match event:
+                    case Connected(peer, _):
+                        self._add_peer(peer)
+                    case Disconnected(peer):
+                        self._remove_peer(peer)
+                    case _:
+                        pass
+
+    def _remove_peer(self, peer: bytes) -> None:
+        peer_state = self._peers.pop(peer, None)
+        if peer_state is not None:
+            peer_state.scope.cancel()
+            self._service.discard_waiting_from(peer)
+
+    def _add_peer(self, peer: bytes) -> None:
+        if peer in self._peers:
+            return
+        peer_state = self._peers[peer] = _PeerState(trio.CancelScope())
+        due_at = trio.current_time()
+        if peer < self._service.node:
+            due_at += self._intervals.courtesy * (0.5 + self._chance.random())
+        for id, council in sorted(self._service.councils.items()):
+            if peer in self._list_peers_of(council):
+                peer_state.schedule(id, due_at)
+        for id, followed in self._service.list_councils_to_fetch().items():
+            if peer in {node for node, _ in followed.nodes}:
+                peer_state.schedule(id, due_at)
+        self._downloads.retry_now(peer=peer)
+        self._nursery.keep_running(self._sync_with_peer, peer, peer_state, within=peer_state.scope)
+
+    async def _run_rounds(self) -> None:
+        while True:
+            await trio.sleep(self._intervals.every * (0.5 + self._chance.random()))
+            for council in sorted(self._service.councils):
+                with self._nursery.isolate(f"the council {format_operation_id(council)}"):
+                    for peer in self._choose_round(council):
+                        self.sync_soon(council, peer)
+                    self._compare_clocks(council)
+
+    def _choose_round(self, council: bytes) -> list[bytes]:
+        """Return the peers with which to sync a council in this round of periodic syncs.
+
+        While there are no new operations, a sample of peers is only asked in rounds 1, 2, 4 ... and then in every 16th,
+        because each sync costs a phone data. After the 16th, a member's node asks only one peer.
+        """
+        rounds = self._quiet_rounds[council] = self._quiet_rounds.get(council, 0) + 1
+        loaded = self._service.councils[council]
+        tellers = {teller.node for teller in loaded.head.tellers}
+        is_teller, is_early = self._service.node in tellers, rounds <= self.QUIET_ROUNDS
+        peers: list[bytes] = []
+        if (is_early and not rounds & (rounds - 1)) or self._service.list_missing_attachments(council, 1):
+            peers = self._sample_peers(council)
+        elif not rounds % self.QUIET_ROUNDS:
+            peers = self._sample_peers(council)[: None if is_teller else 1]
+        if is_teller:
+            is_busy = is_early or _is_deciding(loaded, self._service.clock())
+            others = sorted((tellers & self._list_peers_of(loaded)).difference(peers))
+            peers += [peer for peer in others if is_busy or self._is_contact_due(council, self._peers[peer])]
+        return peers
+
+    def _is_contact_due(self, council: bytes, teller: _PeerState) -> bool:
+        """Return whether to sync with another teller although the council is idle. Tellers rely on recent contact."""
+        seconds = (self._service.clock() - teller.synced_at.get(council, -inf)) / 1000
+        return teller.clock_differs or not 0 <= seconds < self.TELLER_ROUNDS * self._intervals.every
+
+    async def _follow_rolls(self) -> None:
+        """Sync with each peer that a council adds to its list of members' nodes (roll), even if already connected."""
+        with self._service.subscribe(subjects={EpochEntered}) as feed:
+            self._update_rolls(self._service.councils)
+            async for first in feed:
+                events = [first, *feed.drain()]
+                changed = {item.council for item in events if not isinstance(item, MissedEvents)}
+                self._update_rolls(
+                    self._service.councils if any(isinstance(item, MissedEvents) for item in events) else changed
+                )
+
+    def _update_rolls(self, changed: Iterable[bytes]) -> None:
+        for id in sorted(changed):
+            with self._nursery.isolate(f"the council {format_operation_id(id)}"):
+                peers = self._list_peers_of(self._service.councils[id])
+                for peer in sorted(peers - self._listed_peers.get(id, set())):
+                    self.sync_soon(id, peer)
+                self._listed_peers[id] = peers
+                self._downloads.retry_now(council=id)
+
+    # Sync sessions
+
+    async def _sync_with_peer(self, peer: bytes, peer_state: _PeerState) -> None:
+        """Sync councils with one connected peer, one at a time, each at the time scheduled in `peer_state.due`."""
+        while not peer_state.unsupported:
+            peer_state.changed = trio.Event()
+            due = sorted((at, council) for council, at in peer_state.due.items())
+            now = trio.current_time()
+            if not due or due[0][0] > now:
+                with trio.move_on_at(due[0][0] if due else now + 3600):
+                    await peer_state.changed.wait()
+                continue
+            council = due[0][1]
+            del peer_state.due[council]
+            if council in peer_state.answering:
+                peer_state.schedule(council, now + self._intervals.again)
+            elif self._is_worth_asking(peer, council):
+                # If this fails, a later round tries again. The peer's other councils continue.
+                with self._nursery.isolate(f"a sync with {format_node_key(peer)}"):
+                    await self.sync_now(peer, council)
+
+    def _is_worth_asking(self, peer: bytes, council: bytes) -> bool:
+        """Return whether a scheduled sync of a council with a peer is still needed.
+
+        It is if the peer is still one of the council's sync partners or, for a council that is not on this node, if the
+        council is still to be fetched.
+        """
+        loaded = self._service.councils.get(council)
+        if loaded is None:
+            return council in self._service.list_councils_to_fetch()
+        return peer in self._list_peers_of(loaded)
+
+    async def sync_now(self, peer: bytes, council: bytes) -> SyncReport | None:
+        """Exchange a council's missing operations with a peer now, and return a report of what was sent and received.
+
+        Return None if that is not possible, for example because the peer is not connected.
+        """
+        if peer in self._host.list_connected_peers():
+            self._add_peer(peer)  # The `Connected` event may not have arrived yet.
+        peer_state = self._peers.get(peer)
+        if peer_state is None or peer_state.unsupported:
+            return None
+        async with self._limiter:
+            return await self._ask(peer, peer_state, council)
+
+    async def _ask(self, peer: bytes, peer_state: _PeerState, council: bytes) -> SyncReport | None:
+        count_before = len(self._service.councils.get(council, ()))
+        peer_state.asking.add(council)
+        try:
+            async with await self._host.open(peer, SYNC_PROTOCOL) as stream:
+                session = SyncInitiator(self._service, stream, self._fetching, self._partial_attachments)
+                report = await session.run(council, peer_state.shared_epochs.get(council, 0))
+                await stream.finish()
+        except ProtocolUnsupported:
+            peer_state.unsupported = True
+            self._observer.handle_version_mismatch(peer, describe_missing_protocol(peer, SYNC_PROTOCOL))
+            return None
+        except Malformed as error:
+            self._observer.handle_violation(peer, error)
+            return None
+        except HostError as error:
+            log.info("A sync with %s was cut off: %s", format_node_key(peer), error)
+            if peer not in self._host.list_connected_peers():
+                self._remove_peer(peer)
+            peer_state.schedule(council, trio.current_time() + self._intervals.again)
+            return None
+        finally:
+            peer_state.asking.discard(council)
+            was_incomplete = council in peer_state.incomplete
+            peer_state.incomplete.discard(council)
+        if was_incomplete and council not in peer_state.fruitless:
+            peer_state.schedule(council, trio.current_time())  # The peer may have received the dependency since.
+        if was_incomplete and len(self._service.councils.get(council, ())) == count_before:
+            peer_state.fruitless.add(council)  # Ask once more, and then leave it to a later round.
+        self._note_equality(peer, council, count_before, report)
+        self._handle_report(peer, peer_state, council, report)
+        if report.refused is not None and report.refused.rule == "closed":
+            self._service.peer_branches.note_refusal(council, peer)
+            await self._offer_founding(peer, peer_state, council)
+        return report
+
+    def _note_equality(self, peer: bytes, council: bytes, count_before: int, report: SyncReport) -> None:
+        """Notify the observer that a peer has the same operations of a council as this node, if a sync has shown that.
+
+        The sync must be complete, and no operations may have arrived here during it.
+
+        count_before: how many operations of the council this node had when the sync began.
+        """
+        if report.complete and not report.received and len(self._service.councils.get(council, ())) == count_before > 0:
+            self._observer.handle_equal(council, peer)
+
+    async def _offer_founding(self, peer: bytes, peer_state: _PeerState, council: bytes) -> None:
+        """Send a council's founding operation to a peer that is one of its first tellers, and may not have it yet."""
+        loaded = self._service.councils.get(council)
+        if loaded is None or council in peer_state.offered or peer not in {t.node for t in loaded.founded.tellers}:
+            return
+        peer_state.offered.add(council)
+        (founding,) = self._service.load_envelopes(council, [council])
+        refusal = await self._downloads.send_operation(peer, founding)
+        if refusal is None:
+            peer_state.schedule(council, trio.current_time())
+        elif refusal.rule == "later":
+            peer_state.offered.discard(council)
+            peer_state.schedule(council, trio.current_time() + self._intervals.every)
+
+    def _handle_report(self, peer: bytes, peer_state: _PeerState, council: bytes, report: SyncReport) -> None:
+        if report.clock_offset is not None:
+            self._note_clock(council, peer, report.clock_offset)
+        if report.known_rules is not None:
+            self._observer.handle_known_rules(peer, report.known_rules)
+        peer_state.shared_epochs[council] = report.shared_epoch
+        if report.complete:
+            peer_state.synced_at[council] = self._service.clock()
+            self._observer.handle_synced(council, peer)
+            for pending in self._service.list_open_joins():
+                # A peer that is also waiting has provided nothing, and one that no one named may have held some back.
+                is_source = not report.is_peer_empty and (not pending.nodes or peer in dict(pending.nodes))
+                if pending.council == council and not pending.raw and is_source:
+                    self._service.settle_join(pending.request, "admitted")
+        elif report.refused is not None and report.refused.rule == "later":
+            peer_state.schedule(council, trio.current_time() + self._intervals.again * (0.5 + self._chance.random()))
+        elif report.refused is not None and report.refused.rule == "version":
+            peer_state.unsupported = True
+            self._observer.handle_version_mismatch(peer, report.refused.message)
+        if report.received or report.sent or report.contents:
+            log.info(
+                "Sync with %s: received %d operations and %d attachments, sent %d.",
+                format_node_key(peer),
+                report.received,
+                report.contents,
+                report.sent,
+            )
+
+    async def _serve(self, stream: Stream) -> None:
+        if self._serving[stream.peer] >= _MAX_SESSIONS_PER_PEER or self._serving.total() >= _MAX_SESSIONS:
+            await stream.send(encode_frame(BUSY))
+            return
+        self._serving[stream.peer] += 1
+        try:
+            await self._respond_to_sync(stream)
+        finally:
+            self._serving[stream.peer] -= 1
+            if not self._serving[stream.peer]:
+                del self._serving[stream.peer]
+
+    async def _respond_to_sync(self, stream: Stream) -> None:
+        peer_state = self._peers.get(stream.peer)
+        answering = set[bytes]() if peer_state is None else peer_state.answering
+        count_before = 0
+
+        def on_start(council: bytes) -> None:
+            nonlocal count_before
+            answering.add(council)
+            count_before = len(self._service.councils.get(council, ()))
+
+        session = SyncResponder(self._service, stream, self._fetching, on_start)
+        try:
+            report = await session.run()
+        except Malformed as error:
+            self._observer.handle_violation(stream.peer, error)
+            return
+        finally:
+            answering.discard(session.council)
+        if report.clock_offset is not None:
+            self._note_clock(session.council, stream.peer, report.clock_offset)
+        if report.known_rules is not None:
+            self._observer.handle_known_rules(stream.peer, report.known_rules)
+        self._note_equality(stream.peer, session.council, count_before, report)
+        if report.complete:
+            self._observer.handle_answered(session.council, stream.peer)
+        has_council = session.council in self._service.councils  # If not, both sides are waiting for the council.
+        if report.is_peer_empty or not has_council:
+            self._downloads.resend_requests(stream.peer, session.council)
+        if peer_state is not None and report.complete and has_council:
+            peer_state.synced_at[session.council] = self._service.clock()
+        now = trio.current_time()
+        if peer_state is not None and report.complete and has_council and peer_state.due.get(session.council, 0) > now:
+            # The peer's sync made ours unnecessary, except for attachments, which only the initiator receives.
+            del peer_state.due[session.council]
+            if self._service.list_missing_attachments(session.council, 1):
+                peer_state.schedule(session.council, now)
+
+    async def _receive(self, stream: Stream) -> None:
+        if self._receiving >= _MAX_JOIN_REQUESTS:
+            await stream.send(encode_frame(CROWDED))
+            return
+        self._receiving += 1
+        try:
+            await answer_join_request(self._service, stream, self._deferred_requests.add)
+        except Malformed as error:
+            self._observer.handle_violation(stream.peer, error)
+        finally:
+            self._receiving -= 1

@@ -1,0 +1,56 @@
+"""When a teller's node last synced each council with each peer. Times are in ms since 1970."""
+
+from collections.abc import Callable, Set
+
+from node.engine.councils.council_service import CouncilService
+from node.support.clock_limits import RECENT_MS
+from protocol.council.teller_tasks.attendance import SYNC_CHECK_INTERVAL
+from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
+
+_Times = dict[tuple[bytes, bytes], int]
+"""(council, peer) -> a time."""
+
+
+class Contacts:
+    """The syncs since the node's start.
+
+    request_sync: schedules a sync of a council with a peer, if that is connected.
+    wake: called when a sync ends for which `has_synced` has asked.
+    """
+
+    def __init__(
+        self, service: CouncilService, request_sync: Callable[[bytes, bytes], None], wake: Callable[[], None]
+    ) -> None:
+        self._service, self._request_sync, self._wake = service, request_sync, wake
+        self._met: _Times = {}
+        self._fetched: _Times = {}
+        self._requested: _Times = {}
+
+    def clear(self) -> None:
+        """Forget all times, as is necessary after the clock was set back."""
+        self._met, self._fetched, self._requested = {}, {}, {}
+
+    def handle_answered(self, council: bytes, peer: bytes) -> None:
+        """Record a sync that the peer started."""
+        self._met[council, peer] = self._service.clock()
+
+    def handle_synced(self, council: bytes, peer: bytes) -> None:
+        """Record a sync that this node started, after which it has all that the peer has."""
+        self._met[council, peer] = self._fetched[council, peer] = self._service.clock()
+        if self._requested.pop((council, peer), None) is not None:
+            self._wake()
+
+    def is_recent(self, council: bytes, peer: bytes) -> bool:
+        """Return whether there was a sync with a peer within `RECENT_MS`."""
+        return self._met.get((council, peer), 0) >= self._service.clock() - RECENT_MS
+
+    def has_synced(self, council: bytes, nodes: Set[bytes]) -> bool:
+        """Answer `has_synced` of `TellerTasks`, and ask for the syncs that keep the answer current."""
+        if self._service.node in nodes:
+            return True
+        now, keys = self._service.clock(), [(council, node) for node in sorted(nodes)]
+        for key in keys:
+            if max(self._fetched.get(key, 0), self._requested.get(key, 0)) <= now - SYNC_CHECK_INTERVAL:
+                self._requested[key] = now
+                self._request_sync(*key)
+        return any(self._fetched.get(key, 0) > now - ATTENDANCE_PERIOD for key in keys)

@@ -1,0 +1,67 @@
+"""Compare a relay, the ballot that passes on a parent council's question, with that question in the logs above."""
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.relayed_words import (
+    RelayedWords,
+    is_relay,
+    list_relayed_ballots,
+    read_copy,
+    read_relayed_words,
+)
+from node.engine.councils.visitor_view import VisitorView
+from node.formats.parsing.effect_sheet import read_sheet
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import CharterChange
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+
+
+def check_relay(service: CouncilService, relay: Ballot) -> bool | None:
+    """Return whether a relay has the subject of the ballot that it answers, ends before it, and has the right words.
+
+    Those are the words in the highest log that has them. None while that ballot or a text is missing. True if this node
+    does not receive the parent's log, since the council could otherwise never answer.
+    """
+    effect, subject = read_effect(relay.body.effect), relay.body.endorses
+    assert isinstance(effect, Instruct)
+    view = VisitorView(service)  # The logs from which this teller would copy the words itself.
+    chain = list_relayed_ballots(view.councils, relay)
+    if len(chain) == 1:
+        parent = service.councils.get(effect.parent)
+        return None if parent is not None and parent.entitled(service.node) else True
+    if any(one.body.endorses != subject for one in chain) or relay.body.deadline >= chain[1].current.deadline:
+        return False
+    top, words, copy = chain[-1], read_relayed_words(view, chain[1]), read_copy(service, relay)
+    if copy.is_arriving:
+        return None
+    if not is_relay(top) and subject not in service.councils[top.council].talk.proposal_of:
+        return _check_sheet(relay, copy, top, words)
+    if relay.body.text is None:
+        # A teller also asks if the text has not reached it. One that has the text declines, and then asks itself.
+        return relay.opener is None and words.text is None
+    has_reason = any(is_relay(one) and one.opener is not None for one in chain)
+    return None if words.is_arriving else _has_same_words(copy, words, subject, has_reason=has_reason)
+
+
+def _check_sheet(relay: Ballot, copy: RelayedWords, original: Ballot, words: RelayedWords) -> bool:
+    """Return whether a relay carries the effect that it asks about, its origin, and any charter that it replaces."""
+    sheet = read_sheet(copy.text or "", relay.body.endorses)
+    if sheet is None:  # Earlier releases attach none for a charter.
+        is_plain = relay.body.text is None or relay.opener is not None
+        return is_plain and not original.charter.behaviour.delegates_only_propose
+    is_charter = isinstance(sheet.effect, CharterChange)
+    return copy.origin == words.origin and (not is_charter or sheet.before == original.charter.data())
+
+
+def _has_same_words(copy: RelayedWords, words: RelayedWords, subject: bytes | None, *, has_reason: bool) -> bool:
+    """Return whether a copy repeats `words`.
+
+    has_reason: whether a member opened a relay on the way. She words its title, and may put a reason before the text.
+    """
+    if copy.text is None or words.text is None:
+        return False
+    if (sheet := read_sheet(words.text, subject)) is not None:
+        return read_sheet(copy.text, subject) == sheet  # Readers word an effect themselves.
+    if has_reason:
+        return " ".join(copy.text.split()).endswith(" ".join(words.text.split()))
+    return (copy.origin, copy.text) == (words.origin, words.text) and words.title in (None, copy.title)

@@ -1,0 +1,633 @@
+"""A node's teller, which signs a council's epochs and counts its ballots.
+
+It decides nothing: the contents of an epoch and the result of a ballot follow from the log, and every node checks them.
+It must never sign two epochs with one number. So what it signed is on disk before anyone gets it, including this node's
+own log, and after a start it first asks the others what it signed last (see `node.engine.tellers.restored_teller`).
+"""
+
+import logging
+from collections.abc import Callable, Collection, Sequence
+from functools import partial
+from typing import Final
+
+import trio
+
+from node.engine.councils.branch_choice import NO_NEWER_COPY
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.event_feed import MissedEvents, Subscription
+from node.engine.councils.operation_observers import OperationObserver, StoredOperation
+from node.engine.councils.submission_result import Accepted
+from node.engine.storage.database import read_previous_digest
+from node.engine.storage.store import Store, StoreBatch
+from node.engine.tellers.ballot_key_file import BallotKeyFile
+from node.engine.tellers.clock import Clock
+from node.engine.tellers.contacts import Contacts
+from node.engine.tellers.peer_clocks import PeerClocks
+from node.engine.tellers.relayed_questions import check_relay
+from node.engine.tellers.restored_teller import RUNNING_COPY_TEXT, RecoveryTimeouts, TellerRecovery
+from node.support.clock_limits import MAX_OFFSET_MS
+from node.support.isolated_tasks import FaultCounter
+from node.support.system.shell import SET_CLOCK
+from protocol.council.charter import UnknownRules
+from protocol.council.council import Council
+from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
+from protocol.ids import format_node_key, format_operation_id
+from protocol.keys import derive_public_key
+from protocol.log.operation import Content, Draft, decode_envelope
+from protocol.tellers.deferred_work import DeferredWork
+
+log = logging.getLogger("folkmoot.teller")
+
+_RESTORED_FACT: Final = "teller-restored"
+_COPY_FACT_PREFIX: Final = "teller-double:"
+_COPY_RUNNING: Final = b"speaks"
+_CHECK_INTERVAL: Final = 20.0
+"""The time, in seconds, between checks of the clock, which may be set, or have stood still while the computer slept.
+
+This is well below `ATTENDANCE`, so that a teller that wakes before a deadline is there in time.
+"""
+_DAY_MS: Final = 86_400_000  # A teller that is off for longer may have been replaced.
+
+
+class Teller(OperationObserver):
+    """This node's teller: it signs the states (epochs) of the councils that name its key, and counts their ballots.
+
+    seed: the teller's private key.
+    restored: whether the database is older than what this node has already sent.
+    cut_off: whether the database may be that old, because the node was not stopped normally.
+    clock: None to trust the service's clock.
+    ballot_keys: the keys for secret ballots. If None, no secret ballot is counted.
+    asks_parents: as in `TellerRecovery`.
+    """
+
+    def __init__(
+        self,
+        service: CouncilService,
+        store: Store,
+        seed: bytes,
+        *,
+        restored: bool = False,
+        cut_off: bool = False,
+        clock: Clock | None = None,
+        ballot_keys: BallotKeyFile | None = None,
+        patience: RecoveryTimeouts = RecoveryTimeouts(),  # noqa: B008  # The default is immutable.
+        faults: FaultCounter | None = None,
+        asks_parents: bool = True,
+    ) -> None:
+        self._faults = faults or FaultCounter()
+        self._failed: set[bytes] = set()  # Councils in which the last attempt raised an error.
+        self.key = derive_public_key(seed)
+        self._service = service
+        self._store = store
+        self._seed = seed
+        self._clock = clock
+        self._ballot_keys = ballot_keys
+        self.recovery = TellerRecovery(service, store, patience, asks_parents=asks_parents)
+        self.check_connection: Callable[[Council, int], bool | None] = lambda council, deadline: True
+        """Returns whether this node is not cut off at a ballot's deadline (see `TellerTasks`), or None until `wake`."""
+        self._contacts = Contacts(service, self._request_sync, self.wake)
+        self._tellerships: dict[bytes, TellerTasks] = {}
+        self.clocks = PeerClocks(clock)
+        self._clock_problems: set[bytes] = set()  # Councils whose clock problem has been logged.
+        # Councils whose log came from elsewhere, and that this teller has not served since.
+        self._incoming: set[bytes] = set()
+        self._feed: Subscription | None = None
+        self._is_working = True
+        self._started_at = service.clock()
+        self._receipts = store.load_receipts()
+        self._latest = max(self._receipts.values(), default=0)  # The latest time that the clock has shown, in ms.
+        self._untimed: set[bytes] = set(self.list_councils())  # Councils that may lack some arrival times.
+        service.set_receipt_timer(self._time_operations)
+        service.earliest_clock = self._get_earliest_time
+        if restored:
+            store.save_fact(_RESTORED_FACT, b"%d" % service.clock())
+        was_away = clock is not None and clock.downtime > _DAY_MS
+        self.recovery.begin_all(self.list_councils(), restored=restored, cut_off=cut_off, away=was_away)
+
+    @property
+    def restored_at(self) -> bytes | None:
+        """When this node last noticed that its database was restored or copied, or None if it never did.
+
+        The time is in ms since 1970, as digits.
+        """
+        return self._store.load_fact(_RESTORED_FACT)
+
+    def list_councils(self) -> list[bytes]:
+        """Return the ids of the councils in which this node is a teller."""
+        return [id for id, council in sorted(self._service.councils.items()) if self._is_teller_of(council)]
+
+    def _is_teller_of(self, council: Council) -> bool:
+        return any(teller.key == self.key for teller in council.head.tellers)
+
+    def find_silence_reason(self, council: bytes, name_of: Callable[[bytes], str] = format_node_key) -> str | None:
+        """Return why this teller has stopped signing in a council, as a clause for messages to the user.
+
+        Return None if it can sign, or only has to wait a few seconds.
+
+        name_of: returns the name of a node, given its key.
+        """
+        if (reason := self.recovery.describe_wait(council, name_of)) is not None:
+            return reason
+        if self.has_running_copy(council):
+            return (
+                f"{RUNNING_COPY_TEXT} and signs with its keys, or did so before this one was restored from a copy. This splits the council, so this "
+                "node's teller has stopped. Stop the copy for good, and then join the sides again: moot council branch --rejoin"
+            )
+        if council in self._failed:
+            return "this program had an error there, so its teller has stopped, and tries again from time to time. The node's log has the details"
+        doubt = None if self._clock is None else self._clock.find_doubt()
+        return None if doubt is None else f"the teller has stopped, because {doubt}"
+
+    def is_waiting_for_administrator(self, council: bytes) -> bool:
+        """Return whether this teller does no work in a council until an administrator does something.
+
+        Problems that end by themselves within minutes do not count.
+        """
+        return self.find_clock_problem(council) is not None or not (
+            self.recovery.is_waiting_briefly(council) or self.find_silence_reason(council) is None
+        )
+
+    def has_running_copy(self, council: bytes) -> bool:
+        """Return whether a second copy of this node seems to be running, judging by a council's operations.
+
+        The main evidence is an operation that was signed with this teller's key, but not on this node. Operations from
+        before a person last confirmed that no copy is running are ignored.
+        """
+        fact = self._store.load_fact(_COPY_FACT_PREFIX + council.hex())
+        return fact == _COPY_RUNNING or self._count_foreign_epochs(council) > int(fact or b"0")
+
+    def _count_foreign_epochs(self, council: bytes) -> int:
+        """Count the signed states (epochs) of a council that suggest that another copy of this node is running.
+
+        These are epochs in conflicting histories (branches) that were signed with this teller's key, but not on this
+        node. If a person has confirmed that there is no newer copy, epochs signed with other keys are included too,
+        since the members on those branches may have made another computer their teller.
+        """
+        if council not in self._service.councils:
+            return 0
+        has_no_newer_copy = self._store.load_fact(NO_NEWER_COPY + council.hex()) is not None
+        count = 0
+        for id, raw in self._service.list_rivals(council):
+            operation = decode_envelope(raw).operation
+            if operation.kind == "council.epoch" and (operation.author == self.key or has_no_newer_copy):
+                signed_here = self._store.load_signed_epoch(
+                    council, int(operation.body["number"]), read_previous_digest(raw)
+                )
+                count += signed_here is None or decode_envelope(signed_here).operation.id != id
+        return count
+
+    def handle_answered(self, council: bytes, peer: bytes) -> None:
+        """Record the contact with `peer` after a sync that it started.
+
+        If this teller is waiting to learn what it signed before a restart, sync with the peer in turn.
+        """
+        if council in self._service.councils:
+            self._contacts.handle_answered(council, peer)
+            self.recovery.handle_answered(council, peer)
+
+    def _request_sync(self, council: bytes, peer: bytes) -> None:
+        self.recovery.request_sync(council, peer)  # The node sets this later.
+
+    def handle_synced(self, council: bytes, peer: bytes) -> None:
+        """Handle the end of a sync that this node started: everything that `peer` has of the council is here now."""
+        loaded = self._service.councils.get(council)
+        if loaded is None:
+            return
+        self._contacts.handle_synced(council, peer)
+        if self.recovery.handle_synced(council, peer):
+            self._resume()
+
+    def resume_signing(self, council: bytes) -> None:
+        """Let the teller sign in a council again, because a person has confirmed that it is safe.
+
+        That means that nothing is missing, no copy of this node is running, and the clock is right.
+        """
+        if self._clock is not None:
+            self._clock.accept_time()
+        if self.find_possible_sources(council) is not None:
+            self._store.save_fact(NO_NEWER_COPY + council.hex(), b"")
+        self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), b"%d" % self._count_foreign_epochs(council))
+        self.recovery.finish(council)
+        self._resume()
+
+    def find_possible_sources(self, council: bytes) -> frozenset[bytes] | None:
+        """Return the nodes that may have operations which this teller signed and this node lacks.
+
+        That can happen after a backup was restored. None if nothing seems to be missing.
+        """
+        return self.recovery.find_possible_sources(council) if council in self.list_councils() else None
+
+    def confirm_no_newer_copy(self, council: bytes) -> None:
+        """Record a person's confirmation that no other computer has newer data of a council than the restored backup.
+
+        This does not confirm that the clock is right, or that no second copy of this node is running.
+        """
+        if self.find_possible_sources(council) is not None:
+            self._store.save_fact(NO_NEWER_COPY + council.hex(), b"")
+            # Foreign epochs that the restored database already has do not show that a copy is running.
+            self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), b"%d" % self._count_foreign_epochs(council))
+            self.recovery.mark_complete(council)
+            self._resume()
+
+    def go_on_without(self, council: bytes, ids: Collection[bytes]) -> None:
+        """Like `confirm_no_newer_copy`, but also give up what parent councils have, or may have.
+
+        ids: the ids of parents that have not answered, and the digests in which lost chains of epochs end.
+        """
+        self.confirm_no_newer_copy(council)
+        self.recovery.parents.give_up(council, ids)
+        if (required := self.recovery.list_required_parents(council)) and set(required) <= set(ids):
+            self.recovery.finish(council)
+
+    def restart_on_branch(self, council: bytes) -> None:
+        """Ask the other nodes again what this teller signed, after a switch to another history (branch) of the council.
+
+        The teller may have signed operations on that branch which are not on this node.
+        """
+        self._tellerships.pop(council, None)
+        self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), None)
+        self._store.save_fact(NO_NEWER_COPY + council.hex(), None)
+        # Earlier operations from that branch do not show that a copy is running.
+        self._started_at = self._service.clock()
+        if council in self.list_councils():
+            self.recovery.begin(council, restored=True)
+        else:
+            self.recovery.request_sync(council, None)  # Other nodes have the operations of that branch.
+
+    def wake(self) -> None:
+        """Let the teller look for work in all councils at once."""
+        if self._feed is not None:
+            self._feed.mark_missed()
+
+    def _resume(self) -> None:
+        self.wake()
+        log.info("The teller no longer waits for the council's other nodes.")
+
+    # --- Time -------------------------------------------------------------------------------------
+
+    def _get_earliest_time(self) -> int:
+        """Return the current time by this node's clock or by most other nodes' clocks, whichever is earlier (ms).
+
+        A clock that runs ahead therefore cannot cut voting short. Other clocks are ignored while the local one is
+        synchronized with a time server, since "most" may be a single node that is wrong or lies.
+        """
+        ahead = self.clocks.find_offset() or 0
+        use_own_clock = ahead >= 0 or (self._clock is not None and self._clock.is_synchronised())
+        return self._service.clock() + (0 if use_own_clock else ahead)
+
+    def handle_clock_offset(self, peer: bytes, ahead: int) -> None:
+        """Record that a peer's clock is ahead of this node's by at least `ahead` ms. Negative if it is behind."""
+        self.clocks.note_offset(peer, ahead)
+        for id, council in self._service.councils.items():
+            problem = self.find_clock_problem(id)
+            if problem is not None and id not in self._clock_problems:
+                log.error("The teller abstains: %s.", problem)
+                self._clock_problems.add(id)
+            elif problem is None and id in self._clock_problems:
+                log.info(
+                    "This clock agrees with those of the other tellers again. The teller continues in %s.",
+                    council.charter.name,
+                )
+                self._clock_problems.discard(id)
+
+    def find_clock_problem(self, council: bytes) -> str | None:
+        """Return a clause which says that this teller takes no part in a council's ballots because its clock is wrong.
+
+        Return None if it takes part.
+        """
+        loaded = self._service.councils.get(council)
+        offset = None if loaded is None or not self._is_concerned(loaded) else self._find_clock_offset(loaded)
+        if offset is None:
+            return None
+        direction = "behind" if offset > 0 else "ahead of"
+        return (
+            f"this computer's clock is {abs(offset) // 1000} seconds {direction} those of the other tellers, so its teller takes no "
+            f"part in votes; correct it with '{SET_CLOCK}'"
+        )
+
+    def _find_clock_offset(self, council: Council) -> int | None:
+        """Return how far the other tellers' clocks are ahead of ours (ms), if most differ by more than a minute.
+
+        The result is negative if they are behind, and None if at least half of them agree with ours.
+        """
+        return self.clocks.find_offset(
+            {teller.node for teller in (*council.head.tellers, *council.head.former) if teller.key != self.key}
+        )
+
+    def _time_operations(self, council: bytes, operations: Sequence[bytes]) -> list[tuple[bytes, int]]:
+        """Return the arrival times to save for new operations of a council, as (operation, ms since 1970).
+
+        Empty if this teller needs none in that council, or if its clock cannot be trusted now.
+        """
+        if council in operations and self._store.load_fact(_RESTORED_FACT) is not None:
+            # The lost database may have had this council, and this teller's signatures in it. Record that before the
+            # council is saved.
+            self.recovery.mark_incomplete(council)
+        loaded = self._service.councils.get(council)
+        if loaded is None or not self._is_concerned(loaded):
+            return []
+        if self._clock is not None:
+            self._clock.save_time()
+        if not self._is_clock_trusted(loaded):
+            self._untimed.add(council)
+            return []
+        # Every operation except plain comments may be the reason for an epoch, a vote or a close.
+        now = self._service.clock()
+        return [(operation, self._receipts.setdefault(operation, now)) for operation in operations]
+
+    def _is_clock_trusted(self, council: Council) -> bool:
+        return self._find_clock_offset(council) is None and (self._clock is None or self._clock.find_doubt() is None)
+
+    def _correct_receipts(self) -> None:
+        """If the clock was set back, change operations' arrival times that are now in the future to the current time.
+
+        Otherwise the teller would wait until then.
+        """
+        now = self._service.clock()
+        if now < self._latest - MAX_OFFSET_MS:
+            self._receipts.update({operation: now for operation, at in self._receipts.items() if at > now})
+            self._tellerships.clear()
+            self._contacts.clear()
+        self._latest = now
+
+    def _time_late_arrivals(self, council: Council) -> None:
+        """Save the current time as the arrival time of votes and similar operations that have none yet.
+
+        They may have arrived while the clock was wrong or before this node was a teller, but no later than now.
+        """
+        box, now = council.box, self._service.clock()
+        operations = {*box.revocations}
+        for ballot in box.running.values():
+            operations.update(
+                ballot.casts,
+                ballot.withdrawals,
+                ballot.standpoints.told,
+                *(instance.closes for instance in ballot.instances),
+            )
+        receipts = [(operation, now) for operation in sorted(operations) if operation not in self._receipts]
+        if receipts:
+            self._store.save(StoreBatch(receipts=receipts))
+            self._receipts.update(receipts)
+        self._untimed.discard(council.id)
+
+    def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
+        """Check newly saved operations for reasons to stop signing.
+
+        The teller stops if a peer sends a recent operation signed with its own key, since a copy of this node must then
+        be running. It pauses if the log of an existing council that names it as a teller begins to arrive, until other
+        nodes have sent what it signed there before.
+        """
+        for arrival in arrivals:
+            is_local_founding = arrival.id == arrival.council and arrival.source is None
+            if (
+                is_local_founding
+                and arrival.council not in self._service.list_councils_to_fetch()
+                and self._is_founded_after_restore(arrival)
+            ):
+                self.recovery.finish(arrival.council)  # It was just founded here, so nothing was signed yet.
+            elif arrival.id == arrival.council:
+                self._incoming.add(arrival.council)
+            if arrival.source is not None and self.key in arrival.envelope:
+                operation = decode_envelope(arrival.envelope).operation
+                # Operations from before a copy was restored are older than this start.
+                if operation.author == self.key and operation.time > self._started_at + MAX_OFFSET_MS:
+                    self._store.save_fact(_COPY_FACT_PREFIX + arrival.council.hex(), _COPY_RUNNING)
+                    log.error("The teller abstains: %s.", self.find_silence_reason(arrival.council))
+        # A log arrives piece by piece: the epoch that names this teller may come long after the founding.
+        sources = {arrival.council: arrival.source for arrival in arrivals}
+        for council in sorted(self._incoming & sources.keys()):
+            if self._is_teller_of(self._service.get_council(council)):
+                self._incoming.discard(council)
+                is_imported = sources[council] is None
+                self.recovery.begin(council, coming=is_imported, known=not is_imported)
+
+    def _is_founded_after_restore(self, founding: StoredOperation) -> bool:
+        """Return whether a council was founded after this node's database was last restored from a copy.
+
+        True if the database was never restored. The log of an older council comes from a backup or another file.
+
+        founding: the council's first operation.
+        """
+        restored_at = self._store.load_fact(_RESTORED_FACT)
+        return restored_at is None or decode_envelope(founding.envelope).operation.time >= int(restored_at)
+
+    async def run(self) -> None:
+        """Do the teller's work in all councils until cancelled: sign their new states (epochs), and count ballots.
+
+        It wakes when a council changes or a deadline passes. Raise `StoreFailed` if the disk fails.
+        """
+        with self._service.subscribe() as feed:
+            self._feed = feed
+            for council in sorted(self._service.councils):
+                await self.sign_due_operations(council)
+            while True:
+                timeout = self._sleep()
+                self._is_working = False
+                events = await feed.wait_for_events(timeout)
+                self._is_working = True
+                if events is None:
+                    return
+                # A deadline that has passed may belong to any council.
+                check_all = not events or any(isinstance(item, MissedEvents) for item in events)
+                changed = {item.council for item in events if not isinstance(item, MissedEvents)}
+                for council in sorted(self._service.councils) if check_all else sorted(changed):
+                    await self.sign_due_operations(council)
+
+    @property
+    def next_wake(self) -> int | None:
+        """When this teller has something to do next (ms since 1970), such as at the end of a vote.
+
+        0 while it is working, and None if it has nothing to do until new operations arrive.
+        """
+        wakes = (
+            [0] if self._is_working else [tasks.wake for tasks in self._tellerships.values() if tasks.wake is not None]
+        )
+        return min(wakes, default=None)
+
+    def _sleep(self) -> float:
+        """Return how many seconds the main loop may sleep until the teller's next timed task, such as ending a ballot.
+
+        It is at most `_CHECK_INTERVAL`, so that changes of the clock are noticed.
+        """
+        if self._clock_problems or (self._clock is not None and self._clock.find_doubt() is not None):
+            return _CHECK_INTERVAL
+        recovery_timeout = self.recovery.finish_expired()
+        wakes = [tasks.wake for tasks in self._tellerships.values() if tasks.wake is not None]
+        delays = [max(0.0, (wake - self._service.clock()) / 1000) for wake in wakes]
+        return min([_CHECK_INTERVAL, *delays, *([] if recovery_timeout is None else [recovery_timeout])])
+
+    async def sign_due_operations(self, council: bytes) -> None:
+        """Sign and submit everything that a council's log and the current time require of this teller.
+
+        Examples are the next signed state (epoch) after a decision, and the list of votes after a ballot's deadline.
+        """
+        self._failed.discard(council)
+        with self._faults.isolate("teller", f"the council {format_operation_id(council)}") as result:
+            while (due := self._find_due(council)) is not None:
+                if isinstance(due, DeferredWork):
+                    await self._service.background_worker.advance(due)
+                    continue
+                (outcome,) = await self._service.submit([due])
+                if not isinstance(outcome, Accepted):
+                    log.error("An operation of this node's teller was refused: %s", outcome)
+                    return
+        if result.fault is not None:
+            self._failed.add(council)
+            self._tellerships.pop(council, None)  # Its state may be inconsistent after the error.
+
+    def _find_due(self, council: bytes) -> bytes | DeferredWork | None:
+        """Return the next operation to submit in a council, or a long computation that is needed before it.
+
+        None if nothing is due, or if the teller may not sign now.
+        """
+        loaded = self._service.councils.get(council)
+        if council in self._tellerships:
+            self._tellerships[council].wake = None  # A teller that may not sign has no reason to wake up.
+        if loaded is None or not self._is_concerned(loaded):
+            return None
+        if self._clock is not None and self._clock.has_leapt():
+            # A machine that was restored from a snapshot, including its memory, can only tell by the clock's jump.
+            self.recovery.begin_all(self.list_councils())
+        if self.recovery.is_waiting(council) or self.find_silence_reason(council) is not None:
+            return None
+        if self._is_clock_trusted(loaded):
+            self._correct_receipts()
+        tasks = self._tellerships.get(council)
+        if tasks is None or tasks.council is not loaded:  # The council is new, or was reloaded from disk.
+            facts = _NodeFacts(self, loaded)
+            keys = None if self._ballot_keys is None else _BallotKeys(self._ballot_keys, self, loaded)
+            tasks = self._tellerships[council] = TellerTasks(
+                loaded,
+                self._seed,
+                facts,
+                keys=keys,
+                check_connection=partial(self.check_connection, loaded),
+                check_relay=partial(check_relay, self._service),
+                has_synced=partial(self._contacts.has_synced, council),
+                stopwatch=lambda: round(trio.current_time() * 1000),
+            )
+            self._untimed.add(council)  # Operations from before this node was a teller have no arrival time.
+        tasks.astray = self._find_clock_offset(loaded) is not None
+        tasks.certain = None if self._clock is None else self._clock.get_certain_time()
+        if council in self._untimed and not tasks.astray:
+            self._time_late_arrivals(loaded)
+        try:
+            action = tasks.look(self._service.clock())
+        except UnknownRules as error:
+            log.error(
+                "The council uses rules that this version does not support (%s). Install the latest version.", error
+            )
+            self._service.note_unknown_rules(council, str(error))
+            return None
+        if action is None or isinstance(action, DeferredWork):
+            return action
+        envelope = self._sign_action(council, action)
+        if action.kind == "council.epoch" and loaded.head.charter.profile().n == 1:
+            # If this node stopped after recording an operation and before submitting it, submit that one now.
+            return self._store.save_signed_epoch(council, loaded.head.number + 1, envelope)
+        return envelope
+
+    def _is_concerned(self, council: Council) -> bool:
+        """Return whether this teller has any work in a council.
+
+        That is the case if it is one of the council's tellers now, was one when an open ballot began, or has a ballot
+        key to delete.
+        """
+        return (
+            self._is_teller_of(council)
+            or any(self.key in ballot.tellers for ballot in council.box.running.values())
+            or self._has_ballot_keys(council)
+        )
+
+    def _has_ballot_keys(self, council: Council) -> bool:
+        """Return whether this teller still has a key for secret ballots of a council.
+
+        It deletes such a key when no ballot needs it any more.
+        """
+        key_file = self._ballot_keys
+        if key_file is None or key_file.is_empty():
+            return False
+        return any(
+            teller == self.key and key_file.secret(key) is not None for teller, key in council.box.keys.all.values()
+        )
+
+    def _sign_action(self, council: bytes, action: TellerAction) -> bytes:
+        """Sign an action of this teller as an operation, and return its encoded envelope.
+
+        An operation with a new signed state (epoch) only builds on the operations from which that state follows. Other
+        operations build on everything that is here.
+        """
+        dag = self._service.get_council(council).dag
+        deps = action.needs if action.alone else self._service.get_heads(council, action.needs).deps
+        draft = Draft(
+            council=council,
+            author=self.key,
+            depth=1 + max(dag.depth[dag.rows[operation]] for operation in deps),
+            deps=deps,
+            time=self._service.clock(),
+            kind=action.kind,
+            body=action.body,
+            contents=tuple(Content(b"", part) for part in action.parts),
+        )
+        return draft.signed(self._seed).encode()
+
+    def received(self, operation: bytes) -> int | None:
+        """Return when an operation first arrived on this node, in ms since 1970, or None if that was not recorded."""
+        return self._receipts.get(operation)
+
+    def is_among_others(self, council: Council) -> bool:
+        """Return whether this node recently synced a council with a node that is not a teller's.
+
+        True if the council has no such node.
+        """
+        others = council.head.entitled() - {teller.node for teller in council.head.tellers} - {self._service.node}
+        return not others or any(self._contacts.is_recent(council.id, node) for node in others)
+
+    def count_contacts(self, council: Council) -> int:
+        """Return with how many of a council's other tellers this node has synced it in the last ten minutes."""
+        return sum(
+            1
+            for teller in council.head.tellers
+            if teller.key != self.key and self._contacts.is_recent(council.id, teller.node)
+        )
+
+    def has_attachment(self, council: bytes, operation: bytes, index: int) -> bool:
+        """Return whether this node has an attachment.
+
+        index: its position among the operation's contents.
+        """
+        return self._service.open_attachment(council, operation, index) is not None
+
+
+class _NodeFacts:
+    """What a teller uses for its work apart from a council's log: when operations arrived, and its recent contacts."""
+
+    def __init__(self, teller: Teller, council: Council) -> None:
+        self._teller, self._council = teller, council
+
+    def received(self, operation: bytes) -> int | None:
+        return self._teller.received(operation)
+
+    def in_contact(self) -> int:
+        return self._teller.count_contacts(self._council)
+
+    def has_words(self, operation: bytes, index: int) -> bool:
+        return self._teller.has_attachment(self._council.id, operation, index)
+
+
+class _BallotKeys:
+    """An adapter with which the code that counts a council's secret ballots saves, reads and deletes decryption keys.
+
+    It implements `BallotKeys`.
+
+    file: contains this teller's keys.
+    teller: reports whether this node has recently synced with other nodes.
+    """
+
+    def __init__(self, file: BallotKeyFile, teller: Teller, council: Council) -> None:
+        self.chance, self.keep, self.secret = file.chance, file.keep, file.secret
+        self.forget, self.pledge = file.forget, file.pledge
+        self._teller, self._council = teller, council
+
+    def among_others(self) -> bool:
+        return self._teller.is_among_others(self._council)

@@ -1,0 +1,153 @@
+"""Compare a certificate with the seals that its reader typed, and add the limits that the page `/check` also states."""
+
+import re
+import unicodedata
+from collections.abc import Collection, Iterable, Set
+from typing import Final
+
+from node.errors import Refused
+from node.formats.documents.certificate_file import get_title_and_text
+from node.formats.parsing.opened_ballots import list_candidates
+from protocol.council.assembly.agenda import AgendaItem
+from protocol.council.assembly.evidence import ONLY_VOTE, read_announced_item
+from protocol.council.operations.assemblies import OpenItem
+from protocol.council.operations.ballots import OpenBallot
+from protocol.council.operations.kinds import parse_body
+from protocol.council.voting.certificate import NO_VOTES, WHOSE_TELLERS, Certificate, CertificateFindings
+from protocol.council.voting.decision_record import is_decision_adopted
+from protocol.council.voting.seal import SEAL_ALPHABET, SEAL_LENGTH, compute_seal, format_seal
+from protocol.errors import Refusal
+from protocol.ids import format_did_key, format_operation_id
+from protocol.log.operation import decode_envelope
+from protocol.tellers.teller_profiles import TELLER_PROFILES
+
+EFFECT_UNPROVED: Final = "Not proved: that this took effect."
+EFFECT_LIMIT: Final = "That the decision took effect, and that it was not changed later."
+_ASK_FOR_LOG: Final = "  A recent log of the council shows that. Ask a member for one: moot export FILE"
+SEAL_MATCHES: Final = "It has the seal that you typed."
+_ASK_FOR_VOTES: Final = "  A member can save them with it: moot certificate get TITLE --with-casts -o FILE. In an open vote, that shows who voted how. If councils voted, and not people, ask for a trace."
+_LOOKALIKES: Final = str.maketrans("oil", "011")
+_WEIGHTY_EFFECTS: Final = ("admit", "charter", "rekey", "remove", "shares", "tellers")
+"""Changes for which a majority of those who voted may not be enough."""
+WRONG_SEAL: Final = Refusal(
+    "certificate-seal",
+    "it does not have the seal that you typed. Check your typing. If the council had other counting computers at the time, ask it for its earlier seal.",
+)
+NO_SEAL: Final = "That this is the council that you mean: anyone can use its name. Add --seal with the council's seal. Do not take the seal from the person who gave you this file."
+
+
+def parse_seals(text: str) -> frozenset[str]:
+    """Return the one or more seals in a text. Case, spaces and punctuation are ignored. Raise `Refused` otherwise."""
+    letters = re.sub(r"[\W_]", "", unicodedata.normalize("NFKC", text).lower()).translate(_LOOKALIKES)
+    if not letters or len(letters) % SEAL_LENGTH or not set(letters) <= set(SEAL_ALPHABET):
+        raise Refused(
+            "seal", "This is not a seal. A seal has four groups of five letters or digits. Check your typing."
+        )
+    return frozenset(format_seal(letters[start : start + SEAL_LENGTH]) for start in range(0, len(letters), SEAL_LENGTH))
+
+
+def list_unseated_winners(certificate: Certificate, seated: Collection[bytes]) -> list[str]:
+    """List the names of the winners in a valid certificate who are not among those who took office."""
+    body = parse_body(decode_envelope(certificate.opening).operation)
+    assert isinstance(body, OpenBallot)
+    candidates, elected = (
+        (body.effect or {}).get("candidates"),
+        certificate.fields().get("result", {}).get("elected", ()),
+    )
+    return [body.question.options[one] for one in elected if candidates and candidates[one] not in (None, *seated)]
+
+
+def _describe_item(item: AgendaItem) -> list[str]:
+    """Say whom the invitation barred from an item, how many an election elects, and whom they replace."""
+    barred, ends = (", ".join(map(format_operation_id, people)) for people in (item.barred, item.ends))
+    sentences = {
+        f"The invitation barred these members from voting on this item: {barred}.": item.barred,
+        f"Seats to fill, according to the invitation: {item.seats}.": item.seats,
+        f"The winners replace these members, unless they are elected again: {ends}.": item.ends,
+    }
+    return [sentence for sentence, applies in sentences.items() if applies]
+
+
+def _identify_winners(body: OpenBallot, elected: Collection[int]) -> list[str]:
+    """Say for whom the winning options of an election stand. The file knows people only by their ids."""
+    format_id = format_operation_id if (body.effect or {}).get("kind") == "elect" else format_did_key
+    return [
+        f"The option “{' '.join(label.split())}” stands for {'no one' if one is None else format_id(one)}."
+        for option, (label, one) in enumerate(zip(body.question.options, list_candidates(body), strict=False))
+        if option in elected
+    ]
+
+
+def _describe_sole_teller(certificate: Certificate, findings: CertificateFindings) -> str:
+    """Say what a dishonest teller could have done to a result, in a council that tolerates none."""
+    who = "the only counting computer was" if len(certificate.tellers) == 1 else "all counting computers were"
+    harm = "made up this result" if NO_VOTES in findings.unproved else "left out votes, invented voters"
+    return f"That {who} honest. Alone, one could have {harm} or signed a second result. A check on a member's computer compares the file with the council's log. With four counting computers, one alone cannot do this."
+
+
+def add_next_steps(unproved: Iterable[str]) -> list[str]:
+    """Return the lines of what is not proved, with the step that would prove it below those that do not name one."""
+    steps = {NO_VOTES: [_ASK_FOR_VOTES], EFFECT_LIMIT: [_ASK_FOR_LOG]}
+    return [line for claim in unproved for line in (claim, *steps.get(claim, ()))]
+
+
+def complete_findings(
+    certificate: Certificate,
+    findings: CertificateFindings,
+    seals: Set[str],
+    *,
+    in_assembly_file: bool = False,
+    item: AgendaItem | None = None,
+) -> CertificateFindings:
+    """Return what `verify_certificate` found, with the comparison of seals and the limits that every file has.
+
+    seals: those that the reader typed, if any. The result is a refusal if the certificate has none of them.
+    item: what the invitation announced, if the file of an assembly was verified.
+    """
+    if findings.refusal is not None:
+        return findings
+    record = certificate.fields()
+    if seals and compute_seal(record["council"], record["tellers"]) not in seals:
+        return CertificateFindings((), (), WRONG_SEAL)
+    body = parse_body(decode_envelope(certificate.opening).operation)
+    assert isinstance(body, OpenBallot)
+    result = record.get("result") or {}
+    has_lots = bool(result) and (body.question.rule == "sortition/1" or (result.get("ties") or {}).get("lots"))
+    has_text = body.pins or body.endorses or (body.effect or {}).get("kind") == "adopt"
+    if item is None and isinstance(body, OpenItem) and certificate.assembly and ONLY_VOTE in findings.unproved:
+        item = read_announced_item(certificate.assembly, body)
+    call = None if certificate.assembly is None else decode_envelope(certificate.assembly.call).operation
+    is_convened = call is not None and call.kind == "assembly.convene"
+    title, text = get_title_and_text(certificate)
+    limits = {
+        NO_SEAL: not seals,
+        "That the lots were drawn fairly: the council's log shows that.": has_lots,
+        "That the candidates' names are those of the members who would get the role.": list_candidates(body),
+        "That enough of all members, and of all shares if they have any, were in favour for this change to take effect.": (
+            (body.effect or {}).get("kind") in _WEIGHTY_EFFECTS and is_decision_adopted(record)
+        ),
+        "That no earlier round had a higher turnout. A further round needs at least three quarters of it.": (
+            not in_assembly_file and is_convened and item is not None and bool(item.seats or item.changeable)
+        ),
+        "That everyone read the invitation.": isinstance(body, OpenItem),
+        "The wording of the proposal that was voted on, because it is not in the file.": has_text,
+        "That there were no other votes that are not in the file. Ask a member to show you the minutes.": in_assembly_file,
+        "The title of the vote, because it is not in the file.": title is None,
+        "The text of the question, because it is not in the file.": text is None and body.text is not None,
+        _describe_sole_teller(certificate, findings): TELLER_PROFILES[certificate.charter["tellers"]].f == 0,
+        EFFECT_LIMIT: True,
+    }
+    texts = " and the ".join(name for name, one in (("title", title), ("text of the question", text)) if one)
+    return CertificateFindings(
+        (
+            *findings.proved,
+            *_identify_winners(body, result.get("elected", ())),
+            *([] if item is None else _describe_item(item)),
+            *([f"What was put to the vote had the {texts} shown here."] if texts else []),
+            *([SEAL_MATCHES] if seals else []),
+        ),
+        (
+            *(claim for claim in findings.unproved if not (seals and claim == WHOSE_TELLERS)),
+            *(claim for claim, applies in limits.items() if applies),
+        ),
+    )

@@ -1,0 +1,244 @@
+"""Describe a trace, the chain of decisions from a result down to one person's vote: who decided what, and why.
+
+Everything is read from a trace that was verified (`protocol.light_client.trace`), so the file is enough, without a
+node.
+"""
+
+from collections.abc import Mapping, Sequence
+from fractions import Fraction
+from typing import Any, NamedTuple
+
+import msgspec
+
+from node.formats.documents.result_explanation import ONLY_BY_WEIGHTS, describe_outcome, format_result
+from node.formats.parsing.choice import format_choice
+from node.formats.parsing.elections import TickedElection
+from node.formats.parsing.opened_ballots import opens_election, wins_only_by_chosen_weights
+from protocol.council.operations.ballots import OpenBallot
+from protocol.council.operations.kinds import parse_body
+from protocol.council.voting.decision_record import get_required_result_by_heads, read_decision
+from protocol.errors import Malformed
+from protocol.ids import format_did_key, format_operation_id
+from protocol.light_client.trace import TraceStep, VerifiedTrace
+from protocol.light_client.trace_leg import TracedCouncil
+from protocol.tellers.question_fields import BallotQuestion
+from protocol.tellers.teller_profiles import TELLER_PROFILES
+
+
+class TraceSummaryStep(msgspec.Struct, frozen=True):
+    """The decision of one council in a trace (the chain of decisions down to a person's vote).
+
+    council, name: the council's id and name.
+    ballot, title: the id and the title of the ballot that decided.
+    words, figures: its result as a sentence, such as "Adopted.", and in short, such as `412-97`.
+    people: how many were asked. This and the ballot's other fields are null if the members decided by signing a
+        proposal.
+    voted: the number of votes or assents (signatures under a proposal) that counted.
+    said: how the council voted in its parent council; null for the first council.
+    """
+
+    council: str
+    name: str
+    ballot: str | None
+    title: str | None
+    words: str | None
+    figures: str | None
+    voted: int
+    people: int | None
+    answers: list[tuple[str, str]]
+    """The answers to a question, each with the weight of its votes."""
+    said: str | None
+    delegate: str | None
+    """The delegate who chose, if the council had not decided it itself."""
+    signed: int
+    """The number of the `tellers` that signed the ballot's result."""
+    tellers: int
+    sole: bool
+    """True if a single dishonest teller could have said anything in the council's name."""
+    replaced: bool
+    """True if the council's members once replaced its tellers without the tellers' signatures."""
+
+
+class TraceSummary(msgspec.Struct, frozen=True):
+    """A readable summary of how a decision came about (its trace), from the top council down to one vote.
+
+    choice, device: the choice of that vote, and the device that signed it. Null if the trace does not reach a vote.
+    """
+
+    steps: list[TraceSummaryStep]
+    choice: str | None
+    device: str | None
+
+
+def summarize_trace(trace: VerifiedTrace) -> TraceSummary:
+    """Summarize a trace, which proves how councils came to a decision, down to one vote.
+
+    Raises `Malformed` if a ballot in it cannot be read.
+    """
+    steps: list[TraceSummaryStep] = []
+    question: BallotQuestion | None = None
+    try:
+        for step in trace.steps:
+            summary = _summarize_step(step, question)
+            question = None if step.opening is None else _read_question(_read_opening(step))
+            steps.append(summary)
+        own_vote = trace.own
+        choice = None if own_vote is None else _format_choices(question, [(Fraction(1), own_vote.body.get("choice"))])
+    except (KeyError, TypeError, IndexError, ValueError, AttributeError) as error:
+        raise Malformed("trace-record", "A ballot in the trace is malformed.") from error
+    return TraceSummary(steps, choice, None if own_vote is None else format_did_key(own_vote.author))
+
+
+def _read_opening(step: TraceStep) -> OpenBallot:
+    assert step.opening is not None
+    body = parse_body(step.opening.operation)
+    if not isinstance(body, OpenBallot):
+        raise Malformed("trace-opening", "One of the ballots in the trace is not a ballot.")
+    return body
+
+
+def _read_question(body: OpenBallot) -> BallotQuestion:
+    question = body.question
+    return (
+        TickedElection(question.rule, question.options, question.seats, question.settings)
+        if opens_election(body)
+        else question
+    )
+
+
+def _summarize_step(step: TraceStep, parent_question: BallotQuestion | None) -> TraceSummaryStep:
+    vote, link = step.word, step.line.links[-1]
+    title = words = figure = None
+    answers: list[tuple[str, str]] = []
+    if step.shown is not None and step.opening is not None:
+        body, record = _read_opening(step), read_decision(step.shown.record)
+        content = step.opening.contents[body.title]
+        title = None if content is None else " ".join(content.data.decode("utf-8", "replace").split())
+        if record["outcome"] == "decided":
+            result, question = record["result"], _read_question(body)
+            words, figure = (
+                ONLY_BY_WEIGHTS
+                if wins_only_by_chosen_weights(body, record)
+                else describe_outcome(
+                    question, result, record.get("classes", ()), get_required_result_by_heads(record)
+                ),
+                format_result(question, result),
+            )
+            first = (result.get("rounds") or [{}])[0]
+            answers = [(str(answer), str(weight)) for answer, weight in first.get("answers", [])]
+        else:
+            words = "Without effect: too few members voted, or too few tellers were on."
+    return TraceSummaryStep(
+        council=format_operation_id(step.line.council),
+        name=step.line.name,
+        ballot=None if step.decided is None else format_operation_id(step.decided.ballot),
+        title=title,
+        words=words,
+        figures=figure,
+        voted=len(step.voices),
+        people=None if step.decided is None else step.decided.people,
+        answers=answers,
+        said=None if vote is None else _format_choices(parent_question, vote.parts),
+        delegate=None if vote is None or vote.delegate is None else format_did_key(vote.delegate),
+        signed=step.signed,
+        tellers=TELLER_PROFILES[link.profile].n,
+        sole=any(link.sole for link in step.line.links),
+        replaced=any(link.by_members for link in step.line.links),
+    )
+
+
+def _format_choices(question: BallotQuestion | None, parts: Sequence[tuple[Fraction, Any]]) -> str:
+    """Return a council's vote as text, such as `yes`.
+
+    question: the ballot's question; None if members decided by signing a proposal, which counts as a yes.
+    parts: (share, choice) pairs; there are several if the council split its vote.
+    """
+    if question is None or not parts:
+        return "yes"
+    if parts[0][1] is None:  # The signed vote of a secret or hidden ballot does not have its choice.
+        return "in secret"
+    if len(parts) == 1 and parts[0][0] == 1:
+        return format_choice(question, parts[0][1])
+    return ", ".join(f"{share} {format_choice(question, choice)}" for share, choice in parts)
+
+
+def describe_trace(summary: TraceSummary, mine: bool, names: Mapping[str, str] | None = None) -> list[str]:
+    """Describe how a decision came about: one sentence for each council, and one about the vote at the end.
+
+    mine: whether it is the reader's vote.
+    names: `did:key` -> name, for the people that this node knows.
+    summary: the trace, which leads from the decision down to a vote.
+    """
+    lines = [_describe_step(step, parent) for step, parent in zip(summary.steps, [None, *summary.steps], strict=False)]
+    if summary.choice is None:
+        return [*lines, f"None of the votes that counted in {summary.steps[-1].name} is yours."]
+    subject = "You" if mine else "The owner of this trace"
+    last = summary.steps[-1]
+    if last.people is None and last.delegate is not None:
+        delegate = (names or {}).get(last.delegate, f"{last.name}'s delegate")
+        return [*lines, f"{subject} agreed that {delegate} should represent {last.name}, and this was counted."]
+    if last.people is None:
+        return [*lines, f"{subject} agreed, and this was counted."]
+    return [*lines, f"{subject} voted {summary.choice}, and this was counted."]
+
+
+def _describe_step(step: TraceSummaryStep, parent: TraceSummaryStep | None) -> str:
+    title = "something" if step.title is None else f"“{step.title}”"
+    if step.people is None:
+        count = f"{step.voted} agreed to a motion"
+    else:
+        figures = "" if step.figures is None else f"{step.figures}, "
+        count = f"{figures}{step.voted} of {step.people} voted"
+    if step.said is None:
+        verb = "voted on" if (step.words or "").startswith("Without effect") else "decided"
+        return f"{step.name} {verb} {title}: {step.words} {count[0].upper()}{count[1:]}."
+    if step.delegate is None:
+        suffix = "" if step.people is None else f" (asked {title})"
+        return f"{step.name} voted {step.said} there, because its members had decided that: {count}{suffix}."
+    # The parent council may have said no to its own parent.
+    action = "agreed to that" if parent is not None and parent.people is None else f"voted {step.said} there"
+    return f"The delegate of {step.name} {action}, with a mandate from its members: {count}."
+
+
+class TraceLimit(NamedTuple):
+    """Something that a trace does not prove.
+
+    claim: the short form, for the `claims` of `--json`.
+    explanation: what could have happened, and what helps. It can stand alone.
+    """
+
+    claim: str
+    explanation: str
+
+
+def list_trace_limits(trace: VerifiedTrace) -> list[TraceLimit]:
+    """List the reasons why the signatures in this trace do not fully prove its councils' decisions.
+
+    A seal removes none of them. It says nothing of the first council's earlier epochs, or of the other councils.
+    """
+    councils = [step.line for step in trace.steps]
+    limits = [_describe_sole_teller(council) for council in councils if any(link.sole for link in council.links)]
+    limits += [
+        TraceLimit(
+            f"The members of {council.name} once replaced its tellers without their signatures. Two thirds of the members signed this.",
+            f"That {council.name} accepts its new counting computers: members replaced the old ones, which did not sign that. Ask a member.",
+        )
+        for council in councils
+        if any(link.by_members for link in council.links)
+    ]
+    opening = trace.steps[0].opening
+    if opening is not None and opening.operation.kind == "assembly.open":
+        claim = "That this vote counts. The proof of the whole assembly shows that, and its other votes."
+        limits.append(TraceLimit(claim, claim))
+    return limits
+
+
+def _describe_sole_teller(council: TracedCouncil) -> TraceLimit:
+    name, latest = council.name, council.links[-1]
+    claim = f"{name} has, or had, only one teller. Anyone with its key could sign false results in its name."
+    if latest.sole:
+        who = "Its only counting computer" if len(latest.tellers) == 1 else "One of its counting computers"
+        explanation = f"That {name} really decided this. {who} could have made it up alone. A check on a member's computer compares this with its log. With four counting computers, one alone cannot do this."
+    else:
+        explanation = f"That the earlier history of {name} is true. Before it had {len(latest.tellers)} counting computers, one alone could have signed false decisions, or handed over to false successors. A check on a member's computer compares this with its log."
+    return TraceLimit(claim, explanation)

@@ -1,0 +1,45 @@
+"""Read QIF (Quicken Interchange Format): the first letter of a line names its field, and `^` ends a payment."""
+
+import re
+from collections.abc import Sequence
+from typing import Final
+
+from node.formats.file_formats.spreadsheets.text_tables import Row
+
+_FILE_STARTS: Final = ("!type:", "!account", "!option:", "!clear:")
+_PAYMENT_SECTIONS: Final = ("bank", "cash", "ccard", "oth a", "oth l")
+"""Sections with payments. The others list categories or investments."""
+_YEAR_SEPARATOR: Final = re.compile(r"\s*['/]\s*")
+"""The separator before the year, as in `1/ 5'27`, which is 1/5/27."""
+_FIELD_LETTERS: Final = "DPMT"
+_HEADINGS: Final = ["Date", "Payee", "Memo", "Amount"]
+
+
+def is_qif(lines: Sequence[str]) -> bool:
+    """Return whether a text begins like a QIF file."""
+    first = next((line for line in lines if line.strip()), "")
+    return first.strip().casefold().startswith(_FILE_STARTS)
+
+
+def qif_rows(lines: Sequence[str]) -> list[Row]:
+    """Convert the lines of a QIF file to a table with a row of headings and one row for each payment.
+
+    Dates and amounts stay text, because QIF does not define the date order or the decimal separator.
+    """
+    rows, kind = [(0, _HEADINGS)], ""
+    start, fields = 1, dict[str, str]()
+    for number, line in enumerate(lines, 1):
+        line = line.strip()
+        if line.startswith("!"):
+            kind = line.casefold().removeprefix("!type:").strip()
+            start, fields = number + 1, {}
+        elif line.startswith("^"):
+            if kind in _PAYMENT_SECTIONS and fields:
+                if fields.get("M") == fields.get("P"):  # Some banks repeat the payee as the memo.
+                    fields.pop("M", None)
+                rows.append((start, [fields.get(letter, "") for letter in _FIELD_LETTERS]))
+            start, fields = number + 1, {}
+        elif line:
+            code, text = line[0].upper(), line[1:].strip()
+            fields.setdefault("T" if code == "U" else code, _YEAR_SEPARATOR.sub("/", text) if code == "D" else text)
+    return rows

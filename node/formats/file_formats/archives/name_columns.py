@@ -1,0 +1,166 @@
+"""Suggest which row of a table of members has the headings, and which columns have the names."""
+
+import re
+from collections.abc import Sequence
+from typing import Final
+
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases, split_joined_words
+
+from .former_members import is_status_heading
+
+Cells = Sequence[Sequence[str]]
+"""The rows of a table, all with the same number of cells."""
+
+_HEADINGS: Final = {
+    "first": parse_phrases("""
+        first name | first names | firstname | first | given name | given names | forename | forenames | christian name | vorname | vornamen |
+        prénom | prénoms | nombres | primeiro nome | imię | voornaam | voornamen | roepnaam | förnamn | fornavn | etunimi | keresztnév |
+        prenume | ім'я | الاسم الأول
+    """),
+    "middle": parse_phrases("""
+        middle name | middle names | additional name | tussenvoegsel | tussenvoegsels | voorvoegsel | infix | namenszusatz | отчество | по батькові
+    """),
+    "last": parse_phrases("""
+        last name | lastname | last | surname | surnames | family name | nachname | familienname | zuname | nom de famille | apellido | apellidos |
+        primer apellido | 1er apellido | apellido 1 | apellido1 | apellido paterno | cognoms | apelido | apelidos | sobrenome | cognome | nazwisko |
+        achternaam | efternamn | efternavn | etternavn | sukunimi | vezetéknév | příjmení | prezime | soyad | soyadı | фамилия | прізвище |
+        επώνυμο | اسم العائلة | اللقب | الكنية
+    """),
+    "second last": parse_phrases("segundo apellido | 2º apellido | apellido 2 | apellido2 | apellido materno | second surname"),
+    "either": parse_phrases("name | nom | nombre | nome | naam | namn | navn | nume | jméno | ime | ad | adı | isim | имя | όνομα | الاسم"),
+    "whole": parse_phrases("""
+        full name | fullname | names | namen | display name | name and surname | first and last name | vor und nachname | name vorname |
+        vorname name | vorname nachname | nom et prénom | nom prénom | prénom nom | nom complet | nombre y apellidos | nombre completo |
+        nome completo | nome e cognome | nominativo | imię i nazwisko | ad soyad | adı soyadı | фио | піб | الاسم الكامل
+    """),
+    "role": parse_phrases("""
+        member | members | person | people | who | owner | owners | resident | residents | tenant | tenants | voter | participant | contact |
+        mitglied | mitglieder | wer | eigentümer | eigentümerin | eigentümer in | bewohner | mieter | teilnehmer | membre | membres | adhérent |
+        adhérents | propriétaire | copropriétaire | miembro | miembros | socio | socios | socia | propietario | titular | membro | membri | soci |
+        proprietario | lid | eigenaar | członek | członkowie | üye | kat maliki | الأعضاء | العضو | المالك
+    """),
+    "other": parse_phrases("""
+        email | e mail | mail | email address | phone | tel | telephone | mobile | address | street | town | city | flat | floor | role | group |
+        status | notes | id | no | telefon | adresse | straße | ort | wohnort | wohnung | etage | nr | téléphone | ville | étage | correo |
+        teléfono | dirección | piso | adres | العنوان | الهاتف
+    """),
+}  # fmt: skip
+"""The kind of a column -> its headings. `either` is the whole name, or the part that no other column has."""
+_KINDS: Final = {heading: kind for kind, headings in _HEADINGS.items() for heading in headings}
+_FILLER_WORDS: Final = parse_phrases(
+    "your | what | is | s | of | the | ihr | dein | des | der | votre | ton | du | de | l | tu | su | del"
+)
+_GIVEN_NAMES: Final = parse_phrases("ad | adi | ime")
+"""Headings that are also people's names."""
+_MAX_HEADING_ROWS: Final = 20
+"""The number of first rows in which the headings are searched, since titles can be above them."""
+_DATA_CHARACTER: Final = re.compile(r"[\d@]")
+
+
+def is_name(cell: str) -> bool:
+    """Return whether a cell looks like a name, and not like an address, a date or a phone number."""
+    return any(map(str.isalpha, cell)) and not _DATA_CHARACTER.search(cell)
+
+
+def _classify(heading: str) -> str | None:
+    """Return the key of `_HEADINGS` for a heading such as `Your name` or `MemberFirstName`, or None."""
+    words = normalize_words(split_joined_words(heading)).split()
+    plain = [word for word in words if word not in _FILLER_WORDS]
+    bare = [word for word in plain if word not in _HEADINGS["role"]]
+    return next((_KINDS[key] for key in map(" ".join, (words, plain, bare)) if key in _KINDS), None)
+
+
+def is_name_heading(cell: str) -> bool:
+    """Return whether a cell is a known heading for names, and cannot be a name itself."""
+    return _classify(cell) not in (None, "other") and normalize_words(cell) not in _GIVEN_NAMES
+
+
+def find_heading_row(rows: Cells) -> int | None:
+    """Return the index of the row with the headings, or None if the table seems to have none.
+
+    Titles above it are narrower than the table. If its words are not known, it has to have only words where the rows
+    below have numbers or addresses.
+    """
+    top = rows[:_MAX_HEADING_ROWS]
+    known = [sum(_classify(cell) is not None for cell in row) * ("@" not in "".join(row)) for row in top]
+    if max(known) > 1:
+        return known.index(max(known))
+    widths = [sum(map(bool, row)) for row in top]
+    wide = [index for index, width in enumerate(widths) if width * 2 > max(widths)]
+    first, below = rows[wide[0]], rows[wide[0] + 1 :]
+    if not any(map(_DATA_CHARACTER.search, first)) and any(
+        (is_name_heading(cell) and all(row[column] != cell for row in below))
+        or (
+            cell and len(first) > 1 and sum(bool(_DATA_CHARACTER.search(row[column])) for row in below) * 2 > len(below)
+        )
+        for column, cell in enumerate(first)
+    ):
+        return wide[0]
+    # Further down, a word such as `Owner` is a cell like any other.
+    return next(
+        (index for index in wide for cell in rows[index] if is_name_heading(cell) and _classify(cell) != "role"), None
+    )
+
+
+def find_name_columns(headings: Sequence[str], rows: Cells) -> list[int]:
+    """Return the columns whose headings say that they have the name, in the order of its parts. Empty if none do."""
+    columns: dict[str, int] = {}
+    for column, heading in enumerate(headings):
+        if (
+            (kind := _classify(heading))
+            and _score_column(rows, column) > 0
+            and (kind != "role" or _has_names(rows, column))
+        ):
+            columns.setdefault(
+                "second last" if kind == "last" and kind in columns and "apellido" in heading.casefold() else kind,
+                column,
+            )
+    missing = [kind for kind in ("first", "last") if kind not in columns]
+    if len(missing) == 1 and "either" in columns:
+        either, part = columns["either"], columns.get("first", columns.get("last", 0))
+        if sum(bool(row[part]) and f" {row[part]} " in f" {row[either]} ".replace(",", " ") for row in rows) * 2 <= len(
+            rows
+        ):
+            columns[missing.pop()] = either
+    parts = [columns[kind] for kind in ("first", "middle", "last", "second last") if kind in columns]
+    whole = [columns[kind] for kind in ("whole", "either", "role") if kind in columns]
+    return whole[:1] if missing and whole else parts if len(missing) < 2 else []
+
+
+def guess_name_columns(headings: Sequence[str], rows: Cells, known: list[int]) -> list[int]:
+    """Return the column whose cells look most like names, with its neighbour if each has only a part of them.
+
+    known: the result of `find_name_columns`. Only a neighbour with an unknown heading is added to it.
+    """
+    if len(known) > 1:
+        return known
+    unknown = [
+        column
+        for column, heading in enumerate(headings)
+        if _classify(heading) is None and not is_status_heading(heading)
+    ]
+    best = max(known or unknown or range(len(headings)), key=lambda column: _score_column(rows, column))
+
+    def has_parts(column: int) -> bool:
+        words = [row[column] for row in rows if is_name(row[column]) and " " not in row[column]]
+        return _has_names(rows, column) and sum(not word.islower() for word in words) * 2 > len(rows)
+
+    neighbours = [column for column in (best + 1, best - 1) if column in unknown and has_parts(column)]
+    return sorted([best, *neighbours[:1]]) if has_parts(best) else [best]
+
+
+def _has_names(rows: Cells, column: int) -> bool:
+    """Return whether a column has words that are not the same few again and again, as roles or answers are."""
+    names = [row[column] for row in rows if is_name(row[column])]
+    return (
+        bool(names) and len(set(names)) * 2 >= len(names) and any(not name.islower() or " " in name for name in names)
+    )
+
+
+def _score_column(rows: Cells, column: int) -> int:
+    """Return how much a column looks like names. Each different text counts, most of all several capitalized words."""
+    cells = {row[column] for row in rows if any(map(str.isalpha, row[column]))}
+    words = [cell.split() for cell in cells if is_name(cell)]
+    return len(cells) + sum(
+        4 + 4 * (1 < len(name) < 5 and not name[0].islower() and not name[-1].islower()) for name in words
+    )

@@ -1,0 +1,199 @@
+"""Read the files that a member wants to import into a council's archive of old discussions and decisions.
+
+They can be exports of Loomio, tables of decisions, documents, and ZIP files with these.
+"""
+
+import contextlib
+import gzip
+import re
+import unicodedata
+import zlib
+from collections.abc import Iterator, Sequence
+from io import BytesIO
+from pathlib import PurePosixPath
+from typing import Final
+from zipfile import ZipFile, ZipInfo
+
+from node.formats.file_formats.spreadsheets.html_tables import read_html_rows
+from node.formats.file_formats.spreadsheets.text_tables import parse_rows
+from node.formats.file_formats.spreadsheets.workbook import read_sheets
+from node.formats.file_formats.spreadsheets.zip_files import ZIP_ERRORS, read_parts
+from node.support.text_files import split_lines
+from protocol.errors import Malformed
+
+from .decision_table import read_decisions
+from .documents import read_document
+from .entry import ArchiveEntry
+from .hidden_content import has_hidden_content
+from .loomio import is_loomio_export, read_loomio_export
+from .loomio_table import is_loomio_table, read_loomio_table, refuse_converted_export
+from .source import Source, SourceFile, SourceGroup
+
+MAX_SOURCE_BYTES: Final = 64 << 20
+"""The maximum size of all files together, after unpacking."""
+_MAX_FILES: Final = 10_000
+_TABLE_SUFFIXES: Final = (".csv", ".tsv", ".tab")
+_SHEET_SUFFIXES: Final = (".xlsx", ".ods", ".xlsm")
+_JUNK_FILE: Final = re.compile(r"(?:^|/)(?:$|__MACOSX/|\.|~\$|\._|Thumbs\.db$|desktop\.ini$)", re.IGNORECASE)
+"""Matches folders, empty names, and the hidden, lock and metadata files that programs create next to documents."""
+
+File = tuple[str, bytes]
+"""A file's name, possibly with folders, and its content."""
+
+
+def read_source(files: Sequence[File]) -> Source:
+    """Read the discussions, decisions and documents in these files, for importing them into a council's archive.
+
+    The result also names the files that could not be read. Raises `Malformed` if none can be read, if they exceed
+    `MAX_SOURCE_BYTES` after unpacking, or if a compressed file is damaged or contains too many files.
+    """
+    source = Source()
+    documents = list[tuple[ArchiveEntry, SourceFile]]()
+    parts, bytes_left = list(_unpack_files(files)), MAX_SOURCE_BYTES
+    for name, data in parts:
+        bytes_left -= len(data)
+        if bytes_left < 0:
+            raise _build_size_error()
+        try:
+            content = _read_file(name, data)
+        except Malformed as error:
+            if len(parts) == 1 or error.rule == "archive.size":
+                raise
+            content = None
+        if content is None:
+            source.unread.append(name)
+        elif isinstance(content, Source):
+            source.title = source.title or content.title
+            source.groups += content.groups
+            source.people += [name for name in content.people if name not in source.people]
+            source.left_out += content.left_out
+            source.is_privacy_unknown |= content.is_privacy_unknown
+        else:
+            file = SourceFile(name, data, _is_table(name, data), has_hidden_content(data))
+            documents += [(entry, file) for entry in content]
+    if documents:
+        documents.sort(key=lambda item: item[0].day or "9999")  # Entries of the same day keep their order.
+        origins = {index: file for index, (_, file) in enumerate(documents)}
+        source.groups.append(SourceGroup("", entries=[entry for entry, _ in documents], files=origins))
+    if not source.groups:
+        raise Malformed(
+            "archive.unread",
+            "None of these files can be read. Save documents as .docx, .odt or .pdf, and tables as .xlsx, .ods or .csv.",
+        )
+    source.title = source.title or _choose_title(files)
+    return source
+
+
+def _build_size_error() -> Malformed:
+    message = f"The files have more than {MAX_SOURCE_BYTES >> 20} MB together. Import fewer files at a time."
+    return Malformed("archive.size", message)
+
+
+def _choose_title(files: Sequence[File]) -> str:
+    """Return a name for an archive: that of its only file without the extension, or empty for several files."""
+    names = [PurePosixPath(name) for name, _ in files]
+    if len(names) == 1:
+        return " ".join(names[0].name.partition(".")[0].replace("_", " ").split())
+    return ""
+
+
+def _unpack_files(files: Sequence[File]) -> Iterator[File]:
+    """Yield the files, with gzip files decompressed and ZIP archives replaced by the files in them."""
+    for name, data in files:
+        if data.startswith(b"\x1f\x8b"):
+            yield name.removesuffix(".gz"), _decompress(data)
+        elif data.startswith(b"PK") and (parts := _list_parts(data)) is not None:
+            yield from _read_zip(data, parts)
+        else:
+            yield name, data
+
+
+def _decompress(data: bytes) -> bytes:
+    try:
+        with gzip.open(BytesIO(data)) as stream:
+            unpacked = stream.read(MAX_SOURCE_BYTES + 1)
+    except (OSError, EOFError, zlib.error):
+        raise Malformed("archive.damaged", "The file is damaged. Download or save it again.") from None
+    if len(unpacked) > MAX_SOURCE_BYTES:
+        raise _build_size_error()
+    return unpacked
+
+
+def _list_parts(data: bytes) -> list[ZipInfo] | None:
+    """Return the files in a ZIP archive, or None if the ZIP is itself a document, such as a `.docx` or `.ods` file."""
+    try:
+        with ZipFile(BytesIO(data)) as archive:
+            parts = [part for part in archive.infolist() if not _JUNK_FILE.search(part.filename)]
+    except ZIP_ERRORS:
+        raise Malformed("archive.damaged", "The file is damaged. Download or save it again.") from None
+    names = {part.filename for part in parts}
+    if names & {"[Content_Types].xml", "mimetype"}:
+        return None
+    if len(parts) > _MAX_FILES:
+        raise Malformed(
+            "archive.size", f"The file contains more than {_MAX_FILES:,} files. Import fewer files at a time."
+        )
+    return parts
+
+
+def _read_zip(data: bytes, parts: Sequence[ZipInfo]) -> Iterator[File]:
+    try:
+        with ZipFile(BytesIO(data)) as archive:
+            contents = read_parts(archive, parts, MAX_SOURCE_BYTES, _build_size_error())
+            yield from ((_get_name(part), content) for part, content in zip(parts, contents, strict=True))
+    except ZIP_ERRORS:
+        raise Malformed(
+            "archive.locked", "The file is damaged, or protected by a password. Save it again without one."
+        ) from None
+
+
+def _get_name(part: ZipInfo) -> str:
+    """Return the name of a file in a ZIP. macOS writes names in UTF-8 without setting the flag for it."""
+    name = part.filename
+    if not part.flag_bits & 0x800:
+        with contextlib.suppress(UnicodeError):
+            name = name.encode("cp437").decode()
+    return unicodedata.normalize("NFC", name)
+
+
+def _is_workbook(name: str, data: bytes) -> bool:
+    is_ods = data.startswith(b"PK") and b"spreadsheet" in data[:100]
+    return is_ods or PurePosixPath(name).suffix.lower() in _SHEET_SUFFIXES
+
+
+def _is_table(name: str, data: bytes) -> bool:
+    return _is_workbook(name, data) or PurePosixPath(name).suffix.lower() in _TABLE_SUFFIXES
+
+
+def _read_file(name: str, data: bytes) -> Source | list[ArchiveEntry] | None:
+    """Return a `Source` for an export of Loomio, or the archive entries in a table of decisions or a document.
+
+    Return None if the file's type cannot be read. Raises `Malformed` if the file is empty, or is other JSON.
+    """
+    suffix = PurePosixPath(name).suffix.lower()
+    if not data.strip():
+        raise Malformed("file.empty", "The file is empty. Check that it was saved or copied completely.")
+    if data.startswith((b"\xff\xfe", b"\xfe\xff")) and suffix in (".json", ".jsonl", ".txt"):
+        data = data.decode("utf-16", "replace").encode()
+    if is_loomio_export(data):
+        return read_loomio_export(data)
+    if _is_workbook(name, data):
+        entries = list[ArchiveEntry]()
+        for sheet, rows in read_sheets(data, hidden_columns=False):
+            refuse_converted_export(row[0] for _, row in rows if row)
+            entries += read_decisions(f"{name} {sheet}", rows)
+        return entries
+    if suffix in _TABLE_SUFFIXES:
+        lines, _ = split_lines(data)
+        if is_loomio_table(lines):
+            return read_loomio_table(lines)
+        rows = read_html_rows(lines) or parse_rows(lines, lists=False)
+        refuse_converted_export(row[0] for _, row in rows if row)
+        return read_decisions(name, rows)
+    if suffix == ".json":
+        raise Malformed("archive.json", "This is not a Loomio export. In Loomio, choose “Export group data” as JSON.")
+    entry = read_document(name, data)
+    if entry is None:
+        return None
+    refuse_converted_export(entry.posts[0].text.split("\n"))
+    return [entry]

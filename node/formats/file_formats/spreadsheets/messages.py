@@ -1,0 +1,93 @@
+"""Explain why a file cannot be read, and what to do about it."""
+
+from collections.abc import Mapping
+from types import MappingProxyType
+from typing import Final
+
+from node.formats.i18n.languages import Language, gettext_noop
+from node.support.text_files import LineError
+from protocol.errors import Malformed
+
+_INVALID_AMOUNT: Final = gettext_noop("“%(cell)s” is not an amount. Correct it.")
+_DAMAGED: Final = gettext_noop("The file is damaged, or is not a bank statement. Download it from your bank again.")
+_EMPTY: Final = gettext_noop("This file is empty. Save it again.")
+_TOO_LARGE: Final = gettext_noop("This file contains too much to be read here. Keep only the table you need.")
+_MISSING_NAME: Final = gettext_noop("There is an amount without a name. Add the name, or delete the row.")
+_SUMS: Final = gettext_noop(
+    "The totals do not add up. Check whether a row is missing, or save the file again where it came from."
+)
+_NOT_A_TABLE: Final = gettext_noop(
+    "This file cannot be read as a table. Save it as .xlsx without a password, or as .csv."
+)
+_MISSING_CURRENCY: Final = gettext_noop("The file does not say which currency this is. Choose it above.")
+
+ERROR_TEXTS: Final = {
+    "bank.amount": _INVALID_AMOUNT,
+    "bank.camt": _DAMAGED,
+    "bank.day": gettext_noop("“%(cell)s” is not a date. Correct it."),
+    "bank.empty": gettext_noop("There are no payments in this file. Choose a longer period at your bank."),
+    "bank.headings": gettext_noop(
+        "There is no column for the dates, or none for the amounts. Download the payments from your bank again, as CSV or CAMT.053."
+    ),
+    "bank.mt940": _DAMAGED,
+    "bank.pdf": gettext_noop(
+        "A PDF cannot be read here. Download the same payments from your bank as CSV, CAMT.053 or OFX."
+    ),
+    "bank.unit": _MISSING_CURRENCY,
+    "bank.zip": gettext_noop(
+        "Unzip this file, and choose the files in it one at a time, so that you can check each of them."
+    ),
+    "brought.amount": _INVALID_AMOUNT,
+    "brought.groups": gettext_noop("Another group starts here. Save each group in its own file."),
+    "brought.headings": gettext_noop(
+        "There is no column for who paid, or none for how much. Add the headings “who” and “how much”, and “for whom” if it was not for everyone."
+    ),
+    "brought.income": gettext_noop("This is money that came in, not a payment. Delete the row, and record it by hand."),
+    "brought.money": gettext_noop("“%(cell)s” is not a currency. Write its three-letter code, such as EUR."),
+    "brought.payer": _MISSING_NAME,
+    "brought.row": _SUMS,
+    "brought.sums": _SUMS,
+    "brought.to": gettext_noop(
+        "Was this paid, or is it still owed? Use the column headings “who”, “owes” and “gets”, or “paid by” and “for whom”."
+    ),
+    "brought.total": _SUMS,
+    "brought.unit": _MISSING_CURRENCY,
+    "brought.whom": gettext_noop("This does not say who was helped. Add that in a column “for whom”."),
+    "file.binary": _NOT_A_TABLE,
+    "file.empty": _EMPTY,
+    "file.encoding": _NOT_A_TABLE,
+    "file.letters": gettext_noop(
+        "This file does not declare its text encoding, so names would be wrong. Open it in a spreadsheet, and save it as .xlsx."
+    ),
+    "file.size": _TOO_LARGE,
+    "table.amount": gettext_noop(
+        "“%(cell)s” could mean two different amounts. Write it with cents, and with nothing between the thousands: 1234.00."
+    ),
+    "table.day": gettext_noop("“%(cell)s” could mean two different dates. Write it as 2026-03-14."),
+    "table.empty": _EMPTY,
+    "table.quotes": gettext_noop("A quotation mark is missing in this line. Add it."),
+    "table.size": _TOO_LARGE,
+    "workbook.damaged": _NOT_A_TABLE,
+    "workbook.empty": _EMPTY,
+    "workbook.extent": _TOO_LARGE,
+    "workbook.locked": _NOT_A_TABLE,
+    "workbook.old": _NOT_A_TABLE,
+    "workbook.size": _TOO_LARGE,
+}
+"""Rule of a `Malformed` error -> the sentence that explains it."""
+
+
+def describe_file_error(
+    error: Malformed, language: Language, overrides: Mapping[str, str] = MappingProxyType({})
+) -> str:
+    """Explain to the user why a spreadsheet or bank statement cannot be read, with the line number if there is one.
+
+    overrides: sentences by error code (`error.rule`), which take precedence over those in `ERROR_TEXTS`.
+    """
+    text = language.gettext(
+        overrides.get(error.rule) or ERROR_TEXTS.get(error.rule, _NOT_A_TABLE),
+        cell=error.cell if isinstance(error, LineError) else "",
+    )
+    if isinstance(error, LineError) and error.line:
+        return language.gettext("Line %(line)s: %(words)s", line=language.number(error.line), words=text)
+    return text

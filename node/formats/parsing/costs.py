@@ -1,0 +1,65 @@
+"""Answers with their costs, as people type them on one line: `A bench = 300`, `Ein Rad 1.250,00 €`."""
+
+import re
+from typing import Final, Literal, NamedTuple
+
+from node.formats.parsing.typed_amounts import remove_currency
+from node.support.text_files import parse_money, suggest_money_format
+
+_MAX_COST: Final = 10**12
+_SEPARATORS: Final = re.compile(r"[=\t]|(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
+"""Separators between a name and its cost. The colon in a time such as 18:30 is not one."""
+_MAX_AMOUNT_WORDS: Final = 5
+"""The most words that an amount has, including its currency: `CHF 1 250 000 .-`."""
+
+
+class CostProblem(NamedTuple):
+    """Explains why the typed cost of a ballot option, as in `A bench = 300`, cannot be parsed.
+
+    rule: the reason, one of:
+        `none`: there is no amount.
+        `begin`: the amount could begin at several places.
+        `ways`: it can be read as two different amounts.
+        `cents`: it is not a whole number.
+        `amount`: it is not an amount that can be spent.
+    typed: the text as it was typed.
+    suggestion: what to write instead; empty if that is unknown.
+    """
+
+    rule: Literal["none", "begin", "ways", "cents", "amount"]
+    typed: str
+    suggestion: str = ""
+
+
+def _is_amount(text: str) -> bool:
+    """Return whether a text is an amount of money, even an ambiguous one such as `1.250` (1250 or 1.25)."""
+    return parse_money(text) is not None or suggest_money_format(text, "") != ""
+
+
+def split_cost(line: str) -> tuple[str, str] | CostProblem:
+    """Split a ballot option such as `A bench = 300` into its name and its unparsed amount: `("A bench", "300")`.
+
+    Returns `CostProblem` if there is no amount, or if it is unclear where the amount begins.
+    """
+    for separator in reversed(list(_SEPARATORS.finditer(line))):
+        name, amount = line[: separator.start()].strip(), line[separator.end() :].strip()
+        if name and _is_amount(amount):
+            return " ".join(name.split()), amount
+    words = line.split()
+    suffixes = [" ".join(words[-count:]) for count in range(1, min(_MAX_AMOUNT_WORDS, len(words) - 1) + 1)]
+    amounts = [suffix for suffix in suffixes if _is_amount(suffix)]
+    if not amounts:
+        return CostProblem("none", line)
+    if len({parse_money(suffix) for suffix in amounts}) > 1:
+        return CostProblem("begin", line)  # "Paint room 12 300" could end in 12,300 or in 300
+    return " ".join(words[: len(words) - len(amounts[-1].split())]), amounts[-1]
+
+
+def parse_whole_cost(text: str) -> int | CostProblem:
+    """Parse the cost of a ballot option, such as `£1,250`. It must be a whole number, since ballots allow no cents."""
+    amount = parse_money(remove_currency(text))
+    if amount is None and suggest_money_format(text, "") != "":
+        return CostProblem("ways", text, re.sub(r"\D", "", text))
+    if amount is None or not 0 < amount < _MAX_COST:
+        return CostProblem("amount", text)
+    return amount if isinstance(amount, int) else CostProblem("cents", text, str(round(amount * 100)))

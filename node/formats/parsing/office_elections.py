@@ -1,0 +1,44 @@
+"""Build the question and the effect of a ballot that fills an office, for the command and for programs."""
+
+import unicodedata
+from collections.abc import Sequence
+
+from node.errors import Refused
+from node.formats.parsing.ballot_question import get_rule, parse_question
+from node.formats.parsing.elections import NO_ONE
+from node.support.name_matching import normalized_name
+from protocol.council.assembly.elections import ELECTION_RULE
+from protocol.council.operations.kinds import Elect
+from protocol.counting.elections import BudgetElection
+from protocol.ids import parse_operation_id
+from protocol.tellers.question_fields import BallotQuestion
+
+
+def build_ticked_question(
+    candidates: Sequence[str], seats: int, people: int, *, for_command: bool = True
+) -> BallotQuestion:
+    """Build the question of an election in which a candidate needs more yes than no, as on the pages."""
+    options, settings = [*candidates, NO_ONE], [f"status_quo={NO_ONE}"]
+    return parse_question(ELECTION_RULE, options, seats, settings, people, for_command=for_command)
+
+
+def can_elect(question: BallotQuestion) -> bool:
+    """Return whether a question's rule can choose between people."""
+    rule = get_rule(question)
+    return not rule.answers and rule.takes is not BudgetElection
+
+
+def build_election_effect(office: str, offices: Sequence[str], memberships: Sequence[str | None]) -> Elect:
+    """Return the effect that gives an office to the winners. Raise `Refused` for a bad name or a repeated candidate.
+
+    offices: the names of those that exist. Their spelling is used, since two spellings would make two offices.
+    memberships: the candidate of each option, or None for the option that stands for no one.
+    """
+    name = unicodedata.normalize("NFC", " ".join(office.split()))
+    if not normalized_name(name) or len(name) > 80:
+        raise Refused("ballot-election", "The name of the role must be 1 to 80 characters long.")
+    if len(set(memberships)) < len(memberships):
+        raise Refused("ballot-election", "Two of the options are the same member. Name each member once.")
+    if name not in offices:
+        name = next((one for one in offices if normalized_name(one) == normalized_name(name)), name)
+    return Elect(name, [None if one is None else parse_operation_id(one) for one in memberships])

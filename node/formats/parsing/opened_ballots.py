@@ -1,0 +1,69 @@
+"""Tell from the operation that opens a ballot what it asks, whom it can elect, and who chose its weights."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from node.formats.parsing.elections import NO_ONE, TickedElection
+from node.formats.parsing.pledges import PledgeRound, parse_pledge_settings
+from protocol.council.assembly.elections import ELECTION_RULE
+from protocol.council.charter import Charter
+from protocol.council.operations.assemblies import OpenItem
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.ballots import OpenBallot
+from protocol.council.operations.kinds import Elect
+from protocol.council.operations.seats import ElectDelegates
+from protocol.tellers.question_fields import BallotQuestion
+
+
+def list_candidates(body: OpenBallot) -> list[bytes | None]:
+    """Return whom each option elects: a membership, a delegate's person key, or None. Empty unless it is an election."""
+    effect = read_effect(body.effect) if body.question.options else None
+    if isinstance(effect, ElectDelegates):
+        return [None if delegate is None else delegate.person for delegate in effect.candidates]
+    return list(effect.candidates) if isinstance(effect, Elect) else []
+
+
+def has_chosen_weights(body: OpenBallot) -> bool:
+    """Return whether a ballot's weights come from its opener, and not from the charter."""
+    is_weighted = bool(body.weights) or (body.classes is not None and body.classes.by == "shares")
+    return is_weighted and body.endorses is None
+
+
+def wins_only_by_chosen_weights(body: OpenBallot, record: Mapping[str, Any]) -> bool:
+    """Return whether what won with the opener's weights does not win with one vote each.
+
+    record: the fields of the signed result.
+    """
+    if "equal" not in record or not has_chosen_weights(body):
+        return False
+    weighted, equal = record["result"]["elected"], record["equal"]["elected"]
+    is_ordered = isinstance(read_effect(body.effect), ElectDelegates)
+    return bool(weighted and (weighted != equal if is_ordered else set(weighted) != set(equal)))
+
+
+def opens_election(body: OpenBallot) -> bool:
+    """Return whether a ballot fills an office, or chooses delegates or a committee's representatives, by ticks."""
+    if body.question.rule != ELECTION_RULE or len(body.question.options) < 2:
+        return False
+    is_ticked = isinstance(body, OpenItem) or body.question.options[-1] == NO_ONE
+    candidates, last = list_candidates(body), len(body.question.options) - 1
+    no_one = [option for option, candidate in enumerate(candidates) if candidate is None]
+    if body.committee is not None:  # Its ballots have no effect, so only the options name the candidates.
+        no_one = [last]
+    return is_ticked and no_one == [last] and body.question.settings == {"status_quo": last}
+
+
+def get_ballot_question(body: OpenBallot, charter: Charter) -> BallotQuestion:
+    """Return a ballot's question, as a `TickedElection` or a `PledgeRound` if it is one.
+
+    A ballot with any other effect is never a `PledgeRound`, so that an election cannot be disguised as one. Nor is a
+    ballot whose votes have weights or are counted by classes, since the amounts would be multiplied.
+    """
+    question = body.question
+    if opens_election(body):
+        return TickedElection(question.rule, question.options, question.seats, question.settings)
+    has_effect = body.effect is not None or body.endorses is not None
+    is_weighted = bool(body.weights) or body.classes is not None or charter.ballots.classes is not None
+    if has_effect or is_weighted or parse_pledge_settings(question) is None:
+        return question
+    return PledgeRound(question.rule, question.options, question.seats, question.settings)

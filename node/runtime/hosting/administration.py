@@ -1,0 +1,233 @@
+"""Let the administrator of a server that hosts councils manage it.
+
+The administrator can close councils, replace the link for starting new ones, and confirm what the program cannot check:
+that the clock is right, and that the old server is off after a backup was restored.
+"""
+
+from typing import Final
+
+import trio
+
+from node.engine.context import HostedCouncilStatus
+from node.engine.tellers.clock import Clock
+from node.errors import Refused
+from node.runtime.hosting.health import find_backup_problem, find_certificate_problem, find_disk_problem
+from node.runtime.hosting.room_registry import RoomRegistry
+from node.runtime.hosting.rooms import Rooms
+from node.runtime.hosting.start_link import StartLink
+from node.runtime.run import Node
+
+CERTIFICATE_FOLDER: Final = "gate/wildcard"
+"""The folder, in the host's data folder, with the TLS certificate for its domain and all names below it."""
+_CLOSED_SECONDS: Final = 30 * 86_400
+"""The time, in seconds, for which members of a closed council can still download everything."""
+_MOVED_SECONDS: Final = 30 * 86_400
+"""The time, in seconds, for which this server keeps its copy of a council that has moved to another computer."""
+_BLOCKED_SECONDS: Final = 180 * 86_400
+"""The time, in seconds, for which the files of a blocked council are kept, in case the authorities ask for them."""
+_CLOCK_ANSWER_MS: Final = 600_000
+"""The longest time, in ms, between showing the clock to an administrator and the confirmation that it is right."""
+_CHECK_SECONDS: Final = 60.0
+_CONFIRMED_FACT: Final = "host restore confirmed"
+_RESTORED_MESSAGE: Final = (
+    "This server was restored from a backup. No council opens until its administrator confirms that the old server is "
+    "off: moot gate restored"
+)
+
+_CLOCK_ERROR_MS: Final = 60_000
+"""How far the clock may be ahead of the latest time that is known to have passed, in ms, and still count as right."""
+
+
+def list_expired_rooms(registry: RoomRegistry, clock: Clock) -> list[str]:
+    """Return the labels of the blocked or moved councils whose files no longer have to be kept.
+
+    Only time that has certainly passed counts, so that a wrong clock deletes nothing.
+    """
+    now = clock.get_certain_time() / 1000
+    return [
+        label
+        for label, room in registry.by_label.items()
+        if (room.blocked or room.moved) and (room.moved + _MOVED_SECONDS if room.moved else room.closed_until) < now
+    ]
+
+
+class HostAdministration:
+    """The actions and checks for the administrator of a server that hosts councils.
+
+    The methods that change a council take its web address or label (the part of its name before the domain) as `name`,
+    and return its new status.
+    """
+
+    def __init__(self, node: Node, rooms: Rooms) -> None:
+        self._node, self._rooms = node, rooms
+        self.most: Final = node.config.settings.rooms
+        self._link = StartLink(node.store)
+        self.is_start_secret: Final = self._link.matches
+        if node.teller.restored_at not in (None, node.store.load_fact(_CONFIRMED_FACT)):
+            rooms.paused = _RESTORED_MESSAGE
+
+    async def run(self) -> None:
+        """Regularly save the current time and delete expired hosted councils, until cancelled.
+
+        The saved time reveals a clock that is set back. Only councils that are blocked or have moved are deleted here,
+        once their files no longer have to be kept. Other councils request their deletion themselves.
+        """
+        while True:
+            self._node.clock.save_time()
+            for label in list_expired_rooms(self._rooms.registry, self._node.clock):
+                await self._rooms.remove_room(label)
+            await trio.sleep(_CHECK_SECONDS)
+
+    @property
+    def link(self) -> str:
+        """The secret URL of the page on which people create a new council on this server."""
+        return f"{self._rooms.origin}{self._link.path}"
+
+    def replace_link(self) -> str:
+        """Replace the secret URL for creating a council on this server, and return the new one."""
+        self._link.replace()
+        return self.link
+
+    def is_clock_right(self) -> bool:
+        """Return whether this computer's clock is certainly right.
+
+        Hosted councils are deleted after a time without use, and a wrong clock must not cause that.
+        """
+        clock = self._node.clock
+        return clock.find_doubt() is None and clock.get_certain_time() >= clock() - _CLOCK_ERROR_MS
+
+    def find_problems(self) -> list[str]:
+        """Return the hosting server's problems, such as a doubtful clock or a full disk, one sentence for each.
+
+        These are the public ones from `find_alarms`, and a warning if all councils run as the same Unix user.
+        """
+        reason = self._rooms.shared_user
+        shared = (
+            [f"All councils run as the same user, so a fault in one could expose the files of the others: {reason}."]
+            if reason
+            else []
+        )
+        return [*self.find_alarms(), *shared]
+
+    def find_alarms(self) -> list[str]:
+        """Return the problems to report to an uptime monitor, in sentences that anyone may read.
+
+        The most urgent comes first.
+        """
+        config, registry, now = self._node.config, self._rooms.registry, self._node.clock() / 1000
+        late = len(self._rooms.list_overdue())
+        doubt = self._node.clock.find_doubt()
+        problems = [
+            self._rooms.paused,
+            registry.error,
+            find_certificate_problem(config.home / CERTIFICATE_FOLDER, now),
+            "" if doubt is None else f"No votes are counted: {doubt}.",
+            f"{late} {'council' if late == 1 else 'councils'} did not start in time to count a vote." if late else "",
+            find_disk_problem(config.home),
+            find_backup_problem(config, registry, now),
+        ]
+        return [problem for problem in problems if problem]
+
+    def list_councils(self) -> list[HostedCouncilStatus]:
+        """Return each hosted council's address, last use and state (open, closed, blocked, moved), oldest first."""
+        return [self._build_status(label) for label in self._rooms.registry.by_label]
+
+    async def close_council(self, name: str, reason: str) -> HostedCouncilStatus:
+        """Stop hosting the council `name`, and return its new status.
+
+        For 30 days, its members can still read the reason and download everything.
+        """
+        label = self._parse_name(name)
+        self._rooms.registry.close_room(label, _check_reason(reason), self._compute_deadline(_CLOSED_SECONDS))
+        return await self._restart(label)
+
+    async def block_council(self, name: str, reason: str) -> HostedCouncilStatus:
+        """Close a council to everyone, including its members, but keep its files for a time.
+
+        reason: why the council is blocked.
+        """
+        label = self._parse_name(name)
+        self._rooms.registry.block_room(label, _check_reason(reason), self._compute_deadline(_BLOCKED_SECONDS))
+        return await self._restart(label)
+
+    async def reopen_council(self, name: str) -> HostedCouncilStatus:
+        """Open a closed or blocked council again."""
+        label = self._parse_name(name)
+        self._rooms.registry.reopen_room(label)
+        return await self._restart(label)
+
+    async def allow_move(self, name: str, invitation: str) -> HostedCouncilStatus:
+        """Let a council move to a computer of the group's own.
+
+        invitation: lets that computer receive phones' connections through this server's gateway.
+        """
+        label = self._parse_name(name)
+        self._rooms.registry.allow_move(label, invitation)
+        return await self._restart(label)
+
+    async def confirm_move(self, name: str) -> HostedCouncilStatus:
+        """Record that a hosted council has moved to its group's own computer, and return the council's status.
+
+        The administrator needs this after restoring the server from a backup that was made before the move.
+
+        name: the council's web address or subdomain.
+        """
+        label = self._parse_name(name)
+        self._rooms.registry.record_move(label)
+        return await self._restart(label)
+
+    def confirm_restored(self) -> None:
+        """Open the councils of a restored server, after its administrator has confirmed that the old server is off."""
+        self._node.store.save_fact(_CONFIRMED_FACT, self._node.teller.restored_at)
+        self._rooms.resume()
+
+    async def confirm_clock(self, shown: int) -> None:
+        """Accept the clock as right, since the administrator has confirmed it. Hosted councils then count votes again.
+
+        Raises `Refused` if the confirmation took too long.
+
+        shown: the time that was shown to the administrator, in ms since 1970.
+        """
+        if abs(self._node.clock() - shown) > _CLOCK_ANSWER_MS:
+            raise Refused(
+                "host-clock",
+                "You took too long to confirm, and the time shown may be out of date. Type the command again.",
+            )
+        self._node.clock.accept_time()
+        for label in self._rooms.awake:  # The other councils get the host's time when they start.
+            await self._rooms.end_room(label)
+
+    async def _restart(self, label: str) -> HostedCouncilStatus:
+        """End a hosted council's process, so that it starts again with its changed settings. Return its status.
+
+        label: the council's subdomain.
+        """
+        await self._rooms.end_room(label)
+        return self._build_status(label)
+
+    def _compute_deadline(self, seconds: int) -> int:
+        return self._node.clock() // 1000 + seconds
+
+    def _parse_name(self, name: str) -> str:
+        """Return the label (subdomain) of a hosted council from its web address, or from a part of that address."""
+        return name.strip().lower().removeprefix("https://").partition("/")[0].partition(".")[0]
+
+    def _build_status(self, label: str) -> HostedCouncilStatus:
+        room = self._rooms.registry.by_label[label]
+        return HostedCouncilStatus(
+            self._rooms.get_address(label),
+            1000 * room.since,
+            1000 * room.used,
+            room.people,
+            label in self._rooms.awake,
+            "blocked" if room.blocked else "closed" if room.closed else "moved" if room.moved else "open",
+            room.blocked or room.closed,
+            1000 * room.closed_until or None,
+        )
+
+
+def _check_reason(text: str) -> str:
+    reason = " ".join(text.split())
+    if not reason:
+        raise Refused("host-reason", "Give a reason. It is shown to the members of a closed council.")
+    return reason

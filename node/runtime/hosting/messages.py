@@ -1,0 +1,176 @@
+"""The messages between the processes of a server that hosts councils, on sockets that keep each message whole.
+
+The gateway accepts the connections of phones, the launcher starts processes, and each hosted council (room) has a
+process of its own. A client token stands for a phone's IP address.
+
+gateway                         launcher
+StartRoom, and a socket     ->  forks the room's process, which gets the socket
+CreateRoom, RemoveRoom ...  ->
+                            <-  RoomFound, RoomEnded ...
+
+gateway                         room
+a connection                ->  with the client token and the bytes that were read already
+`REST`                      ->  end if there is nothing to do
+`GIVE_WAY`                  ->  ask to be deleted if there is at most one member
+                            <-  RoomState, RestRequest, RemovalRequest
+closes its side             ->  ends
+"""
+
+import socket
+from typing import Final
+
+import msgspec
+
+from node.engine.home.hosted_room import HostedRoom
+from node.runtime.hosting.outgoing_connections import LocalHostAddress
+from node.runtime.hosting.wake_record import WakeRecord
+
+MAX_MESSAGE_BYTES: Final = 1 << 16
+REST: Final = b"rest"
+"""The message that asks the process of a hosted council to end if it has nothing to do, since memory is short."""
+
+
+GIVE_WAY: Final = b"give way"
+"""The message that asks a hosted council to request its own deletion if it has at most one member."""
+
+
+class Message(msgspec.Struct, frozen=True, tag=True):
+    """Base class of the messages between the processes of a server that hosts councils."""
+
+
+class StartRoom(Message, frozen=True):
+    """Request to start the process of a hosted council.
+
+    label: the council's subdomain.
+    about: the description that is written to its data folder.
+    created, used: when that folder was created, and when a member last used the council (s since 1970).
+    is_clock_right: whether the server trusts its clock. Only its administrator can confirm the clock, and not the
+        members of a council.
+    entrance: the address through which the council connects to this server's other councils, and others connect to it;
+        None if it connects to no one.
+    """
+
+    label: str
+    about: HostedRoom
+    created: int
+    used: int
+    is_clock_right: bool = True
+    entrance: LocalHostAddress | None = None
+
+
+class CreateRoom(Message, frozen=True):
+    """Request to create the data folder of a new hosted council."""
+
+    label: str
+
+
+class RemoveRoom(Message, frozen=True):
+    """Request to delete the data folder of a hosted council whose process is not running."""
+
+    label: str
+
+
+class KillRoom(Message, frozen=True):
+    """Request to kill the process of a hosted council that did not end by itself."""
+
+    label: str
+
+
+class ListRooms(Message, frozen=True):
+    """Request a `RoomFound` for each hosted council, and then `AllFound`."""
+
+
+class RoomFound(Message, frozen=True):
+    """Report that the data folder of a hosted council exists.
+
+    wake: when the host has to start its process next, None if that is unknown.
+    user: the id of its Unix user, 0 if it has none of its own.
+    """
+
+    label: str
+    wake: WakeRecord | None
+    user: int
+
+
+class AllFound(Message, frozen=True):
+    """The end of the reply to `ListRooms`: a `RoomFound` has been sent for each usable hosted council.
+
+    problem: why the hosted councils do not each have a Unix user of their own; empty if they do.
+    """
+
+    problem: str
+
+
+class RoomCreated(Message, frozen=True):
+    """Report that the data folder of a new hosted council was created, or why it was not.
+
+    user: the id of its Unix user, 0 if it has none of its own.
+    error: the reason; empty if it was created.
+    """
+
+    label: str
+    user: int = 0
+    error: str = ""
+
+
+class RoomRemoved(Message, frozen=True):
+    """The answer to `RemoveRoom`.
+
+    error: why the data folder could not be deleted; empty if it was.
+    """
+
+    label: str
+    error: str = ""
+
+
+class RoomEnded(Message, frozen=True):
+    """Report that the process of a hosted council has ended.
+
+    wake: when the host has to start it next, None if that is unknown.
+    """
+
+    label: str
+    wake: WakeRecord | None
+
+
+class RoomState(Message, frozen=True):
+    """Report the state of a hosted council.
+
+    people: how many members it has.
+    used: when one of them last used it (s since 1970).
+    moved: whether another computer counts its votes now, and has everything that this one had.
+    council: the hash of its id, or empty if there is none yet.
+    """
+
+    people: int
+    used: int
+    moved: bool = False
+    council: str = ""
+
+
+class RestRequest(Message, frozen=True):
+    """A hosted council's request to the host for permission to exit its process, because it is idle.
+
+    phones: how many phone connections the process has received. If the host has sent more, one is still on its way, and
+        the process has to keep running.
+    """
+
+    phones: int
+
+
+class RemovalRequest(Message, frozen=True):
+    """Request by a hosted council to be deleted.
+
+    The reason is that no one founded the council in time, that it was closed or unused for too long, or that the host
+    asked for it with `GIVE_WAY`.
+    """
+
+
+LauncherRequest = StartRoom | CreateRoom | RemoveRoom | KillRoom | ListRooms
+LauncherReport = RoomFound | AllFound | RoomCreated | RoomRemoved | RoomEnded
+RoomReport = RoomState | RestRequest | RemovalRequest
+
+
+def create_socket_pair() -> tuple[socket.socket, socket.socket]:
+    """Return two connected Unix sockets that preserve message boundaries and can transfer open files."""
+    return socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)

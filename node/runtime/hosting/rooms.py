@@ -1,0 +1,522 @@
+"""Start and end the councils that a server hosts, and hand them the connections of their phones."""
+
+import contextlib
+import logging
+import os
+import socket
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import TYPE_CHECKING, Final, TypeVar
+
+import msgspec
+import trio
+
+from node.engine.context import HostInterface
+from node.engine.home.hosted_room import HostedRoom, HostNotice, hash_council
+from node.errors import Refused
+from node.runtime.hosting.free_memory import measure_free_memory
+from node.runtime.hosting.health import FULL_DISK
+from node.runtime.hosting.messages import (
+    GIVE_WAY,
+    MAX_MESSAGE_BYTES,
+    REST,
+    AllFound,
+    CreateRoom,
+    KillRoom,
+    LauncherReport,
+    LauncherRequest,
+    ListRooms,
+    RemovalRequest,
+    RemoveRoom,
+    RestRequest,
+    RoomCreated,
+    RoomEnded,
+    RoomFound,
+    RoomRemoved,
+    RoomReport,
+    RoomState,
+    StartRoom,
+    create_socket_pair,
+)
+from node.runtime.hosting.outgoing_connections import LocalHostAddress
+from node.runtime.hosting.room_registry import RegisteredRoom, RoomRegistry
+from node.runtime.hosting.start_page import StartPage
+from node.runtime.hosting.wake_record import WakeRecord
+from node.runtime.hosting.wake_schedule import WakeSchedule
+from node.support.disk_space import measure_disk_use
+from node.support.isolated_tasks import FaultCounter, IsolatedNursery
+
+if TYPE_CHECKING:
+    from trio_typing import TaskStatus
+
+log: Final = logging.getLogger("folkmoot.hosting")
+_MAX_LONELY: Final = 50
+"""The maximum number of hosted councils with at most one person. A new one replaces the oldest."""
+_ROOM_BYTES: Final = 60_000_000
+"""The free memory, in bytes, that is needed to start the process of another hosted council."""
+_MEMORY_CHECK_SECONDS: Final = 1.0
+_MAX_MEMORY_WAIT: Final = 45.0
+"""The longest time, in seconds, that a hosted council waits for free memory before its process starts anyway.
+
+A vote is extended if its count begins more than a minute late.
+"""
+_START_SECONDS: Final = 10.0
+"""The longest time, in seconds, that the host waits for a new process to answer before it starts others."""
+_END_SECONDS: Final = 10.0
+"""The time, in seconds, that the process of a hosted council has to end. After that, it is killed."""
+_CHECK_SECONDS: Final = 600.0
+"""The longest time between two checks of the schedule, in seconds, since the clock may be set in the meantime."""
+_MAX_ATTEMPTS: Final = 3
+"""How often the host tries to hand a phone's connection to a council's process, which may be just ending."""
+T = TypeVar("T", bound=LauncherReport)
+
+
+@dataclass(eq=False, slots=True)
+class RoomProcessHandle:
+    """The host's handle on the running process of a hosted council.
+
+    line: the socket to the process.
+    phones: how many phone connections were handed to it.
+    last_phone: when the last one was handed over, on Trio's clock.
+    answered: set once the process has sent its first message, or has exited.
+    ended: set once it has exited.
+    """
+
+    line: socket.socket
+    phones: int = 0
+    last_phone: float = field(default_factory=trio.current_time)
+    answered: trio.Event = field(default_factory=trio.Event)
+    ended: trio.Event = field(default_factory=trio.Event)
+    sending: trio.Lock = field(default_factory=trio.Lock)
+    is_ending: bool = False
+
+    async def hand_over(self, phone: trio.SocketStream, first_bytes: bytes) -> None:
+        """Pass a phone's socket to the hosted council's process.
+
+        first_bytes: the phone's client token (a text that stands for its IP address), followed by the bytes that were
+            already read from the connection.
+        """
+        async with self.sending:  # Only one task at a time can wait for a socket.
+            while True:
+                with contextlib.suppress(BlockingIOError):
+                    socket.send_fds(self.line, [first_bytes], [phone.socket.fileno()])
+                    return
+                await trio.lowlevel.wait_writable(self.line.fileno())
+
+    def end(self) -> None:
+        """Ask the hosted council's process to exit, and hand it no more connections from phones."""
+        self.is_ending = True
+        with contextlib.suppress(OSError):  # The process has just ended.
+            self.line.shutdown(socket.SHUT_WR)
+
+
+class Rooms:
+    """The councils that this server hosts, each at a subdomain of the server's domain.
+
+    launcher: the socket to the process that starts them.
+    entrance: where the server's gateway accepts connections.
+    max_rooms: the maximum number of councils.
+    """
+
+    def __init__(
+        self,
+        launcher: socket.socket,
+        registry: RoomRegistry,
+        home: Path,
+        entrance: LocalHostAddress,
+        build_start_page: "Callable[[Rooms], StartPage]",
+        notice: HostNotice,
+        max_rooms: int,
+        faults: FaultCounter,
+        now: Callable[[], float] = time.time,
+    ) -> None:
+        self.registry: Final = registry
+        self.rescue_megabytes = 0
+        """The limit for the log of a council that phones bring here. If 0, none is taken."""
+        self.paused = ""
+        """Why no hosted council can start, as a sentence to show. Empty if there is no problem."""
+        self.shared_user = ""
+        """Why all hosted councils use the same Unix user, as a clause to show. Empty if each has its own."""
+        launcher.setblocking(False)
+        self._launcher, self._home, self._notice, self._max_rooms, self._now = launcher, home, notice, max_rooms, now
+        self._domain, self._port = entrance.domain, "" if entrance.port == 443 else f":{entrance.port}"
+        self._entrance = entrance
+        self._faults = faults
+        self._awake: dict[str, RoomProcessHandle] = {}
+        self._schedule = WakeSchedule()
+        self._existing_labels: set[str] = set()
+        """The labels of the hosted councils whose homes existed when the host started."""
+        self._changed = trio.Event()
+        self._ended = trio.Event()
+        """Set when the process of any hosted council ends, and then replaced by a new event."""
+        self._sending = trio.Lock()
+        self._creating = trio.Lock()
+        self._removing = trio.Lock()
+        self._answers: dict[tuple[type, str], LauncherReport] = {}
+        self._answered = trio.Event()
+        self._starts = trio.Semaphore(2 * (os.cpu_count() or 1))
+        self._start_page = build_start_page(self)
+
+    @property
+    def administration(self) -> HostInterface:
+        """The interface through which the server's administrator lists, closes, blocks and reopens hosted councils."""
+        return self._start_page.administration
+
+    @property
+    def origin(self) -> str:
+        """The web address of the page on which people start a council."""
+        return f"https://{self._domain}{self._port}"
+
+    def resume(self) -> None:
+        """Let hosted councils start again.
+
+        The administrator has solved the problem that `paused` described, such as a clock that may be wrong.
+        """
+        self.paused = ""
+        self._changed.set()
+        self._changed = trio.Event()
+
+    @property
+    def awake(self) -> list[str]:
+        """The labels (subdomains) of the hosted councils whose processes are running."""
+        return list(self._awake)
+
+    def list_overdue(self) -> list[str]:
+        """Return the labels (subdomains) of the hosted councils whose start is more than two minutes overdue."""
+        return self._schedule.list_overdue(self._now())
+
+    async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+        """Start each hosted council when it has something to do, until cancelled. Then end all of them."""
+        async with trio.open_nursery() as nursery:
+            self._tasks = IsolatedNursery(nursery, "gate", self._faults)
+            nursery.start_soon(self._follow_launcher)
+            self._tasks.keep_running(self._wake_in_time)
+            self._tasks.keep_running(self._start_page.serve)
+            self._tasks.keep_running(self._start_page.administration.run)
+            await self._send(ListRooms())
+            task_status.started()
+            try:
+                await trio.sleep_forever()
+            finally:
+                with trio.CancelScope(shield=True):
+                    await self._end_all()
+
+    def has_name(self, name: str) -> bool:
+        """Return whether a host name is the server's own or that of a hosted council."""
+        return name == self._domain or bool(self._find_label(name))
+
+    def has_moved(self, name: str) -> bool:
+        """Return whether the council with this host name has moved from this server to another computer."""
+        record = self.registry.by_label.get(self._find_label(name))
+        return record is not None and bool(record.moved)
+
+    def _find_label(self, name: str) -> str:
+        """Return the label (subdomain) of the hosted council with this host name. Empty if there is none."""
+        label = name.removesuffix(f".{self._domain}")
+        return label if label != name and label in self.registry.by_label else ""
+
+    def get_address(self, label: str) -> str:
+        """Return the web address of a hosted council.
+
+        label: the council's subdomain.
+        """
+        return f"https://{label}.{self._domain}{self._port}"
+
+    async def accept_phone(self, name: str, phone: trio.SocketStream, token: str, received: bytes) -> None:
+        """Hand a phone's connection to the hosted council with the host name `name`, or to the start page.
+
+        token: the phone's client token (a text that stands for its IP address).
+        received: the bytes that were already read from its connection.
+        """
+        label = self._find_label(name)
+        for _ in range(_MAX_ATTEMPTS):
+            record = self.registry.by_label.get(label)
+            if record is None or record.blocked or record.moved or self.paused or self.registry.error:
+                return await self._start_page.accept_phone(phone, token, received)
+            room = await self._wake(label)
+            room.phones += 1
+            room.last_phone = trio.current_time()
+            try:
+                return await room.hand_over(phone, token.encode() + received)
+            except (BrokenPipeError, ConnectionResetError, trio.ClosedResourceError):
+                await room.ended.wait()
+        return None
+
+    async def create_room(self, rescued: bytes = b"") -> str:
+        """Create the data folder of a new hosted council, and return its web address.
+
+        Raises `Refused` if the server accepts no more councils, or not this one.
+
+        rescued: the id of a council that phones will bring from another server.
+        """
+        if rescued and (not self.rescue_megabytes or self.registry.is_refused(hash_council(rescued))):
+            raise Refused("host-refused", "This server does not take that council.")
+        if self.paused:
+            raise Refused("host-closed", self.paused)
+        if measure_disk_use(self._home) >= FULL_DISK:
+            raise Refused("host-full", "This server has no room for another council: its disk is nearly full.")
+        async with self._creating:  # Otherwise several new councils would replace the same old one.
+            await self._replace_lonely_rooms()
+            if len(self.registry.by_label) >= self._max_rooms:
+                raise Refused("host-full", f"This server already has {self._max_rooms} councils, which is its limit.")
+            label = self.registry.choose_label()
+            created = await self._ask(CreateRoom(label), RoomCreated)
+            if created.error:
+                raise Refused("host-full", f"The folder for a new council cannot be created: {created.error}.")
+            self.registry.add_room(label, created.user)
+            if rescued:
+                self.registry.record_council(label, hash_council(rescued), is_rescue=True)
+        return self.get_address(label)
+
+    async def end_room(self, label: str) -> None:
+        """End the process of a hosted council, if it is running, and wait until it has ended.
+
+        label: the council's subdomain.
+        """
+        room = self._awake.get(label)
+        if room is None:
+            return
+        room.end()
+        with trio.move_on_after(_END_SECONDS) as timeout:
+            await room.ended.wait()
+        if timeout.cancelled_caught:
+            await self._send(KillRoom(label))
+            await room.ended.wait()
+
+    async def remove_room(self, label: str) -> None:
+        """Delete a hosted council with its data folder.
+
+        label: the council's subdomain.
+        """
+        async with self._removing:
+            if label not in self.registry.by_label:
+                return  # The council has already been deleted at its own request.
+            await self.end_room(label)
+            self._schedule.remove_room(label)
+            removed = await self._ask(RemoveRoom(label), RoomRemoved)
+            if removed.error:
+                raise Refused("gate-room", f"The folder of {label} cannot be deleted: {removed.error}.")
+            self.registry.remove_room(label)
+
+    async def _replace_lonely_rooms(self) -> None:
+        """Delete the oldest hosted councils with at most one member, if there are too many or the server is full.
+
+        Councils that were never founded go first. Someone who keeps pressing "Start" thus displaces their own councils,
+        and not that of a group that is about to begin.
+        """
+        rooms = self.registry.by_label
+        lonely = self.registry.list_lonely()
+        surplus = max(len(lonely) + 1 - _MAX_LONELY, len(rooms) + 1 - self._max_rooms, 0)
+        for label in lonely[:surplus]:
+            if label not in self.registry.by_label:
+                continue  # It has been deleted in the meantime.
+            if label not in self._awake and not rooms[label].people:
+                await self.remove_room(label)  # No council was founded there.
+                continue
+            room = await self._wake(label)
+            with contextlib.suppress(OSError):  # The process has just ended.
+                room.line.send(GIVE_WAY)
+            with trio.move_on_after(_END_SECONDS):
+                await room.ended.wait()
+            async with self._removing:  # Wait until its data folder is deleted.
+                pass
+
+    async def _wake(self, label: str) -> RoomProcessHandle:
+        """Return the process of a hosted council, after starting it if necessary.
+
+        label: the council's subdomain.
+        """
+        while (room := self._awake.get(label)) is None or room.is_ending:
+            if room is not None:
+                await room.ended.wait()
+                continue
+            await self._free_memory()
+            if label not in self._awake:
+                await self._start(label)
+        return room
+
+    async def _start(self, label: str) -> None:
+        record = self.registry.by_label[label]
+        ours, theirs = create_socket_pair()
+        ours.setblocking(False)
+        room = self._awake[label] = RoomProcessHandle(ours)
+        self._schedule.remove_room(label)
+        with theirs:
+            is_clock_right = self._start_page.administration.is_clock_right()
+            about = self._build_hosted_room(label, record)
+            start = StartRoom(label, about, record.since, record.used, is_clock_right, self._entrance)
+            await self._send(start, theirs)
+        self._tasks.start_isolated(self._follow_room, label, room)
+
+    def _build_hosted_room(self, label: str, record: RegisteredRoom) -> HostedRoom:
+        rescue = record.council if record.is_rescue and not self.registry.is_refused(record.council) else ""
+        closing = (record.closed, record.closed_until)
+        return HostedRoom(self.get_address(label), self._notice, *closing, record.move, rescue, self.rescue_megabytes)
+
+    async def _free_memory(self) -> None:
+        """If memory is short, ask idle processes of hosted councils to exit, and wait until enough memory is free.
+
+        The least recently visited councils are asked first.
+        """
+        with trio.move_on_after(_MAX_MEMORY_WAIT):
+            while self._is_memory_short():
+                others = sorted(self._awake.values(), key=lambda room: room.last_phone)
+                for room in others[: 1 + len(others) // 4]:
+                    with contextlib.suppress(OSError):  # The process has just ended, or is busy.
+                        room.line.send(REST)
+                with trio.move_on_after(_MEMORY_CHECK_SECONDS):
+                    await self._ended.wait()
+
+    def _is_memory_short(self) -> bool:
+        """Return whether there is not enough memory for another hosted council's process.
+
+        This counts the memory that processes which are just starting will need.
+        """
+        starting = sum(not room.answered.is_set() for room in self._awake.values())
+        return bool(self._awake) and measure_free_memory() < _ROOM_BYTES * (1 + starting)
+
+    async def _wake_in_time(self) -> None:
+        """Keep starting hosted councils when they have work to do, even if no one opens their pages.
+
+        Examples are counting a vote that ends, and sending a notification.
+        """
+        while True:
+            changed = self._changed
+            for label in [] if self.paused else self._schedule.list_due(self._now()):
+                await self._starts.acquire()
+                self._schedule.remove_room(label)
+                self._tasks.start_isolated(self._wake_for_task, label)
+            with trio.move_on_after(min(max(0.0, self._schedule.find_next_time() - self._now()), _CHECK_SECONDS)):
+                await changed.wait()
+
+    async def _wake_for_task(self, label: str) -> None:
+        """Start a hosted council's process for work that is due, such as counting a vote that ends.
+
+        Wait until the process answers, so that only a few start at a time.
+
+        label: the council's subdomain.
+        """
+        try:
+            record = self.registry.by_label[label]
+            if not (record.blocked or record.moved):
+                room = await self._wake(label)
+                with trio.move_on_after(_START_SECONDS):
+                    await room.answered.wait()
+        finally:
+            self._starts.release()
+
+    async def _follow_room(self, label: str, room: RoomProcessHandle) -> None:
+        """Handle the reports and requests of a hosted council's process (`room`) until it has ended.
+
+        label: the council's subdomain.
+        """
+        try:
+            while data := await _receive(room.line):
+                room.answered.set()
+                report: RoomReport = msgspec.json.decode(data, type=RoomReport)
+                match report:
+                    case RoomState(people, used, moved, council):
+                        with self._tasks.isolate("the use of a room"):  # A full disk must not end the process.
+                            self.registry.record_use(label, people, used)
+                            self.registry.record_council(label, council)
+                            if moved:
+                                self.registry.record_move(label)
+                                room.end()
+                    case RestRequest(phones) if phones == room.phones:
+                        room.end()
+                    case RemovalRequest() if not room.is_ending:
+                        room.end()
+                        self._tasks.start_isolated(self.remove_room, label)
+            await room.ended.wait()
+        finally:
+            room.answered.set()
+            trio.lowlevel.notify_closing(room.line.fileno())
+            room.line.close()
+
+    async def _follow_launcher(self) -> None:
+        while True:
+            await self._handle_launcher_report()
+
+    async def _handle_launcher_report(self) -> None:
+        data = await _receive(self._launcher)
+        if not data:
+            raise Refused("host-launcher", "The process that starts the councils was killed. Restart the node.")
+        report: LauncherReport = msgspec.json.decode(data, type=LauncherReport)
+        match report:
+            case RoomFound(label, wake, user):
+                self._existing_labels.add(label)
+                # After a restore from a backup, the council may be unregistered or have another user.
+                self.registry.add_room(label, user)
+                self._schedule_wake(label, wake)
+            case RoomEnded(label, wake):
+                if (room := self._awake.pop(label, None)) is not None:
+                    room.is_ending = True
+                    room.ended.set()
+                    self._ended.set()
+                    self._ended = trio.Event()
+                self._schedule_wake(label, wake)
+            case AllFound(problem):
+                self.shared_user = problem
+                for label in self.registry.by_label.keys() - self._existing_labels:
+                    if not self.registry.by_label[label].people:  # A backup leaves out rooms without a council.
+                        self.registry.remove_room(label)
+                if problem:
+                    log.warning(
+                        "All councils run as the same user, so a fault in one could expose the files of the others: %s.",
+                        problem,
+                    )
+            case RoomCreated(label) | RoomRemoved(label):
+                self._answers[type(report), label] = report
+                self._answered.set()
+                self._answered = trio.Event()
+
+    def _schedule_wake(self, label: str, wake: WakeRecord | None) -> None:
+        """Plan when to start a hosted council whose process is not running.
+
+        label: the council's subdomain.
+        wake: when it has something to do next, or None if that is unknown.
+        """
+        if label in self.registry.by_label and label not in self._awake:
+            self._schedule.add_room(label, wake, self._now())
+            self._changed.set()
+            self._changed = trio.Event()
+
+    async def _ask(self, request: CreateRoom | RemoveRoom, kind: type[T]) -> T:
+        """Send a request to the process that starts hosted councils, and return its answer, which is of type `kind`."""
+        await self._send(request)
+        while (answer := self._answers.pop((kind, request.label), None)) is None:
+            await self._answered.wait()
+        assert isinstance(answer, kind)
+        return answer
+
+    async def _send(self, request: LauncherRequest, *files: socket.socket) -> None:
+        async with self._sending:
+            while True:
+                await trio.lowlevel.wait_writable(self._launcher.fileno())
+                with contextlib.suppress(BlockingIOError):
+                    socket.send_fds(self._launcher, [msgspec.json.encode(request)], [file.fileno() for file in files])
+                    return
+
+    async def _end_all(self) -> None:
+        """End the processes of all hosted councils, and wait until they have saved everything."""
+        for room in self._awake.values():
+            room.end()
+        with trio.move_on_after(_END_SECONDS):
+            while self._awake:
+                await self._handle_launcher_report()
+        for label in self._awake:
+            await self._send(KillRoom(label))
+
+
+async def _receive(channel: socket.socket) -> bytes:
+    """Return the next message from a socket, or no bytes if the process at the other end has ended."""
+    while True:
+        await trio.lowlevel.wait_readable(channel.fileno())
+        try:
+            return channel.recv(MAX_MESSAGE_BYTES)
+        except BlockingIOError:
+            continue
+        except ConnectionResetError:
+            return b""

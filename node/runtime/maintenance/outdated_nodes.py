@@ -1,0 +1,69 @@
+"""Find nodes whose program is too old for the rules that a council uses, or for newer ones that it could choose."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.client import Client
+from node.views.messages.rule_versions import describe_node_owners, list_outdated_nodes, list_unknown_nodes
+from node.views.schemas import CharterAnswer, CouncilLine, ListedNode
+from node.views.schemas.maintenance import Finding
+from protocol.council.rules import NEWEST_RULES, Rules, get_rules
+
+_RISK_FEW_DECIDE: Final = "while others are away, the remaining members can decide alone about members, the charter and the counting computers."
+_RISK_OLD_MOTION: Final = "something that was rejected, or has since been decided otherwise, can still take effect if one more member agrees to an old motion."
+_RISK_STALE_VOTERS: Final = (
+    "people who leave still count in open votes, and people who come back before the end cannot vote."
+)
+_RISK_NO_RESULT: Final = (
+    "a vote can end without a result if the counting computer is often off, even if it has confirmed every vote."
+)
+_RISK_MINORITY: Final = "a few members can change the members or the charter against the majority, with an old vote or the key of a former counting computer."
+_RISK_SPLIT: Final = "members who propose the same thing separately are not counted together, so a majority can fail."
+"""What can go wrong under older versions of the rules, as a clause to show."""
+
+
+def examine_outdated_nodes(client: Client, name: str, line: CouncilLine) -> Iterator[Finding]:
+    """Yield a finding if some nodes run a program too old for the version of the protocol rules that a council uses.
+
+    If the council does not use the newest version, also yield a finding about that, with the nodes that are too old for
+    it.
+
+    name: the council's name.
+    line: the council's entry in the API's list of councils.
+    """
+    path = f"/v1/councils/{line.council}"
+    rules = client.get(f"{path}/charter", CharterAnswer).charter["rules"]
+    nodes = client.get(f"{path}/nodes", list[ListedNode], ask="true")
+    if outdated := list_outdated_nodes(nodes, rules):
+        yield Finding(
+            check="rules",
+            state="bad" if any(node.teller for node in outdated) else "note",
+            message=f"{name}: {describe_node_owners(outdated)} cannot follow decisions, because the version of Folkmoot there is too old for the council's rules.",
+            advice="Install the latest version there.",
+        )
+    if NEWEST_RULES in rules or line.members < 2:
+        return
+    first_step = ""
+    if outdated := list_outdated_nodes(nodes, [NEWEST_RULES]):
+        first_step = f"install the latest version of Folkmoot on {describe_node_owners(outdated)}. Then: "
+    elif unknown := list_unknown_nodes(nodes):
+        first_step = f"check that {describe_node_owners(unknown)} has the latest version of Folkmoot too, since it has not been connected lately. Then: "
+    yield Finding(
+        check="rules",
+        state="note",
+        message=f"{name}: {_describe_risk(get_rules(rules))}",
+        advice=f"To change that: {first_step}moot motion charter --rules {NEWEST_RULES}",
+    )
+
+
+def _describe_risk(rules: Rules) -> str:
+    """Return the worst thing that can go wrong under an older version of the rules."""
+    risks = {
+        _RISK_FEW_DECIDE: rules.minimum_of_all_members,
+        _RISK_OLD_MOTION: rules.decisions_in_sequence,
+        _RISK_STALE_VOTERS: rules.ballots_follow_roll,
+        _RISK_NO_RESULT: rules.timely_votes_always_count,
+        _RISK_SPLIT: rules.twins_count_together,
+        _RISK_MINORITY: rules.one_door,
+    }
+    return next((risk for risk, is_prevented in risks.items() if not is_prevented), "newer rules are available.")

@@ -1,0 +1,119 @@
+"""Create and start the parts of a node that connect its councils with their parent councils."""
+
+import logging
+from functools import partial
+
+import trio
+
+from node.engine.councils.visitor_view import VisitorView
+from node.engine.federation.argument_delivery import ArgumentCarrier
+from node.engine.federation.decision_delivery import DecisionCarrier
+from node.engine.federation.endorsement_ballots import EndorsementBallots
+from node.engine.federation.epoch_delivery import EpochCarrier
+from node.engine.federation.parent_councils import ParentFollower
+from node.engine.federation.parent_tellers import ParentTellerRecorder
+from node.engine.federation.seat_applications import SeatApplicationExchange
+from node.engine.federation.teller_offers import sign_offer
+from node.engine.home.keystore import NodeKeys
+from node.engine.p2p.above import ABOVE_PROTOCOL, answer_member
+from node.engine.p2p.peer_connections import PeerConnections
+from node.engine.p2p.peer_routes import strip_peer_id
+from node.engine.p2p.results import ResultExchange
+from node.engine.p2p.retry_interval import RetryIntervals
+from node.engine.p2p.seat_applications import APPLY_PROTOCOL
+from node.engine.p2p.seat_applications import answer_application as receive_application
+from node.engine.p2p.seat_applications import send_application as deliver_application
+from node.engine.transport import Host
+from node.engine.transport.errors import HostError
+from node.runtime.startup.stored_state import StoredState
+from node.support.isolated_tasks import IsolatedNursery
+from node.views.messages.federation.waiting_details import word_question
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.asked import build_report
+from node.views.queries.federation.report_exchange import ReportExchange
+from protocol.council.operations.kinds import TellerKeys
+from protocol.errors import Malformed, Refusal
+from protocol.ids import format_node_key
+
+log = logging.getLogger("folkmoot")
+
+
+class Carriers:
+    """The tasks that follow parent councils, and carry epochs, decisions, arguments and applications to them.
+
+    rests: whether the node exits when idle. It then does not offer to count for a parent council.
+    """
+
+    def __init__(
+        self, state: StoredState, host: Host, connections: PeerConnections, intervals: RetryIntervals, *, rests: bool
+    ) -> None:
+        service, keys, waits = state.service, state.keys, state.teller.recovery.is_waiting
+        self._faults = faults = state.arrival_counts.faults
+        self.epochs = EpochCarrier(service, keys.host_seed, keys.teller_seed, intervals.carry, faults)
+        self._decisions = DecisionCarrier(service, keys.teller_seed, intervals.carry, faults, waits=waits)
+        self._arguments = ArgumentCarrier(
+            service,
+            keys.host_seed,
+            keys.teller_seed,
+            lambda council, seat: PeopleNames(service, council).own_name(seat) or "",
+            intervals.carry,
+            faults,
+            waits=waits,
+        )
+        self._endorsements = EndorsementBallots(service, keys.teller_seed, intervals.carry, faults, waits=waits)
+        self._endorsements.word_effect = partial(word_question, service)
+        self._applications = SeatApplicationExchange(
+            service,
+            partial(_send_application, host),
+            host.list_connected_peers,
+            lambda: host.peers_changed,
+            intervals.every,
+            faults,
+            connections.contact,
+            self.epochs.handle_application,
+            None if rests else partial(_sign_offer, host, keys),
+        )
+        host.handle(
+            APPLY_PROTOCOL,
+            partial(receive_application, service.node, self._applications.receive_application),
+            timeout=60,
+        )
+        report = partial(build_report, VisitorView(service))
+        host.handle(
+            ABOVE_PROTOCOL, partial(answer_member, service.councils, report, connections.handle_violation), timeout=60
+        )
+        self.results = ResultExchange(
+            host, ReportExchange(service), intervals, connections.contact, connections.handle_violation
+        )
+        self.follower = ParentFollower(service, faults)
+        self._recorder = ParentTellerRecorder(
+            service, keys.teller_seed, connections.list_peer_addresses, intervals.carry, faults, waits=waits
+        )
+
+    def start(self, nursery: trio.Nursery) -> None:
+        """Start all tasks. One that fails is restarted, and does not affect the others."""
+        for carrier in (self.epochs, self._decisions, self._arguments, self._endorsements):
+            IsolatedNursery(nursery, "carrying", self._faults).keep_running(carrier.run)
+        for part in (self.follower, self._recorder, self._applications, self.results):
+            IsolatedNursery(nursery, "following", self._faults).keep_running(part.run)
+
+
+def _sign_offer(host: Host, keys: NodeKeys, parent: bytes) -> TellerKeys:
+    """Return this node's offer to count for `parent`, without the names at which other nodes answer too."""
+    addresses = [text for text in map(strip_peer_id, host.addresses) if text not in host.shared_addresses]
+    return sign_offer(keys.teller_seed, host.peer, addresses, parent)
+
+
+async def _send_application(host: Host, peer: bytes, parent: bytes, file_data: bytes) -> bool | Refusal:
+    """Send a council's application to become a member of `parent` to a node of that council.
+
+    Return whether it arrived, or the node's refusal.
+    """
+    try:
+        refusal = await deliver_application(host, peer, parent, file_data)
+    except (HostError, Malformed) as error:
+        log.info("An application could not be submitted to %s: %s", format_node_key(peer), error)
+        return False
+    if refusal is not None:
+        log.info("%s did not accept an application: %s", format_node_key(peer), refusal.message)
+    return True if refusal is None else Refusal(refusal.rule, refusal.message)

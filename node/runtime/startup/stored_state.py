@@ -1,0 +1,159 @@
+"""Open a data folder, and create the parts of a node that need no network."""
+
+import contextlib
+import gc
+import logging
+import os
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.intake_metrics import ArrivalCounts
+from node.engine.councils.signature_pool import SignaturePool, get_default_pool_size
+from node.engine.home.config import Config
+from node.engine.home.keystore import NodeKeys
+from node.engine.home.start_progress import StartProgress
+from node.engine.home.start_record import (
+    ShutdownKind,
+    ShutdownRecord,
+    check_database_present,
+    load_node_keys,
+    record_start,
+)
+from node.engine.p2p.retry_interval import RetryIntervals
+from node.engine.storage.snapshot_store import SnapshotStore
+from node.engine.storage.store import Store
+from node.engine.tellers.ballot_key_file import BallotKeyFile
+from node.engine.tellers.clock import Clock
+from node.engine.tellers.restored_teller import RecoveryTimeouts
+from node.engine.tellers.teller import Teller
+from node.errors import NeedsWriting, Refused, StoreFailed
+from node.runtime.startup.home_lock import lock_home
+from node.support.library_check import check_libsodium
+from node.support.system import read_steady_clock, read_wall_clock
+from protocol.keys import derive_public_key
+
+log = logging.getLogger("folkmoot")
+
+
+@dataclass(frozen=True, slots=True)
+class StoredState:
+    """What a node has loaded from its data folder: its keys, its councils, and the teller that counts their votes."""
+
+    keys: NodeKeys
+    store: Store
+    clock: Clock
+    arrival_counts: ArrivalCounts
+    signature_pool: SignaturePool
+    service: CouncilService
+    teller: Teller
+
+
+@contextmanager
+def open_stored_state(
+    config: Config,
+    clock: Callable[[], int],
+    intervals: RetryIntervals,
+    report: Callable[[StartProgress], None],
+    *,
+    rests: bool,
+    passive: bool,
+) -> Iterator[StoredState]:
+    """Lock a data folder and load its councils. When the context ends, close the database and record the shutdown.
+
+    Raise `Refused` if the folder is in use, or its database or libsodium is unusable. `node.runtime.run.open_node` explains the
+    arguments.
+    """
+    check_libsodium()
+    config.prepare()
+    with lock_home(config) as killed_pid:
+        report(StartProgress(0, 0))
+        with contextlib.suppress(OSError):  # If the disk is full, the database reports that more clearly.
+            config.lock_path.write_bytes(b"%d" % os.getpid())
+        if killed_pid is not None:
+            log.warning(
+                "The node that ran here before (process %d) did not stop by itself: it was killed, the computer ran out of "
+                "memory or lost power, or the lines above give the cause. Nothing that it had accepted was lost.",
+                killed_pid,
+            )
+        if (refusal := check_database_present(config)) is not None:
+            raise refusal
+        shutdown_record = ShutdownRecord(config)
+        try:
+            store = Store(config.database_path)
+        except Refused:
+            shutdown_record.record_shutdown()
+            raise
+        try:
+            keys = load_node_keys(config, store)
+            node_key, teller_key = derive_public_key(keys.host_seed), derive_public_key(keys.teller_seed)
+            # A clock that the caller passed counts as steady.
+            node_clock = Clock(
+                store, clock, read_steady_clock if clock is read_wall_clock else clock, saves=not passive
+            )
+            arrival_counts = ArrivalCounts()
+            faults = arrival_counts.faults
+            pool_size = 0 if passive else config.settings.examiners
+            signature_pool = SignaturePool(
+                pool_size if isinstance(pool_size, int) else get_default_pool_size(), faults=faults
+            )
+            service = CouncilService(store, clock, node_key, teller_key, examining=signature_pool, faults=faults)
+            _load_councils(service, report)
+            shutdown_kind = shutdown_record.classify(config, store)
+            teller = Teller(
+                service,
+                store,
+                keys.teller_seed,
+                restored=shutdown_kind is ShutdownKind.COPIED,
+                cut_off=shutdown_kind is ShutdownKind.CUT_OFF,
+                clock=node_clock,
+                ballot_keys=BallotKeyFile(config.home),
+                faults=faults,
+                patience=RecoveryTimeouts(intervals.recall, intervals.recall_most),
+                asks_parents=not rests,
+            )
+            if not passive:
+                record_start(config, store, node_key)
+                shutdown_record.mark_handled()
+            yield StoredState(keys, store, node_clock, arrival_counts, signature_pool, service, teller)
+        finally:
+            store.close()
+            shutdown_record.record_shutdown()
+
+
+@contextmanager
+def open_snapshot_state(
+    config: Config, clock: Callable[[], int], report: Callable[[StartProgress], None]
+) -> Iterator[StoredState]:
+    """Load the councils of a data folder without locking or changing it.
+
+    Raise `NeedsWriting` if only a copy can be loaded, and `Refused` if the database or libsodium is unusable.
+    """
+    check_libsodium()
+    if not config.node_key_path.exists():
+        raise NeedsWriting("node-key-lost", f"{config.node_key_path} is missing.")
+    with contextlib.closing(SnapshotStore(config.database_path)) as store:
+        keys, counts = load_node_keys(config, store), ArrivalCounts()
+        node_key, teller_key = derive_public_key(keys.host_seed), derive_public_key(keys.teller_seed)
+        node_clock = Clock(store, clock, read_steady_clock if clock is read_wall_clock else clock, saves=False)
+        pool = SignaturePool(0, faults=counts.faults)
+        service = CouncilService(store, clock, node_key, teller_key, examining=pool, faults=counts.faults)
+        try:
+            _load_councils(service, report)
+        finally:
+            store.check_unchanged()  # A change can look like a damaged log.
+        teller = Teller(service, store, keys.teller_seed, clock=node_clock, faults=counts.faults)
+        yield StoredState(keys, store, node_clock, counts, pool, service, teller)
+
+
+def _load_councils(service: CouncilService, report: Callable[[StartProgress], None]) -> None:
+    load_start = time.monotonic()
+    try:
+        count = service.load(lambda checked, total: report(StartProgress(checked, total)))
+        # The loaded logs are never freed. Scanning them would pause the node for about 30 ms per collection.
+        gc.freeze()
+    except StoreFailed as error:
+        raise Refused("store", str(error)) from error
+    log.info("%d operations of %d councils in %.1f s", count, len(service.councils), time.monotonic() - load_start)

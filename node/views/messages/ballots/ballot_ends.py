@@ -1,0 +1,38 @@
+"""Word when a ballot ends. Once everyone has answered, no sentence states a time, since the log does not have one."""
+
+from typing import Protocol
+
+from node.formats.i18n.languages import Language
+
+
+class Ending(Protocol):
+    """A ballot's standing, or an answer of the API that has its end."""
+
+    @property
+    def end(self) -> int | None:
+        """When answers stop counting at the latest, ms. None if they no longer count."""
+
+    @property
+    def all_answered(self) -> bool:
+        """Whether it ends early, because everyone has answered."""
+
+
+def describe_until(it: Ending, language: Language, now: int) -> str:
+    """Say how long answers count: `until 2 pm on Thursday`, or `until ten minutes after the last answer`.
+
+    Empty if `it` has no end.
+    """
+    if it.all_answered:
+        return language.gettext("until ten minutes after the last answer")
+    return "" if it.end is None else language.until(it.end, now)
+
+
+def describe_early_end(language: Language, *, endorsing: bool = False) -> str:
+    """Say that everyone has answered, and what the end now depends on."""
+    if endorsing:
+        return language.gettext(
+            "Every commune has answered. It ends ten minutes after the last answer, once the counting computers are on."
+        )
+    return language.gettext(
+        "Everyone has voted. It ends ten minutes after the last vote, once the counting computers are on."
+    )

@@ -1,0 +1,213 @@
+"""Build the translated sentences that say how a ballot ended. They are the same for every reader."""
+
+from typing import Final
+
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages.ballots import pledges
+from node.views.messages.ballots.elections import describe_departed_winners, describe_dropped_winners
+from node.views.messages.ballots.vote_counts import describe_medians
+from node.views.messages.failure_reasons import describe_failure
+from node.views.messages.reader_context import COUNTED, FINAL_NOTE, StatusText, join_names
+from node.views.schemas.ballots import ResultLine
+from protocol.council import lapse_reasons
+
+
+def describe_result(result: ResultLine, language: Language) -> StatusText:
+    """Say how a ballot ended, such as `Approved, 7 to 2.`, who was elected, or why nothing was decided.
+
+    A note is added if voters left the council before the end, and so were not counted.
+    """
+    status = _describe_outcome(result, language)
+    if result.dropped:
+        status = status._replace(words=f"{status.words} {describe_dropped_winners(result.dropped, language)}")
+    return status._replace(more=(*status.more, _describe_departures(result, language))) if result.left else status
+
+
+def _describe_departures(result: ResultLine, language: Language) -> str:
+    """Say how many voters left the council before the ballot ended, and so were not counted."""
+    return language.ngettext(
+        "%(asked)s were asked; %(left)s has left since.",
+        "%(asked)s were asked; %(left)s have left since.",
+        result.left,
+        asked=result.people + result.left,
+        left=result.left,
+    )
+
+
+def _describe_outcome(result: ResultLine, language: Language) -> StatusText:
+    if result.withdrawn is not None:
+        return describe_withdrawn(language)
+    if result.outcome == "no quorum" and result.voted >= result.needed:
+        return StatusText("no-quorum", describe_other_minimum(result, language), ("vote-anew",))
+    if result.outcome == "no quorum":
+        text = language.ngettext(
+            "Only %(voted)s of %(people)s voted, but at least %(needed)s had to. Nothing was decided.",
+            "Only %(voted)s of %(people)s voted, but at least %(needed)s had to. Nothing was decided.",
+            result.voted,
+            voted=result.voted,
+            people=result.people,
+            needed=result.needed,
+        )
+        if not result.voted:
+            text = language.gettext(
+                "No one voted, but at least %(needed)s had to. Nothing was decided.", needed=result.needed
+            )
+        return StatusText("no-quorum", text, ("vote-anew",))
+    if result.outcome == "lapsed":
+        text = language.gettext(
+            "This vote has no result: each time it ended, too few of the counting computers were on."
+        )
+        return StatusText("lapsed", text, ("vote-anew",))
+    if result.lapsed is not None:
+        return _describe_lapse(result, language)
+    if not (result.final or result.waits or result.given or result.marks):
+        note = language.gettext("It can still turn out to have no effect, so wait before you act on it.")
+        return StatusText("counted", language.gettext(COUNTED), ("see-count",), (note,))
+    final = (language.gettext(FINAL_NOTE),) if result.final else ()
+    no_change = language.gettext("Nothing changes.")
+    if result.only_by_weights:
+        text = language.gettext("Nothing was decided: the result is different with one vote each.")
+        return StatusText("too-few", text, ("see-count",), final)
+    if (result.candidates or result.dropped) and not result.elected:
+        return StatusText("nobody", language.gettext("No one is elected."), ("see-count",), (no_change, *final))
+    if result.idle and result.elected and not result.departed:
+        text = language.gettext("This vote has no effect: no one was chosen who could do this.")
+        return StatusText("nobody", text, ("see-count",), final)
+    if result.idle and result.departed:
+        text = language.gettext("No one is elected.") + " " + describe_departed_winners(result.departed, language)
+        return StatusText("nobody", text, ("see-count",), (no_change, *final))
+    if result.idle and result.lacks_shares:
+        text = language.gettext("Most of those who voted want this, but it needs more shares.")
+        return StatusText("too-few", text, ("see-count",), (no_change, *final))
+    if result.idle:
+        text = language.gettext("Most of those who voted want this, but too few of us overall.")
+        return StatusText("too-few", text, ("see-count",), (no_change, *final))
+    if result.returned:
+        text = language.gettext("We decided this, but it is not in force: too few of our communes agreed.")
+        return StatusText("returned", text, ("read-why",), final)
+    if result.waits:
+        text = language.gettext("This is decided here, and comes into force once enough of our communes agree.")
+        return StatusText("endorses", text, ("answer",), final)
+    if result.ended is not None:
+        # Terminals get this reason in English, whatever their language.
+        reason = language.gettext(result.ended)
+        text = language.gettext("What was decided here no longer applies: %(why)s.", why=reason)
+        return StatusText("ended", text, ("see-count",))
+    if result.given:
+        notes = [
+            *pledges.describe_pledge_details(result.given, result.voted, result.people, language),
+            *pledges.describe_departed_pledges(result, language),
+        ]
+        return StatusText("given", pledges.describe_pledge_result(result.given, language), ("see-count",), tuple(notes))
+    if result.marks:
+        return StatusText("elected", describe_medians(result.marks, language), ("see-count",), final)
+    if result.elected:
+        return StatusText(
+            "elected", _describe_elected(result, language), ("see-count",), (*describe_lot(result, language), *final)
+        )
+    if result.adopted:
+        return StatusText("adopted", _describe_figures(result, language, adopted=True), ("see-count",), final)
+    return StatusText(
+        "rejected", _describe_figures(result, language, adopted=False), ("see-count",), (no_change, *final)
+    )
+
+
+def is_unconfirmed_lot(result: ResultLine) -> bool:
+    """Return whether the door has refused a lot, whose winners a motion can still appoint."""
+    return result.drawn and result.lapsed in (lapse_reasons.TOO_FEW_ASKED, lapse_reasons.NOT_BY_LOT)
+
+
+_LAPSE_ADVICE: Final = {
+    lapse_reasons.TOO_FEW_ASKED: gettext_noop("A vote has to ask more than half of us. A new vote asks everyone."),
+    lapse_reasons.TOO_FEW_AGREED: gettext_noop("If you still want this, ask again, so that more of us can answer."),
+    lapse_reasons.NO_WINNER_BACKED: gettext_noop("We can vote again, or agree on someone for the role."),
+}
+
+
+def _describe_lapse(result: ResultLine, language: Language) -> StatusText:
+    if is_unconfirmed_lot(result):
+        text = language.gettext(
+            "Drawn by lot: %(people)s. This lot alone gives no one the role.",
+            people=language.format_list(result.elected),
+        )
+        reason = (
+            language.gettext("A lot can only fill a vacant role without special rights.")
+            if result.lapsed == lapse_reasons.NOT_BY_LOT
+            else language.gettext("A lot only fills a role if it is drawn among more than half of us.")
+        )
+        return StatusText("without-effect", text, (), (reason,))
+    text = language.gettext("This vote has no effect: %(why)s.", why=describe_failure(result.lapsed, language))
+    if result.dropped and result.lapsed == lapse_reasons.NO_WINNER_BACKED:
+        text = language.gettext("No one is elected.")
+    advice = _LAPSE_ADVICE.get(result.lapsed or "")
+    return StatusText("without-effect", text, ("vote-anew",), () if advice is None else (language.gettext(advice),))
+
+
+def describe_other_minimum(result: ResultLine, language: Language) -> str:
+    """Say why a ballot has no result although there were enough votes."""
+    if result.shares and result.shares.voted < result.shares.needed:
+        return language.gettext(
+            "Those who voted hold %(voted)s of %(all)s shares, but at least %(needed)s were needed. Nothing was decided.",
+            voted=language.number(result.shares.voted),
+            all=language.number(result.shares.all),
+            needed=language.number(result.shares.needed),
+        )
+    return language.gettext(
+        "Fewer than three people cast these votes, so they would not have stayed secret. Nothing was decided."
+    )
+
+
+def _describe_elected(result: ResultLine, language: Language) -> str:
+    names = language.format_list(result.elected)
+    if result.drawn:
+        text = language.ngettext(
+            "Chosen by lot: %(people)s.", "Chosen by lot: %(people)s.", len(result.elected), people=names
+        )
+    elif not result.persons:
+        text = language.gettext("Chosen: %(options)s.", options=names)
+    else:
+        text = language.ngettext("%(people)s is elected.", "%(people)s are elected.", len(result.elected), people=names)
+    return f"{text} {describe_departed_winners(result.departed, language)}" if result.departed else text
+
+
+def describe_lot(result: ResultLine, language: Language) -> tuple[str, ...]:
+    """Return a sentence saying that a tie was decided by lot, or an empty tuple if there was no tie."""
+    if not result.tied:
+        return ()
+    return (
+        language.gettext("%(options)s were tied, so it was decided by lot.", options=join_names(result.tied, language)),
+    )
+
+
+def _describe_figures(result: ResultLine, language: Language, adopted: bool) -> str:
+    """Describe the result of a yes/no ballot, such as `Approved, 7 to 2.`
+
+    adopted: whether the proposal was approved.
+    """
+    answers = result.answers
+    yes, no = answers.get("yes", answers.get("agree")), answers.get("no", answers.get("disagree"))
+    if result.against:
+        classes = language.format_list(result.against)
+        return language.gettext(
+            "Not approved: there is a majority overall, but not among: %(classes)s.", classes=classes
+        )
+    if yes is None or no is None:
+        return language.gettext("Nothing was chosen.")
+    if adopted:
+        return language.gettext("Approved, %(yes)s to %(no)s.", yes=yes, no=no)
+    if result.lacks_heads:
+        return language.gettext("Not approved: there is a majority of the shares, but not of the members.")
+    blocks = answers.get("block", "0")
+    if blocks != "0":
+        return language.gettext(
+            "Not approved: %(yes)s for, %(no)s against, and %(blocks)s who cannot live with it.",
+            yes=yes,
+            no=no,
+            blocks=blocks,
+        )
+    return language.gettext("Not approved: %(yes)s for, %(no)s against.", yes=yes, no=no)
+
+
+def describe_withdrawn(language: Language) -> StatusText:
+    text = language.gettext("This vote was cancelled, so it has no result.")
+    return StatusText("withdrawn", text, ("vote-anew",))

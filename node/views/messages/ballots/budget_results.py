@@ -1,0 +1,81 @@
+"""Explain the result of a vote that shares out money: who wanted what, how much was missing, and how much is left."""
+
+from collections.abc import Mapping, Sequence
+from fractions import Fraction
+from math import ceil
+from typing import Any
+
+from node.formats.i18n.languages import Language
+from node.views.schemas.ballots import QuestionAnswer
+
+
+def describe_wishes(
+    question: QuestionAnswer, result: Mapping[str, Any], choices: Sequence[Any], language: Language
+) -> dict[str, str]:
+    """Map each option of a budget vote to a phrase: how many voters wanted it, and how much money was missing.
+
+    choices: the votes that were counted.
+    """
+    funds = {round["project"]: Fraction(round["funds"]) for round in result["rounds"] if "funds" in round}
+    if _spends_the_rest(question):
+        funds = dict.fromkeys(funds, Fraction(get_money_left(question, result)))
+    phrases = {}
+    for index, name in enumerate(question.options):
+        count = sum(1 for choice in choices for option, points in choice if option == index and points)
+        phrases[name] = language.ngettext("%(number)s wants it", "%(number)s want it", count, number=count)
+        if not count:
+            phrases[name] = language.gettext("no one wants it")
+        elif index not in result["elected"] and index in funds:
+            missing = ceil(question.settings["costs"][index] - funds[index])
+            phrases[name] = language.gettext(
+                "%(wishes)s, %(missing)s missing", wishes=phrases[name], missing=language.number(missing)
+            )
+    return phrases
+
+
+def _spends_the_rest(question: QuestionAnswer) -> bool:
+    """Return whether a budget vote's rule pays for every wanted option that the remaining money covers."""
+    return "-utilitarian/" in question.rule
+
+
+def describe_completion(question: QuestionAnswer, result: Mapping[str, Any], language: Language) -> list[str]:
+    """Explain how a budget vote spent the money that equal shares would have left. Empty if it did not."""
+    sentences, rounds = [], result["rounds"]
+    if any("by" in round for round in rounds):
+        sentences.append(
+            language.gettext("That would have left money unspent, so everyone’s share was raised by the same amount.")
+        )
+    if added := [question.options[round["project"]] for round in rounds if "left" in round and "value" in round]:
+        text = language.gettext(
+            "Also paid for, from the money that was left: %(options)s.", options=language.format_list(added)
+        )
+        sentences.append(text)
+    return sentences
+
+
+def describe_shares(question: QuestionAnswer, voted: int, language: Language) -> str:
+    """Explain that each voter in a vote about a budget had an equal share of the money, and how large that share was.
+
+    voted: how many people voted.
+    """
+    share = Fraction(question.settings["budget"], max(voted, 1))
+    return language.gettext(
+        "Each of the %(voted)s who voted had an equal share of the money: %(share)s. Something is paid for if those who want it have enough left between them.",
+        voted=voted,
+        share=language.number(int(share)),
+    )
+
+
+def get_money_left(question: QuestionAnswer, result: Mapping[str, Any]) -> int:
+    """Return how much money is left after a vote that shared out a budget."""
+    return int(question.settings["budget"] - sum(question.settings["costs"][index] for index in result["elected"]))
+
+
+def list_affordable_options(question: QuestionAnswer, result: Mapping[str, Any]) -> list[tuple[str, int]]:
+    """List `(name, cost)` for the options that a budget vote did not fund, but that the money left would cover."""
+    left, costs = get_money_left(question, result), question.settings["costs"]
+    return [
+        (name, costs[index])
+        for index, name in enumerate(question.options)
+        if index not in result["elected"] and costs[index] <= left
+    ]

@@ -1,0 +1,143 @@
+"""Tell a voter what has become of her last answer, and what counts instead."""
+
+from collections.abc import Iterator
+from typing import Any, Final, NamedTuple
+
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages.ballots.ballot_ends import describe_early_end
+from node.views.messages.ballots.vote_counts import format_choice
+from node.views.messages.federation.seat_status import translate_choice
+from node.views.messages.reader_context import Reader, StatusText
+from node.views.schemas.ballots import BallotAnswer, QuestionAnswer
+from node.views.schemas.fates import LastAnswer
+from protocol.tellers.question_fields import BallotQuestion
+
+_SENTENCES: Final = {
+    "sent": (gettext_noop("Your “%(answer)s” is on its way."), gettext_noop("Your answer is on its way.")),
+    "confirmed": (gettext_noop("Your “%(answer)s” was received."), gettext_noop("Your answer was received.")),
+    "counted": (gettext_noop("Your “%(answer)s” was counted."), gettext_noop("Your answer was counted.")),
+    "late": (gettext_noop("Your “%(answer)s” was not counted."), gettext_noop("Your answer was not counted.")),
+    "omitted": (gettext_noop("Your “%(answer)s” was received, but not counted."), gettext_noop("Your answer was received, but not counted.")),
+    "void": (gettext_noop("Your “%(answer)s” does not count: %(why)s."), gettext_noop("Your answer does not count: %(why)s.")),
+    "stands": (gettext_noop("Your “%(answer)s” stands."), gettext_noop("Your answer with the latest date stands.")),
+    "outranked": (gettext_noop("Your “%(answer)s” does not count."), gettext_noop("Your other answer does not count.")),
+    "meanwhile": (gettext_noop("For now, “%(answer)s” counts."), gettext_noop("The answer that counts may not be your last.")),
+    "instead": (gettext_noop("“%(answer)s” counts instead."), gettext_noop("Another answer of yours counts instead.")),
+    "proxy": (gettext_noop("%(name)s voted “%(answer)s” for you."), gettext_noop("%(name)s voted for you.")),
+}  # fmt: skip
+"""Each sentence for an open vote, and for a sealed one."""
+_VOID_REASONS: Final = {
+    "device": gettext_noop("its device was removed"),
+    "term": gettext_noop("your term ended"),
+    "left": gettext_noop("you left"),
+    "owner": gettext_noop("that member voted in person"),
+    "proxy": gettext_noop("you do not hold that proxy, or you hold too many"),
+}
+
+
+class FateSetting(NamedTuple):
+    """What the sentences need to know about a ballot. deadline: in ms. tellers: their number."""
+
+    question: QuestionAnswer | BallotQuestion
+    deadline: int
+    tellers: int
+    is_extended: bool
+    is_over: bool = False
+    is_counted: bool = False
+    all_answered: bool = False
+
+    @classmethod
+    def of(cls, ballot: BallotAnswer) -> "FateSetting":
+        """Return the setting of a ballot as the API describes it."""
+        return cls(
+            ballot.question,
+            ballot.end,
+            len(ballot.tellers),
+            is_extended=ballot.missed is not None,
+            is_over=not ballot.takes_votes,
+            all_answered=ballot.all_answered,
+            is_counted=ballot.state == "certified",
+        )
+
+    def format_answer(self, choice: Any, language: Language) -> str:
+        """Return a choice as the form labels it."""
+        return format_choice(self.question, choice, language)
+
+
+def describe_fate(last: LastAnswer, ballot: BallotAnswer | FateSetting, reader: Reader) -> StatusText:
+    """Return a voter's line. Its name is the fate, and its action `vote-again`, `change-vote`, `see-count` or none."""
+    setting = FateSetting.of(ballot) if isinstance(ballot, BallotAnswer) else ballot
+    actions = ("vote-again",) if last.asked else ("change-vote",) if last.can_change else ()
+    words = " ".join(list_fate_sentences(last, setting, reader))
+    return StatusText(last.fate, words, ("see-count",) if last.fate == "omitted" else actions)
+
+
+def list_fate_sentences(last: LastAnswer, setting: FateSetting, reader: Reader) -> Iterator[str]:
+    """Yield the sentences of a voter's line, the most important one first."""
+    language, fate = reader.language, last.fate
+
+    def word(key: str, choice: Any, **values: str) -> str:
+        if choice is None:
+            return language.gettext(_SENTENCES[key][1], **values)
+        return language.gettext(_SENTENCES[key][0], answer=setting.format_answer(choice, language), **values)
+
+    if fate == "lapsed":
+        yield language.gettext("This vote ended without a count.")
+    elif last.standing == last.operation:
+        yield word("proxy", last.choice, name=last.proxy) if last.proxy else word(fate, last.choice)
+    elif fate == "crossed" and last.can_change and not last.asked:
+        yield word("stands", last.standing_choice)
+        yield word("outranked", last.choice)
+    elif fate == "crossed":
+        yield language.gettext("You also answered on another device.")
+        if last.asked or last.choice is None:
+            yield word("meanwhile", last.standing_choice)
+        else:
+            yield word("counted" if setting.is_counted else "stands", last.standing_choice)
+            yield word("outranked", last.choice)
+    elif last.instruction is not None:
+        decided = translate_choice(last.instruction, language)
+        yield language.gettext(
+            "%(council)s decided “%(answer)s”. That counts instead.", council=last.council, answer=decided
+        )
+    else:
+        if fate == "instructed":
+            yield word("void", last.choice, why=language.gettext("%(council)s has ruled it out", council=last.council))
+        else:
+            yield word(fate, last.choice, **({"why": language.gettext(_VOID_REASONS[last.why])} if last.why else {}))
+        if fate == "late":
+            yield language.ngettext(
+                "The counting computer did not confirm it in time.",
+                "The counting computers did not confirm it in time.",
+                setting.tellers,
+            )
+        is_hers = last.why not in ("owner", "proxy")
+        if last.proxy and is_hers:
+            yield word("proxy", last.standing_choice, name=last.proxy)
+            yield language.gettext("That counts instead.")
+        elif last.standing and (is_hers or last.standing_choice is not None):
+            yield word("instead", last.standing_choice)
+    yield from _list_next_steps(last, setting, reader)
+
+
+def _list_next_steps(last: LastAnswer, setting: FateSetting, reader: Reader) -> Iterator[str]:
+    """Say what her answer still waits for, and whether she can change it."""
+    language, deadline = reader.language, setting.deadline
+    if last.fate == "sent" or (last.standing and not (last.received or last.asked or setting.is_counted)):
+        yield language.ngettext(
+            "Waiting for the counting computer.", "Waiting for the counting computers.", setting.tellers
+        )
+        if setting.is_extended and not setting.is_over:
+            yield language.ngettext(
+                "It may not count unless that computer is on before %(hour)s %(day)s.",
+                "It may not count unless they are on before %(hour)s %(day)s.",
+                setting.tellers,
+                day=language.day(deadline, reader.now),
+                hour=language.hour(deadline),
+            )
+    if setting.all_answered:
+        yield describe_early_end(language)
+    elif last.fate == "confirmed" and last.can_change:
+        yield language.gettext("You can change it %(until)s.", until=language.until(deadline, reader.now))
+    elif (last.fate == "crossed" or last.why == "device") and not (last.can_change or setting.is_over):
+        yield language.gettext("You cannot vote again: your answer was changed too often.")

@@ -1,0 +1,83 @@
+"""Read the current text of a comment, which its author may have edited, and its earlier texts."""
+
+from typing import NamedTuple
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.ballots.paper_votes import is_paper_vote_comment
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.members.contact_details import parse_contact_details
+from node.views.messages.members.leaving_comments import GOODBYE_SIGN
+from node.views.messages.motions.objections import OBJECTION_SIGN, parse_objection
+from protocol.council.council import Council
+from protocol.council.discussion.annotations import Annotation
+
+
+class CommentVersion(NamedTuple):
+    """The current text of a comment, or one that it had before an edit.
+
+    time: when the text was written, in ms.
+    text: None if the text is not on this node.
+    """
+
+    time: int
+    text: str | None
+
+
+def list_edits(council: Council, comment: bytes) -> list[Annotation]:
+    """Return the edits of a comment, in the order of the log. The last one has its present text.
+
+    Erased edits are left out, and all of them if the comment itself was erased.
+    """
+    edits = council.beside.edits(comment)
+    if not edits or council.talk.remarks[comment].text in council.erased(comment):
+        return []
+    return [edit for edit in edits if getattr(edit.body, "text", None) not in council.erased(edit.id)]
+
+
+def comment_text(service: CouncilSource, council: Council, comment: bytes) -> str | None:
+    """Return what a comment says now. None if it was erased, or if the text is not here."""
+    edits = list_edits(council, comment)
+    original = attachment_text(service, council, comment, council.talk.remarks[comment].text)
+    return original if not edits or original is None else _read_edit(service, council, edits[-1], original)
+
+
+def list_earlier_texts(service: CouncilSource, council: Council, comment: bytes) -> list[CommentVersion]:
+    """Return what a comment said before it was edited, the latest text first. Empty if it was not edited."""
+    edits, remark = list_edits(council, comment), council.talk.remarks[comment]
+    original = attachment_text(service, council, comment, remark.text)
+    texts = [CommentVersion(remark.time, original)]
+    texts += [CommentVersion(edit.time, _read_edit(service, council, edit, original)) for edit in edits]
+    return texts[-2::-1]
+
+
+def is_editable(original: str | None) -> bool:
+    """Return whether a comment can be edited, given its original text.
+
+    Contact details, farewell messages and notes about paper votes are stored as comments too, but cannot be edited this
+    way.
+    """
+    text = (original or "").strip()
+    return (
+        bool(text)
+        and parse_contact_details(text) is None
+        and not text.startswith(GOODBYE_SIGN)
+        and not is_paper_vote_comment(text)
+    )
+
+
+def _read_edit(service: CouncilSource, council: Council, edit: Annotation, original: str | None) -> str | None:
+    """Return the new text that an edit gives a comment. None if the text was erased or has not arrived.
+
+    An edit cannot turn an objection into an ordinary comment or the reverse, because members have already responded to
+    the original.
+
+    original: the text of the comment before any edit.
+    """
+    if original is not None and not is_editable(original):
+        return original
+    text = attachment_text(service, council, edit.id, getattr(edit.body, "text", None))
+    if text is None:
+        return None
+    while (objection := parse_objection(text)) is not None:
+        text = objection
+    return text if parse_objection(original) is None else f"{OBJECTION_SIGN} {text}".strip()

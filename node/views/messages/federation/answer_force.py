@@ -1,0 +1,79 @@
+"""Tell a member, before she answers a question from above, whether her answer binds anyone, and whom."""
+
+from typing import Final, Literal, NamedTuple
+
+from node.formats.i18n.languages import Language, gettext_noop
+
+ForceKind = Literal[
+    "instruction",
+    "no delegate",
+    "change",
+    "approval",
+    "approval or vote",
+    "delegates",
+    "tier instruction",
+    "tier veto",
+    "early",
+    "advice",
+    "none",
+]
+
+
+class AnswerForce(NamedTuple):
+    """What answers to an open ballot above can do.
+
+    council: the name of the council in which they take effect.
+    origin: the name of the council that holds the ballot.
+    needed: how many members have to give the same answer.
+    delegate: the name of the delegate who otherwise decides, for the kind `instruction`.
+    """
+
+    kind: ForceKind
+    council: str
+    origin: str
+    needed: int
+    delegate: str | None = None
+
+
+_SENTENCES: Final[dict[ForceKind, str]] = {
+    "instruction": gettext_noop(
+        "Our answers are advice for %(name)s, unless %(needed)s of us give exactly the same one in time: then that is our vote in %(council)s."
+    ),
+    "no delegate": gettext_noop(
+        "We only have a vote in %(council)s if %(needed)s of us give exactly the same answer in time."
+    ),
+    "change": gettext_noop(
+        "We have decided how to vote in %(council)s, and that only changes if %(needed)s of us give exactly the same new answer in time."
+    ),
+    "approval": gettext_noop(
+        "If %(needed)s of us give the same answer in time, that is our answer to %(council)s, and our delegate has no say."
+    ),
+    "approval or vote": gettext_noop(
+        "If %(needed)s of us give the same answer in time, or our own vote ends in a yes, that is our answer to %(council)s, and our delegate has no say."
+    ),
+    "delegates": gettext_noop(
+        "If more than half of the delegates in %(council)s give the same answer, it is their vote in %(origin)s, and otherwise their delegate there decides."
+    ),
+    "tier instruction": gettext_noop(
+        "If %(needed)s of us give the same answer while %(council)s is voting on it, that binds our delegate in %(council)s."
+    ),
+    "tier veto": gettext_noop(
+        "No delegate in %(council)s has offered this answer, so if %(needed)s of us repeat it, that only stops our delegate from supporting the others."
+    ),
+    "early": gettext_noop(
+        "For now, our answers are advice for our delegate in %(council)s, but if %(needed)s of us give the same one and it is not followed, we can insist on it."
+    ),
+    "advice": gettext_noop("Our answers are advice for our delegate in %(council)s, and bind no one."),
+    "none": gettext_noop("Our answers cannot decide anything in %(council)s, because there are too few of us."),
+}
+
+
+def describe_answer_force(force: AnswerForce, language: Language) -> str:
+    """Return one sentence, such as `Our answers are advice for our delegate in Valley, and bind no one.`"""
+    return language.gettext(
+        _SENTENCES[force.kind],
+        council=force.council,
+        origin=force.origin,
+        needed=language.number(force.needed),
+        name=force.delegate,
+    )

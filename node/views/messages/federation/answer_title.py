@@ -1,0 +1,63 @@
+"""Recognise a council's ballot on a question from above by its terms and its title, as answer_votes.js does."""
+
+from typing import Final
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.discussion.attachments import attachment_text
+from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.ballots import OpenBallot
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+from protocol.tellers.ballot_question import check_choice
+from protocol.tellers.question_fields import BallotQuestion
+
+ANSWER_TITLE: Final = "Do we say yes to the common council's question?"
+"""The signed title. It is the same in all languages, so that a phone can tell that it asks nothing else."""
+TIER_TITLE: Final = "Do we give this answer to the common council's question?"
+"""The same for a middle tier's ballot on one answer to an ordinary vote (tier_answers.js)."""
+TIER_RULE: Final = "majority-absolute/1"
+"""Under this rule, two answers cannot both win, and no one has to vote again when another is proposed."""
+_MARGIN_MS: Final = 36 * 3_600_000
+"""The time left for counting and delivering the answer, in which a teller may sleep for a night (answer_votes.js)."""
+
+
+def compute_answer_deadline(above: Ballot) -> int:
+    """Return when a council's ballot on its answer to `above` ends, in ms."""
+    return above.body.deadline - _MARGIN_MS
+
+
+def find_answered_question(service: CouncilSource, ballot: Ballot) -> Ballot | None:
+    """Return the endorsement to which a simple majority of visible votes in `ballot` would say yes, if it is here.
+
+    Return None for any other terms, under which a no might help a minority to win.
+    """
+    body, effect = ballot.body, read_effect(ballot.body.effect)
+    if not isinstance(effect, Instruct) or effect.split != [(1, 1, "yes")] or effect.allowed:
+        return None
+    question, parent = BallotQuestion("majority-simple/1"), service.councils.get(effect.parent)
+    plain = OpenBallot(body.epoch, question, body.title, body.deadline, body.text, effect=body.effect)
+    above = None if parent is None or body != plain else parent.box.ballots.get(effect.ballot)
+    return above if above is not None and above.endorsing else None
+
+
+def read_tier_instruction(service: CouncilSource, council: Council, ballot: Ballot) -> Instruct | None:
+    """Return the effect of a middle tier's ballot on one answer to an ordinary vote. None for other terms or words."""
+    body = ballot.body
+    effect = read_effect(body.effect) if body.question.rule == TIER_RULE and ballot.asks_councils else None
+    if not isinstance(effect, Instruct) or [part[:2] for part in effect.split] != [(1, 1)] or effect.allowed:
+        return None
+    parent, deadline = service.councils.get(effect.parent), body.deadline
+    if parent is not None and (above := parent.box.ballots.get(effect.ballot)) is not None:
+        if above.endorsing or check_choice(above.body.question, effect.split[0][2]) is not None:
+            return None
+        deadline = compute_answer_deadline(above)
+    plain = OpenBallot(body.epoch, BallotQuestion(TIER_RULE), body.title, deadline, effect=body.effect)
+    return effect if body == plain and has_standard_words(service, council, ballot, TIER_TITLE) else None
+
+
+def has_standard_words(service: CouncilSource, council: Council, ballot: Ballot, title: str = ANSWER_TITLE) -> bool:
+    """Return whether a ballot has this title, and no text, file or reason."""
+    body, envelope = ballot.body, service.find_envelope(council.id, ballot.id)
+    has_more = envelope is None or len(envelope.operation.contents) > 1 or (body.effect or {}).get("why")
+    return not has_more and attachment_text(service, council, ballot.id, body.title) == title

@@ -1,0 +1,56 @@
+"""Say what the members of a council advised their delegate, and how the delegate voted."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.formats.i18n.languages import Language, gettext_noop
+from node.formats.parsing.elections import is_election, read_ticks
+from node.views.messages.ballots.vote_counts import format_choice
+from node.views.schemas.answer_totals import AnswerTotals
+from protocol.tellers.question_fields import BallotQuestion
+
+MEASURE_LABELS: Final = {
+    "answers": gettext_noop("How many chose each"),
+    "first places": gettext_noop("How many put each first"),
+    "points": gettext_noop("The points for each"),
+    "median": gettext_noop("The middle rating for each"),
+}
+VOTED_FIRST: Final = gettext_noop("%(name)s voted before our answers, and has not changed it.")
+
+
+def describe_totals(totals: AnswerTotals, question: BallotQuestion, language: Language) -> str:
+    """Return `AnswerTotals.summary`, such as `7 of us answered. We chose Battery. Cleo voted for Van.`"""
+    return " ".join(_list_sentences(totals, question, language)) if totals.answered and not totals.bound else ""
+
+
+def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: Language) -> Iterator[str]:
+    number = totals.answered
+    if totals.of_delegates:
+        yield language.ngettext(
+            "One of our delegates answered.", "%(number)s of our delegates answered.", number, number=number
+        )
+    else:
+        yield language.ngettext("One of us answered.", "%(number)s of us answered.", number, number=number)
+    if totals.choice is not None:
+        yield language.gettext("We chose %(what)s.", what=format_choice(question, totals.choice, language))
+    if totals.tied or totals.choice is None:
+        yield language.gettext("There was a tie.")
+    if totals.delegate is None:
+        return
+    ticks = read_ticks(totals.voted, len(question.options)) if is_election(question) else totals.voted
+    is_for = question.options and totals.measure == "answers" and ticks
+    message = gettext_noop("%(name)s voted for %(what)s.") if is_for else gettext_noop("%(name)s voted: %(what)s.")
+    yield language.gettext(message, name=totals.delegate, what=format_choice(question, totals.voted, language))
+    if totals.unchanged:
+        yield language.gettext(VOTED_FIRST, name=totals.delegate)
+    elif totals.later and totals.voted != totals.choice:
+        yield language.ngettext(
+            "One answer was given or changed after that vote.",
+            "%(number)s answers were given or changed after that vote.",
+            totals.later,
+            number=totals.later,
+        )
+        if totals.earlier not in (None, totals.choice):
+            yield language.gettext(
+                "Until then, we had chosen %(what)s.", what=format_choice(question, totals.earlier, language)
+            )

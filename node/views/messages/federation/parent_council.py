@@ -1,0 +1,87 @@
+"""Sentences about a parent council: who represents this council there, and how this council votes there."""
+
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages.federation.seat_status import translate_choice
+from node.views.messages.reader_context import Reader
+from node.views.schemas.answer_totals import AnswerTotals
+from node.views.schemas.ballots import SeatVote
+from node.views.schemas.mandates import MandateAnswer
+
+
+def describe_delegate(answer: MandateAnswer, person: str, reader: Reader) -> str:
+    """Return a sentence on who represents this council in a parent council, such as `Ana represents us.`
+
+    person: the reader's `did:key`.
+    """
+    language = reader.language
+    if answer.state != "running" or answer.void or not answer.delegates:
+        return language.gettext("No one represents us in %(council)s.", council=answer.parent_name)
+    if answer.delegates[0].person == person:
+        return language.gettext("You represent us.")
+    return language.gettext("%(name)s represents us.", name=answer.delegates[0].name)
+
+
+def describe_seat_vote(
+    answer: SeatVote,
+    language: Language,
+    *,
+    runs: bool = False,
+    unseen: bool = False,
+    totals: AnswerTotals | None = None,
+) -> str:
+    """Describe how a council decided to vote in its parent council, how its delegate voted, and which vote counts.
+
+    runs: whether the parent's ballot is still open.
+    unseen: whether the votes in that ballot are hidden until it ends.
+    totals: the members' answers, which the page shows too. What their summary says is left out.
+    """
+    if runs and unseen:
+        return _describe_hidden_vote(answer, language)
+    sentences = []
+    if answer.told is not None:
+        template = (
+            gettext_noop("We let our delegate choose from these: %(what)s.")
+            if answer.discretion
+            else gettext_noop("We answered: %(what)s.")
+        )
+        sentences.append(language.gettext(template, what=translate_choice(answer.told, language)))
+    elif answer.later is None:
+        sentences.append(
+            language.gettext("No answer of ours is binding.")
+            if totals
+            else language.gettext("We have given no answer.")
+        )
+        if runs and answer.delegate is None:
+            sentences.append(
+                language.gettext("No one can vote for us there. Unless we answer here, our vote will be missing.")
+            )
+    if answer.later is not None:
+        template = (
+            gettext_noop("We answered: %(what)s. That did not reach the vote in time.")
+            if answer.late
+            else gettext_noop("We have answered: %(what)s. Our answer is on its way there.")
+        )
+        sentences.append(language.gettext(template, what=translate_choice(answer.later, language)))
+    if answer.said is not None and answer.delegate is not None and not (totals and totals.delegate):
+        sentences.append(
+            language.gettext(
+                "%(name)s voted: %(what)s.", name=answer.delegate, what=translate_choice(answer.said, language)
+            )
+        )
+    if answer.verdict == "differs":
+        sentences.append(language.gettext("That has no effect: our answer here is our vote."))
+    return " ".join(sentences)
+
+
+def _describe_hidden_vote(answer: SeatVote, language: Language) -> str:
+    """Tell members who votes for their council in a parent council's hidden ballot, and whether that person has voted.
+
+    Such a ballot hides the votes until it ends, so the council cannot instruct its delegate, who decides alone.
+    """
+    if answer.delegate is None:
+        return language.gettext("No one can vote for us there, and we cannot answer here, so our vote will be missing.")
+    text = language.gettext(
+        "Votes there are hidden until the end, so we cannot answer here: %(name)s decides alone.", name=answer.delegate
+    )
+    voted = language.gettext("%(name)s has voted.", name=answer.delegate)
+    return text if answer.said is None else f"{text} {voted}"

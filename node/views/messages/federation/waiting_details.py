@@ -1,0 +1,145 @@
+"""Tell the members of the councils below what follows if they endorse a waiting effect."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.visitor_view import ANY_READER, VisitorView
+from node.formats.i18n.languages import Language, gettext_noop
+from node.formats.parsing.effect_sheet import EffectSheet, format_sheet
+from node.views.messages.federation.majorities import describe_applicant_share
+from node.views.messages.federation.referrals import find_referral
+from node.views.messages.federation.relay_notes import COPY_NOTE
+from node.views.messages.federation.sheet_formats import SheetFormats
+from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet, fill_in, find_asked_effect
+from node.views.messages.motions.effect_formats import read_charter
+from node.views.messages.motions.effect_lines import list_row_lines
+from node.views.messages.motions.effect_sentences import EffectWording
+from node.views.messages.motions.effect_wording import word_effect
+from node.views.messages.motions.frozen_wording import SHEET_TEXTS, SHEET_TITLES, get_variant, list_sheet_lines
+from node.views.messages.motions.rule_changes import list_new_behaviours
+from node.views.messages.people import PeopleNames, find_name_at_home
+from node.views.messages.tellers.tellers import describe_handover
+from protocol.council.charter import Charter
+from protocol.council.council import Council
+from protocol.council.operations.kinds import CharterChange, TellersChange
+from protocol.council.operations.seats import Believe, Mandated, SeatChild
+from protocol.council.voting.ballot import Ballot
+
+_CONSEQUENCES: Final = {
+    "admit": gettext_noop("%(name)s votes there like a delegate, but no commune can instruct or recall them."),
+    "charter": gettext_noop("These rules change. In them, “we” and “us” mean %(council)s."),
+    "tellers": gettext_noop("The counting computers count the votes of %(council)s and the answers of its communes, and sign its decisions."),
+    "erase": gettext_noop("%(council)s approved this text. What is deleted cannot be read again."),
+    "seat": gettext_noop("%(name)s gets a vote in %(council)s, and is asked about its decisions like the other communes."),
+    "join": gettext_noop("%(council)s asks to join %(parent)s. What is decided there can then apply to its communes too."),
+    "mandate": gettext_noop("%(name)s votes for %(council)s in %(parent)s, in place of any earlier delegate."),
+    "hand-up": gettext_noop("What %(parent)s decides on this subject applies to %(council)s, including its earlier decisions."),
+    "take-back": gettext_noop("What %(parent)s decides on this subject no longer applies to %(council)s."),
+}  # fmt: skip
+"""A variant of a waiting effect -> what it means for the communes, beyond its rows."""
+
+
+def word_asked_effect(asked: AskedEffect, language: Language) -> EffectWording:
+    """Return the title and rows of a waiting effect, for readers in the member councils."""
+    if asked.source is None:
+        return SheetFormats(asked.sheet, language).word(asked.sheet.council)
+    service, council, id = asked.source
+    return word_effect(service, council, PeopleNames(service, council), asked.sheet.effect, id, elsewhere=True)
+
+
+def describe_asked_effect(asked: AskedEffect, language: Language, *, is_frozen: bool = False) -> str:
+    """Describe what a waiting effect does, in one paragraph for each note or row.
+
+    is_frozen: whether programs read it, as they do whatever is in the terminal's language.
+    """
+    sheet, variant = asked.sheet, get_variant(asked.sheet.effect.data())
+    lines = [language.gettext("What the delegates proposed:")]
+    if (is_frozen or language.is_precise) and variant != "charter":
+        lines.append(fill_in((_CONSEQUENCES | SHEET_TEXTS)[variant], sheet, language))
+        lines += [*list_sheet_lines(sheet, language), *_list_warnings(sheet, language)]
+    else:
+        lines += [fill_in(_CONSEQUENCES[variant], sheet, language)] if variant in _CONSEQUENCES else []
+        lines += [*_list_warnings(sheet, language), *list_row_lines(word_asked_effect(asked, language).rows, language)]
+    lines += _list_local_notes(asked)
+    lines += [language.gettext(COPY_NOTE)] if asked.is_copy else []
+    return "\n\n".join(" ".join(line.split()) for line in lines)
+
+
+def list_asked_notes(asked: AskedEffect, language: Language) -> list[str]:
+    """List what `describe_asked_effect` says apart from the rows."""
+    consequence = _CONSEQUENCES.get(get_variant(asked.sheet.effect.data()))
+    return [
+        *([fill_in(consequence, asked.sheet, language)] if consequence else []),
+        *_list_warnings(asked.sheet, language),
+        *_list_local_notes(asked),
+        *([language.gettext(COPY_NOTE)] if asked.is_copy else []),
+    ]
+
+
+def _list_local_notes(asked: AskedEffect) -> Iterator[str]:
+    """Yield what only this node's logs show. None of it goes into a ballot."""
+    if asked.source is None:
+        return
+    service, council, _ = asked.source
+    match asked.sheet.effect:
+        case SeatChild(application):
+            yield from describe_applicant_share(council, PeopleNames(service, council), application)
+        case Mandated(delegates=delegates) if not isinstance(service, VisitorView):
+            # Pages have the name in the title. A terminal's title may be signed and passed on to other communes.
+            for one, role in zip(delegates, asked.sheet.names, strict=True):
+                names = (PeopleNames(service, home).find_member_name(one.person) for home in service.councils.values())
+                if (name := next(filter(None, names), role)) != role:
+                    yield f"{role}: {name}"
+        case Mandated(delegates=[first, *_]):
+            known = PeopleNames(service, council)
+            if not (known.find_member_name(first.person) or find_name_at_home(service, first.person)):
+                yield known.language.gettext(
+                    "We cannot see this person’s name: only their own commune knows it. Our delegate can ask."
+                )
+
+
+def _list_warnings(sheet: EffectSheet, language: Language) -> Iterator[str]:
+    match sheet.effect:
+        case CharterChange(charter):
+            if (old := read_charter(sheet.before)) and (new := read_charter(charter)):
+                yield from _list_charter_notes(old, new, language)
+        case TellersChange(profile):
+            yield from describe_handover(str((sheet.before or {}).get("tellers")), profile, language)
+        case Believe():
+            wait = gettext_noop(
+                "Even if all other communes agree, this takes the full time for answers, usually a week. That lets %(name)s object if an impostor is using its name."
+            )
+            yield fill_in(wait, sheet, language)
+
+
+def _list_charter_notes(old: Charter, new: Charter, language: Language) -> Iterator[str]:
+    """Yield what the member councils lose, and what a newer version of the rules changes."""
+    if new.endorsement is None:
+        yield language.gettext("The communes lose the last word: the delegates decide everything without asking them.")
+    elif old.behaviour.delegates_only_propose and not new.behaviour.delegates_only_propose:
+        yield language.gettext(
+            "The communes are asked only about texts and rules. The delegates decide everything else, including which communes belong."
+        )
+    yield from map(language.gettext, list_new_behaviours(old.rules, new.rules))
+
+
+def word_question(
+    service: CouncilService, council: Council, subject: bytes, ballot: Ballot | None
+) -> tuple[str, str] | None:
+    """Return the title of a waiting effect and the text for a teller's ballot about it. None if `subject` is a text.
+
+    ballot: the ballot of `council` that the teller passes on; None if it asks about the council's own decision.
+    """
+    reader = ANY_READER if council.id in service.own_passes.list_borrowed() else None
+    view = VisitorView(service, Language(), reader=reader)  # Petnames must not leave this computer.
+    if ballot is not None:
+        asked = find_asked_effect(view, council, ballot)
+    else:
+        referral = find_referral(council, subject)
+        asked = None if referral is None else AskedEffect(build_sheet(view, council, referral.effect))
+    if asked is None:
+        return None
+    text = describe_asked_effect(AskedEffect(asked.sheet), view.language, is_frozen=True)
+    title = fill_in(SHEET_TITLES[get_variant(asked.sheet.effect.data())], asked.sheet, view.language)
+    return title, f"{text}\n\n{format_sheet(asked.sheet)}"

@@ -1,0 +1,105 @@
+"""Say what a newer version of the protocol's rules, or allowing secret votes, would mean for a council."""
+
+from collections.abc import Callable
+from typing import Any, Final
+
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages.ballots.secret_ballots import format_secrecy_option, list_teller_administrators
+from node.views.messages.people import PeopleNames
+from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
+from protocol.council.council import Council
+from protocol.council.rules import Rules, get_rules
+
+_BEHAVIOUR_TEXTS: Final[tuple[tuple[Callable[[Rules], bool], str], ...]] = (
+    (
+        lambda rules: rules.rights_change_at_decision,
+        gettext_noop("Decisions take effect when we make them, not when a computer receives them."),
+    ),
+    (
+        lambda rules: rules.ballots_follow_roll,
+        gettext_noop("People who have left are no longer counted, either for or against."),
+    ),
+    (
+        lambda rules: rules.removals_count_the_member,
+        gettext_noop(
+            "Anyone we ask to leave is counted too, as not agreeing. All the others together are always enough."
+        ),
+    ),
+    (
+        lambda rules: rules.timely_votes_always_count,
+        gettext_noop(
+            "If the counting computer is off when voting ends, voting is extended once, and then the votes are counted."
+        ),
+    ),
+    (
+        lambda rules: rules.erased_texts_never_adopted,
+        gettext_noop("A text that its author has deleted can no longer be approved."),
+    ),
+    (
+        lambda rules: rules.silence_confirms_entries,
+        gettext_noop(
+            "If someone records that you received help or money, it counts after three days unless someone objects. Earlier entries do not change."
+        ),
+    ),
+    (
+        lambda rules: rules.twins_count_together,
+        gettext_noop("People who ask for the same thing separately are counted together."),
+    ),
+    (
+        lambda rules: rules.one_door,
+        gettext_noop(
+            "Changing our members, their recovery words, our rules or the counting computers needs more than half of today’s members, even if a counting computer lies. If our rules need fewer to let someone join, that stays."
+        ),
+    ),
+    (
+        lambda rules: rules.one_door,
+        gettext_noop(
+            "A vote only counts if it asked more than half of today’s members. A winner with too few votes does not get the role, and we have to confirm a lot among a few."
+        ),
+    ),
+    (
+        lambda rules: rules.delegates_only_propose,
+        gettext_noop(
+            "Where communes have the last word on texts, they also have it on members, rules and counting computers. Their delegates only propose."
+        ),
+    ),
+)
+"""The behaviours that members are told about when a newer version of the rules brings them, with their sentences."""
+_BEHAVIOUR_TEXTS_BY_RULE: Final[dict[str, tuple[Callable[[Rules], bool], str]]] = {
+    ASSEMBLY_RULES: (
+        lambda rules: rules.assemblies_convened,
+        gettext_noop(
+            "In assemblies that are called from now on, a candidate needs more yes than no, and an election only replaces the people whom the invitation names. Only the assembly can decide on a text that is on its agenda."
+        ),
+    ),
+    SHARES_RULES: (
+        lambda rules: rules.shares_need_majority,
+        gettext_noop(
+            "Changing our rules or shares, removing someone and giving someone new recovery words also need more than half of the shares. So does letting in someone who gets a share."
+        ),
+    ),
+}
+"""The same for behaviours that only matter to a council whose charter lists a certain rule."""
+
+
+def list_new_behaviours(old_rules: Any, new_rules: Any) -> list[str]:
+    """List what changes for a council that adopts newer versions of the protocol's rules, in sentences.
+
+    old_rules, new_rules: the old and the new value of the charter's field `rules`.
+    """
+    if not (isinstance(old_rules, list) and isinstance(new_rules, list)):
+        return []
+    old, new = get_rules(old_rules), get_rules(new_rules)
+    texts = [
+        *_BEHAVIOUR_TEXTS,
+        *(_BEHAVIOUR_TEXTS_BY_RULE[rule] for rule in _BEHAVIOUR_TEXTS_BY_RULE if rule in new_rules),
+    ]
+    return [text for applies, text in texts if applies(new) and not applies(old)]
+
+
+def describe_vote_observers(council: Council, names: PeopleNames, language: Language) -> str:
+    """Say who could see how each member votes in secret ballots, with the present tellers."""
+    link = council.branch.links[-1]
+    openers = list_teller_administrators(names, link, [teller.key for teller in link.tellers])
+    observers = format_secrecy_option(openers, council.charter.profile().q, language)
+    return language.gettext("Who can see how we voted? %(who)s.", who=observers)

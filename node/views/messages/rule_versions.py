@@ -1,0 +1,39 @@
+"""Find and name the nodes whose software is too old for a version of the protocol's rules, such as `folkmoot/5`."""
+
+from collections.abc import Sequence
+from typing import Final
+
+from node.formats.i18n.languages import gettext_noop
+from node.views.schemas.nodes import ListedNode
+
+FORMER_TELLER_WARNING: Final = gettext_noop(
+    "A former counting computer is still counting a vote. The new rules would leave that vote without effect, so wait for its result."
+)
+CHOICES_WARNING: Final = gettext_noop(
+    "Proposing this withdraws the open invitations with which people could join without asking us. You can invite them again."
+)
+
+
+def list_outdated_nodes(nodes: Sequence[ListedNode], rules: Sequence[str]) -> list[ListedNode]:
+    """List the nodes that reported that they do not support one of `rules`, protocol versions like `folkmoot/5`."""
+    return [node for node in nodes if node.rules is not None and not set(rules) <= set(node.rules)]
+
+
+def list_unknown_nodes(nodes: Sequence[ListedNode]) -> list[ListedNode]:
+    """List the nodes whose supported rules are unknown, because they have not connected yet."""
+    return [node for node in nodes if node.rules is None]
+
+
+def describe_node_owners(nodes: Sequence[ListedNode]) -> str:
+    """Describe whose nodes these are: `Ben's node and the teller 12D3KooW...`."""
+    return join_english_names(
+        [
+            f"{node.name}'s node" if node.name else f"{'the teller' if node.teller else 'the node'} {node.peer}"
+            for node in nodes
+        ]
+    )
+
+
+def join_english_names(names: Sequence[str]) -> str:
+    """Join names in English: `Ana, Ben and Cleo`."""
+    return " and ".join([", ".join(names[:-1]), names[-1]] if len(names) > 1 else names)

@@ -1,0 +1,272 @@
+"""Work out what ballots still need from each member: to vote, to vote again, or to retry a declined ballot."""
+
+from collections.abc import Iterator
+from typing import Final, NamedTuple
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.i18n.languages import gettext_noop
+from node.formats.parsing.ballot_question import describe_answer_format
+from node.views.messages.ballots.ballot_status import LASTING_DECLINES
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.discussion.attachments import signed_at
+from node.views.messages.failure_reasons import BALLOT_WITHDRAWN
+from node.views.pending.feature import (
+    NO_MEMBERS,
+    ActionRequest,
+    CouncilSnapshot,
+    Feature,
+    ItemKind,
+    MemberSet,
+    PendingItem,
+)
+from node.views.pending.notice_expiry import NoticeExpiry
+from node.views.pending.vote_notes import describe_last_answer, list_proxy_pairs, list_vote_notes, needs_note
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.ballot_warnings import describe_reversal
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.ballots.proxies import is_barred
+from node.views.queries.ballots.strongly_affected import map_unseen_annotations
+from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer, find_vote_fate
+from node.views.queries.ballots.votes import map_own_votes
+from node.views.queries.federation.answer_ballots import is_part_of_question
+from node.views.queries.federation.tier_ballots import find_original_question
+from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.council import Council
+from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION
+from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.lost_keys import LOST_KEY_RULE, lacks_keys
+from protocol.ids import Membership, format_operation_id
+from protocol.tellers.ballot_close import CastVote
+
+_UNOPENED_NOTICE_MS: Final = 7 * 86_400_000
+"""The time for which the member who asked for a vote sees that it was not opened, in ms."""
+_DELEGATE_KEY_CHANGED: Final = gettext_noop(
+    "You now represent your council with another key, so your earlier vote no longer counts. You can vote %(until)s."
+)
+_DELEGATE_CHANGED: Final = gettext_noop(
+    "You have taken over from %(words)s, so their vote no longer counts. You can vote %(until)s."
+)
+_BARRED: Final = gettext_noop("You may not vote on this. Choose “Abstain” to count as present.")
+
+
+def list_allowed_openers(council: Council) -> MemberSet:
+    """Return the members who may open a ballot on their own.
+
+    Some charters require several supporters, or reserve this for the holders of an office.
+    """
+    rules, head = council.charter.ballots, council.head
+    if rules.supporters > 1:
+        return NO_MEMBERS
+    holders = head.offices.get(rules.openers, ()) if rules.openers else ()
+    return frozenset(who for who in holders or head.members if head.members[who].has_vote)
+
+
+def build_vote_requests(
+    service: CouncilSource, council: Council, ballot: Ballot, *voters: bytes
+) -> dict[bytes, ActionRequest]:
+    """Map the voters from whom an open ballot still needs something to the request that they see.
+
+    They are asked to vote, to vote again because their last answer may not count, or to check their vote because they
+    cast it before they could read that the question strongly affects someone.
+    """
+    return {
+        who: status.ask
+        for who, status in _get_voter_statuses(BallotFacts(service, council, ballot), *voters).items()
+        if status.ask is not None
+    }
+
+
+class _VoterStatus(NamedTuple):
+    """The status of one voter in an open ballot: the request that they see, and whether they can vote.
+
+    ask: the request, such as to vote or to vote again; None if there is none.
+    can: whether they can vote now, or change their vote.
+    """
+
+    ask: ActionRequest | None
+    can: bool = True
+
+
+def _ask_again(facts: BallotFacts, who: Membership, casts: list[CastVote]) -> ActionRequest | None:
+    """Return the request for a voter whose last answer may not count. She gets either this or a note."""
+    votes = facts.select_present(who, casts)
+    is_plain = len(votes) < 2 and not facts.revoked and facts.roll[who].seat is None
+    if is_plain or find_vote_fate(facts, who, votes) in (None, "sent", "confirmed", "counted", "lapsed"):
+        return None
+    last = build_last_answer(facts, who, votes)
+    if last is None or needs_note(last):
+        return None
+    return ActionRequest("vote-again", [who], words=describe_last_answer(facts, last))
+
+
+def _list_proxy_requests(facts: BallotFacts) -> Iterator[ActionRequest]:
+    for owner, proxy in list_proxy_pairs(facts.ballot):
+        if (last := build_proxy_answer(facts, owner, proxy)) is not None and last.asked:
+            yield ActionRequest("vote-again", [proxy], words=describe_last_answer(facts, last, owner))
+
+
+def _get_voter_statuses(facts: BallotFacts, *voters: bytes) -> dict[bytes, _VoterStatus]:
+    council, ballot = facts.council, facts.ballot
+    roll, statuses = facts.roll, dict[bytes, _VoterStatus]()
+    unseen = map_unseen_annotations(council, ballot)
+    for who, casts in map_own_votes(ballot, map(Membership, voters)).items():
+        voter = roll.get(who)
+        if voter is None:
+            continue
+        if ballot.secret and is_barred(ballot, who):
+            statuses[who] = _VoterStatus(None, can=False)
+            continue
+        can_change = bool(casts) and max(cast.revision for cast in casts) + 1 < ballot.share
+        if voter.seat is not None:
+            position = facts.seats.find_position(who, casts)
+            # Another delegate voted for the seat, or this one did with another key, so that vote no longer counts.
+            if position.is_asked and position.former_votes and not position.own_votes:
+                seat = facts.seats.build(who, casts)
+                says = _DELEGATE_KEY_CHANGED if seat.delegate in seat.before else _DELEGATE_CHANGED
+                statuses[who] = _VoterStatus(
+                    ActionRequest("vote", [who], words=", ".join(seat.before), says=says, urgency=3)
+                )
+            elif again := _ask_again(facts, who, casts):
+                statuses[who] = _VoterStatus(again)
+            elif position.is_asked:
+                statuses[who] = _VoterStatus(ActionRequest("vote", [who]))
+            else:
+                statuses[who] = _VoterStatus(None, can_change and position.can_choose)
+            continue
+        if not casts and who in facts.assembly_votes:
+            statuses[who] = _VoterStatus(None)
+        elif not casts:
+            statuses[who] = _VoterStatus(ActionRequest("vote", [who], says=_BARRED if is_barred(ballot, who) else None))
+        elif again := _ask_again(facts, who, casts):
+            statuses[who] = _VoterStatus(again)
+        elif can_change and (annotations := unseen.get(who)):
+            statuses[who] = _VoterStatus(ActionRequest("touched", [who], by=annotations[-1].author))
+        else:
+            statuses[who] = _VoterStatus(None, can_change)
+    return statuses
+
+
+def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    service, council = snapshot.service, snapshot.council
+    for ballot in council.box.running.values():
+        if ballot.drawn or ballot.endorsing or is_part_of_question(service, council, ballot):
+            continue
+        if find_original_question(service, council, ballot) is not None:
+            continue
+        title, standing = find_ballot_title(service, council, ballot), find_standing(service, council, ballot)
+        until = standing.end
+        if standing.never_opened:
+            # The page of an assembly offers its chairs the item again.
+            can_repeat = not isinstance(ballot, ItemBallot) and LASTING_DECLINES.keys().isdisjoint(
+                ballot.declines.values()
+            )
+            if can_repeat and _is_unopened_news(snapshot, ballot, until):
+                yield _build_unopened_item(snapshot, ballot, until)._replace(title=title)
+            continue
+        if lacks_keys(ballot) and standing.void != BALLOT_WITHDRAWN and not snapshot.has_passed(until + KEY_RETENTION):
+            yield _build_lost_item(snapshot, ballot)._replace(title=title)
+        if snapshot.has_vote_ended(until) or standing.phase != "open":
+            continue
+        time, asked = signed_at(service, council, ballot.id), ballot.roll.keys() & snapshot.members
+        facts = BallotFacts(service, council, ballot)
+        voters, proxies = _get_voter_statuses(facts, *asked), list(_list_proxy_requests(facts))
+        requests = {who: status.ask for who, status in voters.items() if status.ask is not None}
+        first_time_voters = [who for who, request in requests.items() if request == ActionRequest("vote", [who])]
+        others = [request for who, request in requests.items() if request != ActionRequest("vote", [who])]
+        yield PendingItem(
+            format_operation_id(ballot.id),
+            tuple(
+                request._replace(time=time, by=ballot.opener if request.by is None else request.by)
+                for request in (*proxies, ActionRequest("vote", first_time_voters), *others)
+            ),
+            title,
+            until,
+            can={"ballot.cast": frozenset(who for who, status in voters.items() if status.can)},
+            undoable={
+                "ballot.open": snapshot.members & {ballot.opener} if _is_unused_by_others(ballot) else NO_MEMBERS
+            },
+            answered=frozenset(asked - requests.keys()).difference(*(request.members for request in proxies)),
+            participants=frozenset(cast.voter for cast in ballot.casts.values()) & snapshot.members,
+            page=f"assembly/{format_operation_id(ballot.body.call)}" if isinstance(ballot, ItemBallot) else "",
+            warning=describe_reversal(council, ballot, snapshot.names.language),
+            how=None
+            if ballot.secret
+            else describe_answer_format(build_shown_question(snapshot.names, ballot), len(ballot.roll)),
+        )
+
+
+def _is_unused_by_others(ballot: Ballot) -> bool:
+    """Return whether no one but the opener has voted in a ballot, and no one has asked to withdraw it.
+
+    The opener can then withdraw it alone. False if the ballot cannot be withdrawn at all.
+    """
+    return not ballot.asks_councils and not ballot.withdrawals and not ballot.votes_of_others()
+
+
+def _is_unopened_news(snapshot: CouncilSnapshot, ballot: Ballot, end: int) -> bool:
+    """Return whether a declined ballot would have ended (ms) within the last week, or its opener has been away since."""
+    if not snapshot.has_passed(end + _UNOPENED_NOTICE_MS):
+        return True
+    if ballot.opener not in snapshot.voters:
+        return False
+    declines = [id for rule in set(ballot.declines.values()) for id in ballot.map_declines(rule)]
+    return not NoticeExpiry(snapshot, ballot.opener).has_expired(end, declines)
+
+
+def _build_unopened_item(snapshot: CouncilSnapshot, ballot: Ballot, end: int) -> PendingItem:
+    """Build the pending item for a ballot that never began because the tellers declined it.
+
+    The member who opened it is asked to try again, or everyone if that member has left.
+
+    end: when it would have ended, ms.
+    """
+    members = snapshot.voters & {ballot.opener} or snapshot.voters
+    retries = [
+        other
+        for other in snapshot.council.box.running.values()
+        if other.opener in members and _is_repeated_question(snapshot, other, ballot)
+    ]
+    request = ActionRequest("unopened", [] if retries else members, end, ballot.opener)
+    return PendingItem(format_operation_id(ballot.id), (request,), can={"ballot.open": members})
+
+
+def _build_lost_item(snapshot: CouncilSnapshot, ballot: Ballot) -> PendingItem:
+    """Ask the opener of a secret ballot whose keys are lost to repeat it, and tell its voters, until someone has."""
+    council, dag = snapshot.council, snapshot.council.dag
+    later = (
+        one for one in council.box.ballots.values() if dag.depth[dag.rows[one.id]] > dag.depth[dag.rows[ballot.id]]
+    )
+    if any(_is_repeated_question(snapshot, one, ballot) for one in later):
+        return PendingItem(format_operation_id(ballot.id), ())
+    time = min(snapshot.now, max(map(council.time_of, ballot.map_declines(LOST_KEY_RULE))))
+    asked = snapshot.voters & {ballot.opener} or snapshot.voters
+    told = snapshot.members & {cast.voter for cast in ballot.casts.values()} - asked
+    requests = ActionRequest("unopenable", asked, time), ActionRequest("unopenable", told, time, fresh=True)
+    return PendingItem(format_operation_id(ballot.id), requests, is_optional=True)
+
+
+def _is_repeated_question(snapshot: CouncilSnapshot, candidate: Ballot, ballot: Ballot) -> bool:
+    """Return whether `candidate` is another attempt at `ballot`, which will have no result.
+
+    It is if it has the same title or proposes the same change, and has not failed too.
+    """
+    if candidate is ballot or find_standing(snapshot.service, snapshot.council, candidate).phase == "failed":
+        return False
+    has_same_effect = candidate.body.effect is not None and candidate.body.effect == ballot.body.effect
+    return has_same_effect or find_ballot_title(snapshot.service, snapshot.council, candidate) == find_ballot_title(
+        snapshot.service, snapshot.council, ballot
+    )
+
+
+FEATURE: Final = Feature(
+    list_items=_list_items,
+    list_notes=list_vote_notes,
+    item_kinds={
+        "vote": ItemKind(5, gettext_noop("You can vote %(until)s."), ("vote",), "b/{id}", "moot ballot cast {id} {how}", vote=True),
+        "vote-again": ItemKind(3, gettext_noop("%(words)s You can vote again %(until)s."), ("vote-again",), "b/{id}", "moot ballot cast {id} {how}", vote=True),
+        "touched": ItemKind(3, gettext_noop("Since you voted, %(name)s has said that this strongly affects them."), ("look-again", "vote-stands"), "b/{id}", "moot ballot show {id}", vote=True),
+        "unopenable": ItemKind(3, gettext_noop("This secret vote cannot be counted, because its keys are lost. We have to vote again."), ("look",), "b/{id}", "moot ballot show {id}"),
+        "unopened": ItemKind(3, gettext_noop("This vote was not opened. Ask again, with more time."), ("vote-later",), "b/{id}", "moot ballot show {id}"),
+    },
+    undo_operations={"ballot.open": "ballot.withdraw", "ballot.cast": "ballot.cast"},
+)  # fmt: skip

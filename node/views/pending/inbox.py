@@ -1,0 +1,120 @@
+"""The inbox: what is waiting for one member, the most urgent first.
+
+It is ordered by what matters to people: first anything that could let a stranger act in a member's name, then what ends
+soon, then what changed after they answered.
+"""
+
+from collections.abc import Collection, Iterator
+from datetime import tzinfo
+from typing import Final
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.people import PeopleNames
+from node.views.pending.feature import ActionRequest, PendingItem
+from node.views.pending.registry import find_open_requests, load_item_kinds
+from node.views.schemas import PersonAnswer
+from node.views.schemas.pending import TurnAnswer
+from protocol.council.council import Council
+from protocol.ids import Membership, format_operation_id, parse_operation_id
+
+_URGENT_PERIOD_MS: Final = 86_400_000
+"""The time before the end of a vote at which it moves up the list, in ms."""
+
+
+def list_inbox_items(
+    service: CouncilSource,
+    council: Council,
+    me: bytes | None,
+    seen: int = 0,
+    *,
+    zone: tzinfo | None = None,
+    only: Collection[str] | None = None,
+) -> list[TurnAnswer]:
+    """List the votes, questions and tasks that the membership `me` is asked about, or any member if it is None.
+
+    seen: when they last looked (ms). Notices that only inform are left out if they are older than that.
+    zone: the time zone in which days begin; None for the computer's own.
+    only: restrict the list to these kinds (`ItemKind`).
+    """
+    names, now = PeopleNames(service, council), service.clock()
+    items, cached = find_open_requests(service, council, seen, zone, only)
+    pairs = [(item, request) for item in items for request in _find_request(item, me, seen)]
+    last_id_by_kind = {request.kind: item.id for item, request in pairs}
+    entries = list[TurnAnswer]()
+    for item, request in pairs:
+        if (only is None or request.kind in only) and not (
+            request.together and last_id_by_kind[request.kind] != item.id
+        ):
+            entry = cached.get((id(item), id(request)))
+            if entry is None:
+                with service.faults.isolate("features", f"a pending item of the kind {request.kind}"):
+                    entry = _build_inbox_item(council, names, item, request, now)
+                    if not load_item_kinds()[request.kind].vote:  # Votes are not cached, since their urgency changes.
+                        cached[id(item), id(request)] = entry
+            if entry is not None:
+                entries.append(entry)
+    entries.sort(key=lambda entry: (entry.urgency, entry.until or entry.time, entry.id))
+    shared_pages = {item.page for item, _ in pairs if item.page}
+    first_by_page = {entry.page: entry for entry in reversed(entries) if entry.page in shared_pages}
+    return [entry for entry in entries if first_by_page.get(entry.page, entry) is entry]
+
+
+def list_votes_to_cast(service: CouncilSource, council: Council, me: bytes) -> list[TurnAnswer]:
+    """List the inbox items that ask the member `me` to cast a vote, the earliest deadline first."""
+    entries = list_inbox_items(
+        service, council, me, only=[name for name, kind in load_item_kinds().items() if kind.vote]
+    )
+    return sorted(entries, key=lambda entry: (entry.until or 0, entry.id))
+
+
+def _find_request(item: PendingItem, me: bytes | None, seen: int) -> Iterator[ActionRequest]:
+    """Yield at most one request: what a pending item asks of the member `me`, or of any member if `me` is None.
+
+    seen: when the member last looked (ms). Requests that only inform are skipped unless they are newer.
+    """
+    for request in item.requests:
+        if (request.members if me is None else me in request.members) and not (request.fresh and request.time <= seen):
+            yield request
+            return
+
+
+def _build_inbox_item(
+    council: Council, names: PeopleNames, item: PendingItem, request: ActionRequest, now: int
+) -> TurnAnswer:
+    kind = load_item_kinds()[request.kind]
+    urgency = kind.urgency if request.urgency is None else request.urgency
+    if kind.vote and item.until is not None and item.until - now < _URGENT_PERIOD_MS:
+        urgency = 2
+    return TurnAnswer(
+        kind=request.kind,
+        urgency=urgency,
+        council=format_operation_id(council.id),
+        council_name=" ".join(council.charter.name.split()),
+        id=item.id,
+        title=item.title,
+        words=request.words,
+        who=request.by
+        if request.by is None or isinstance(request.by, PersonAnswer)
+        else names.person(Membership(request.by)),
+        time=request.time,
+        until=item.until,
+        agree=item.agree,
+        needed=item.needed,
+        how=item.how,
+        idle=item.idle,
+        warning=item.warning,
+        says=request.says or kind.says,
+        can=list(kind.can),
+        page=request.page
+        or item.page
+        or kind.page.format(id=item.id)
+        or _get_item_page(council, parse_operation_id(item.id)),
+        command=" ".join(kind.command.format(id=item.id, how=item.how or "").split()),
+        section=kind.section or ("news" if request.fresh else "waiting"),
+    )
+
+
+def _get_item_page(council: Council, id: bytes) -> str:
+    """Return the path of the page of a ballot, proposal or motion, relative to the council's URL, such as `b/ID`."""
+    prefix = "b" if id in council.box.ballots else "p" if id in council.talk.proposals else "m"
+    return f"{prefix}/{format_operation_id(id)}"

@@ -1,0 +1,52 @@
+"""Pending items of a review: the texts that wait for the reviewer, and its questions that wait for an answer."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.formats.i18n.languages import gettext_noop
+from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.views.queries.federation.reviews import list_reviews
+from node.views.queries.federation.seats import find_seat
+from node.views.queries.motions.twins import group_twins
+from node.views.schemas.reviews import ReviewAnswer
+from protocol.council.operations.reviews import Ask, Stay
+from protocol.ids import format_operation_id, parse_operation_id
+
+
+def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    for review in list_reviews(snapshot.service, snapshot.council):
+        if review.council == format_operation_id(snapshot.council.id):
+            yield from _list_open_questions(snapshot, review)
+        elif review.state == "waiting" and not _has_begun(snapshot, review):
+            request = ActionRequest("review", snapshot.voters, words=review.council_name)
+            can = {"motion.move": snapshot.members}
+            yield PendingItem(review.subject, (request,), review.words, can=can, is_optional=True)
+
+
+def _list_open_questions(snapshot: CouncilSnapshot, review: ReviewAnswer) -> Iterator[PendingItem]:
+    asked = snapshot.members - {find_seat(snapshot.council, parse_operation_id(review.reviewer))}
+    for question in review.questions:
+        if question.state == "open":
+            request = ActionRequest("question", asked, words=question.text)
+            yield PendingItem(question.question, (request,), review.words, can={"motion.move": snapshot.members})
+
+
+def _has_begun(snapshot: CouncilSnapshot, review: ReviewAnswer) -> bool:
+    """Return whether we have asked about a text or sent it back, or one of us proposes to."""
+    council = snapshot.council
+    proposed = {
+        name
+        for motion in group_twins(council).pending
+        if isinstance(motion.effect, Ask | Stay) and council.count(motion).yes
+        for name in (motion.effect.subject.hex(), format_operation_id(motion.effect.subject))
+    }
+    return bool(review.questions) or review.again is not None or review.subject in proposed
+
+
+FEATURE: Final = Feature(
+    list_items=_list_items,
+    item_kinds={
+        "review": ItemKind(4, gettext_noop("We review this for %(words)s. Until it is in force, we can ask about it or send it back. If we do nothing, it goes ahead once the communes agree."), ("look",), "question/{id}", "moot review list"),
+        "question": ItemKind(4, gettext_noop("We have been asked: %(words)s"), ("answer",), "reviews#{id}", "moot review answer {id:.12} ANSWER"),
+    },
+)  # fmt: skip

@@ -1,0 +1,78 @@
+"""Inbox items that ask a middle tier's delegates, and their communes, about a vote one tier further up."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.engine.councils.representation import find_acting_person
+from node.formats.i18n.languages import gettext_noop
+from node.formats.parsing.ballot_question import describe_answer_format
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.discussion.attachments import signed_at
+from node.views.messages.federation.referrals import needs_endorsement
+from node.views.messages.people import PeopleNames
+from node.views.pending.ballots import list_allowed_openers
+from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, PendingItem
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.seats import find_seat
+from node.views.queries.federation.tier_ballots import TierQuestion, list_supporters, list_tier_questions
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
+from protocol.ids import format_operation_id
+
+ASKS_US: Final = gettext_noop("%(words)s asks us. We can answer %(until)s.")
+_CONTRARY: Final = gettext_noop("Our delegate is not following our answer to %(words)s. We can insist on it %(until)s.")
+
+
+def list_tier_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    """Yield one item for each such vote while it can be answered, with the deadline of this council."""
+    service = snapshot.service
+    for question in list_tier_questions(service, snapshot.council):
+        origin, above = question.origin, question.above
+        if not question.is_open or snapshot.has_vote_ended(question.deadline):
+            continue
+        request, until = (_ask_delegates if question.middle is snapshot.council else _ask_members)(snapshot, question)
+        yield PendingItem(
+            format_operation_id(above.id),
+            (request._replace(time=signed_at(service, origin, above.id), words=snapshot.names.council(origin.id)),),
+            find_ballot_title(service, origin, above),
+            until,
+            is_optional=True,
+            how=describe_answer_format(build_shown_question(PeopleNames(service, origin), above), len(above.roll)),
+        )
+
+
+def _is_settled(question: TierQuestion) -> bool:
+    """Return whether the delegates have decided on an answer, which may wait for the communes."""
+    middle, above = question.middle, question.above
+    waiting = (one.effect.ballot for one in middle.head.pending.values() if isinstance(one.effect, Instruct))
+    return above.id in waiting or own_instruction(middle, above.council, above.id) is not None
+
+
+def _ask_delegates(snapshot: CouncilSnapshot, question: TierQuestion) -> tuple[ActionRequest, int]:
+    council, above = snapshot.council, question.above
+    if question.running:
+        asked = (snapshot.voters & question.running[0].ballot.roll.keys()) - question.list_answered()
+    elif _is_settled(question):
+        asked = NO_MEMBERS
+    else:
+        asked = list_allowed_openers(council) - list_supporters(council, above.id)
+    return ActionRequest("instruct-by-vote", asked), question.deadline
+
+
+def _ask_members(snapshot: CouncilSnapshot, question: TierQuestion) -> tuple[ActionRequest, int]:
+    home, middle, above = snapshot.council, question.middle, question.above
+    delegate = find_acting_person(middle, find_seat(middle, home.id), snapshot.now)
+    asked = snapshot.voters - {home.head.persons().get(delegate or b"")}
+    if question.list_contrary(home):
+        asked -= question.list_insisting(home)
+        return ActionRequest("instruct", asked, says=_CONTRARY), question.deadline
+    effect = read_effect(above.body.effect)
+    if (
+        snapshot.has_passed(question.communes_deadline)
+        or (_is_settled(question) and not question.running)
+        or own_instruction(home, middle.id, above.id) is not None
+        or (effect is not None and needs_endorsement(question.origin, effect))  # They are asked about its result.
+    ):
+        asked = NO_MEMBERS
+    return ActionRequest("instruct", asked - list_supporters(home, above.id), says=ASKS_US), question.communes_deadline

@@ -1,0 +1,128 @@
+"""Ask or tell a member if an answer to a motion or a federation counts that may not be her last."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.engine.councils.foreign_subjects import find_asking_council
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.parsing.ballot_question import describe_answer_format
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.discussion.current_text import find_current_text
+from node.views.messages.motions.motions import describe_motion
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import capitalize
+from node.views.pending.feature import ActionRequest, AnswerNote, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.views.pending.notice_expiry import NoticeExpiry
+from node.views.pending.vote_notes import list_vote_notes
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.federation.binding_decisions import get_endorsement_title
+from node.views.queries.motions.assent_fate import AssentFate, find_assent_fate
+from node.views.queries.motions.assent_history import get_effect, list_changed_answers
+from node.views.queries.motions.assent_lines import describe_assent_fate
+from node.views.queries.motions.twins import group_twins
+from node.views.schemas.pending import TurnAnswer
+from protocol.council.council import Council
+from protocol.council.operations.kinds import Admit, Adopt
+from protocol.council.operations.seats import Instruct
+from protocol.ids import Membership, format_operation_id, parse_operation_id
+
+
+def _list_fates(snapshot: CouncilSnapshot) -> Iterator[tuple[bytes, AssentFate, str]]:
+    """Yield `(member, fate, her line)` for the answers that need a request or a note."""
+    service, council = snapshot.service, snapshot.council
+    for motion, member in list_changed_answers(council):
+        if snapshot.me in (None, member) and member in snapshot.members:
+            found = find_assent_fate(service, council, motion, member)
+            if found is not None and found.is_noted:
+                yield member, found, describe_assent_fate(service, council, found, snapshot.names.language)
+
+
+def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    for member, found, words in _list_fates(snapshot):
+        if found.is_asked:
+            kind, item = _describe_question(snapshot, found.last[0].motion)
+            request = ActionRequest(kind, [member], snapshot.council.time_of(found.last[0].id), words=words)
+            yield item._replace(requests=(request,), is_optional=True)
+
+
+def _list_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
+    council = snapshot.council
+    for member, found, words in _list_fates(snapshot):
+        links = [] if found.is_open or found.decided is None else council.branch.links[found.decided.epoch :]
+        is_old = bool(links) and NoticeExpiry(snapshot, member).has_expired(
+            council.time_of(links[0].operation), [links[0].operation, *(one.id for one in found.last)]
+        )
+        if not (found.is_asked or is_old):
+            item = _describe_question(snapshot, found.last[0].motion)[1]
+            yield AnswerNote(item.id, item.title, words, item.page, found.is_open)
+
+
+def list_assent_notes(service: CouncilSource, council: Council, me: bytes) -> list[TurnAnswer]:
+    """List a member's notes in the form of inbox items, for terminals and programs.
+
+    Notes on running ballots are left out, since the ballots' own answers say more.
+    """
+    snapshot = CouncilSnapshot(service, council, me=Membership(me))
+    ended = [note for note in list_vote_notes(snapshot) if parse_operation_id(note.id) not in council.box.running]
+    return [
+        TurnAnswer(
+            kind="assent-note",
+            urgency=7,
+            council=format_operation_id(council.id),
+            council_name=" ".join(council.charter.name.split()),
+            id=note.id,
+            title=note.title,
+            words=note.words,
+            who=None,
+            time=0,
+            until=None,
+            agree=None,
+            needed=None,
+            how=None,
+            says="%(words)s",
+            can=["look"],
+            page=note.page,
+            command=f"moot show {note.id}",
+            section="news",
+        )
+        for note in (*_list_notes(snapshot), *ended)
+    ]
+
+
+def _describe_question(snapshot: CouncilSnapshot, motion: bytes) -> tuple[str, PendingItem]:
+    """Return the kind of request that asks again about a motion, and an item with its title and page."""
+    service, council, id = snapshot.service, snapshot.council, format_operation_id(motion)
+    effect = get_effect(council, motion)
+    parent = (
+        find_asking_council(service.councils, effect.parent, effect.ballot) if isinstance(effect, Instruct) else None
+    )
+    if isinstance(effect, Instruct) and parent is not None and (ballot := parent.box.ballots.get(effect.ballot)):
+        id, end = format_operation_id(ballot.id), find_standing(service, parent, ballot).end
+        item = PendingItem(id, until=None if snapshot.has_passed(end) else end, page=f"question/{id}")
+        if ballot.endorsing:
+            return "endorse-again", item._replace(title=get_endorsement_title(service, parent, ballot))
+        how = describe_answer_format(build_shown_question(PeopleNames(service, parent), ballot), len(ballot.roll))
+        return "instruct-again", item._replace(title=find_ballot_title(service, parent, ballot), how=how)
+    if isinstance(effect, Adopt) and (proposal := council.talk.proposals.get(effect.proposal)) is not None:
+        page = f"p/{format_operation_id(proposal.id)}?text={format_operation_id(effect.version)}"
+        if find_current_text(council, proposal).version.id == effect.version:
+            page = page.partition("?")[0]  # The inbox lists each page once, so this replaces the usual request.
+        title = proposal_title(service, council, proposal, proposal.versions[effect.version])
+        return "agree-again", PendingItem(id, title=title, page=page)
+    is_waiting = isinstance(effect, Admit) and effect.request in council.pending().requests
+    shown = effect.request if isinstance(effect, Admit) and is_waiting else group_twins(council).get_lead(motion)
+    title = capitalize(describe_motion(service, council, snapshot.names, effect), snapshot.names.language)
+    return "agree-again", PendingItem(id, title=title, page=f"m/{format_operation_id(shown)}")
+
+
+FEATURE: Final = Feature(
+    list_items=_list_items,
+    list_notes=_list_notes,
+    item_kinds={
+        "agree-again": ItemKind(2, "%(words)s", ("answer",), "m/{id}", "moot show {id}"),
+        "endorse-again": ItemKind(2, "%(words)s", ("answer",), "question/{id}", "moot endorse {id} yes | no | abstain"),
+        "instruct-again": ItemKind(2, "%(words)s", ("answer",), "question/{id}", "moot mandate instruct {id} {how}"),
+    },
+)  # fmt: skip

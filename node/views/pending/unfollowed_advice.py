@@ -1,0 +1,73 @@
+"""Tell the members who answered a vote above that their delegate's vote differs from their advice."""
+
+from collections.abc import Iterator
+from itertools import islice
+from typing import Final
+
+from node.engine.councils.history_index import list_instructing_ballots
+from node.views.pending.feature import AnswerNote, CouncilSnapshot, Feature
+from node.views.pending.notice_expiry import NoticeExpiry
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.federation.answer_totals import build_answer_totals
+from node.views.queries.federation.councils_above import list_tiers_above
+from node.views.queries.federation.mandates import list_delegate_seats
+from node.views.queries.federation.member_answers import map_member_answers
+from node.views.queries.federation.tier_ballots import find_tier_question
+from node.views.queries.motions.assent_history import group_instructions
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id
+
+_RECENT_BALLOTS: Final = 100
+"""How many of a council's newest ballots are searched besides the running ones, so that history costs nothing."""
+
+
+def _list_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
+    service, home, me = snapshot.service, snapshot.council, snapshot.me
+    assert me is not None
+    expiry = NoticeExpiry(snapshot, me)
+    for origin, answering in list_tiers_above(service, home):
+        parent = origin if answering is home else answering
+        recent = islice(reversed(origin.box.ballots.items()), _RECENT_BALLOTS)
+        for id, ballot in {**origin.box.running, **dict(recent)}.items():
+            if ballot.endorsing or (ballot.final and expiry.has_expired(origin.time_of(ballot.final.operation))):
+                continue
+            if (parent.id, id) in group_instructions(home) or list_instructing_ballots(home, id):
+                yield from _build_note(snapshot, expiry, parent, ballot)
+
+
+def _build_note(
+    snapshot: CouncilSnapshot, expiry: NoticeExpiry, parent: Council, ballot: Ballot
+) -> Iterator[AnswerNote]:
+    """Yield at most one note. parent: the council in which the delegate votes, which can be below the ballot's."""
+    service, home, me, language = snapshot.service, snapshot.council, snapshot.me, snapshot.names.language
+    assert me is not None
+    tier = find_tier_question(service, home, ballot.id)
+    has_answered = me in map_member_answers(service, home, ballot, snapshot.now) or (
+        tier is not None and tier.middle is home and me in tier.map_answers()
+    )
+    if not has_answered or any(one is parent for one, _ in list_delegate_seats(service, home, me)):
+        return
+    if tier is not None and tier.is_open and tier.list_contrary(home):
+        return  # She is asked to insist instead.
+    totals = build_answer_totals(service, home, ballot)
+    if totals is None or totals.voted_at is None or not (totals.differs or totals.unchanged):
+        return
+    motions = group_instructions(home).get((parent.id, ballot.id), ())
+    answered_at = [home.time_of(assent) for motion in motions for assent in home.fold.list_assents(motion)]
+    if expiry.has_expired(max([totals.voted_at, *answered_at])):
+        return
+    words = totals.summary
+    if totals.differs:
+        words = " ".join((language.gettext("%(name)s did not follow our advice.", name=totals.delegate), words))
+    yield AnswerNote(
+        format_operation_id(ballot.id),
+        find_ballot_title(service, service.councils[ballot.council], ballot),
+        words,
+        f"federation/{format_operation_id(parent.id)}/delegate#record",
+        can_change=False,
+        link=language.gettext("What %(name)s did", name=totals.delegate),
+    )
+
+
+FEATURE: Final = Feature(item_kinds={}, list_items=lambda _: iter(()), list_notes=_list_notes)

@@ -1,0 +1,93 @@
+"""Pending items for seats whose decisions do not count in their parent, in both councils, and for a federation
+that has too few seats left that answer.
+"""
+
+from collections.abc import Iterable, Iterator
+from typing import Final
+
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages.people import PeopleNames
+from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.views.queries.federation.federation_margin import FederationMargin
+from node.views.queries.federation.federation_warnings import describe_shortage, list_federations
+from node.views.queries.federation.mandates import list_delegate_seats
+from node.views.queries.federation.seat_repair import describe_split, find_repair, list_effects_to_sign
+from node.views.queries.federation.unheard_seats import (
+    is_belief_proposed,
+    is_split,
+    list_believable_epochs,
+    list_unbelieving_parents,
+)
+from protocol.council.operations.seats import Believe
+from protocol.ids import format_operation_id
+
+_RECHECK_MS: Final = 86_400_000
+"""Seats also become quiet while nothing happens."""
+
+
+def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    yield from _list_own_items(snapshot)
+    council, names = snapshot.council, snapshot.names
+    margins = {parent.id: margin for parent, margin in list_federations(snapshot.service, council)}
+    yield from _list_shortages(snapshot, margins.values())
+    for seat, link in sorted(council.head.seats.items()):
+        if epochs := list_believable_epochs(council, seat):
+            if all(is_belief_proposed(snapshot.service, council, Believe(seat, epoch)) for epoch in epochs):
+                continue  # The motion or ballot is the pending item.
+            if council.id in margins and not margins[council.id].at_best.can_decide_on(seat, believes=True):
+                continue  # The lock is the pending item.
+            request = ActionRequest("believe", snapshot.voters - {seat}, words=names.council(link.council))
+        elif is_split(snapshot.service, council, seat):
+            request = ActionRequest("seat-split", snapshot.members)
+        else:
+            continue
+        title = describe_split(names, link.council, council.id)
+        yield PendingItem(format_operation_id(link.council), (request,), title, is_optional=True)
+
+
+def _list_shortages(snapshot: CouncilSnapshot, margins: Iterable[FederationMargin]) -> Iterator[PendingItem]:
+    """Warn the delegates in time, and all members of the communes once decisions fail."""
+    council = snapshot.council
+    for margin in margins:
+        snapshot.has_passed(snapshot.now + _RECHECK_MS)
+        parent = snapshot.service.councils[margin.state.council]
+        warning = describe_shortage(PeopleNames(snapshot.service, parent), margin)
+        if warning is None or (parent is not council and margin.observed.decides):
+            continue
+        # A delegate's inbox also has the parent's own item.
+        told = [
+            member
+            for member in snapshot.members
+            if all(one is not parent for one, _ in list_delegate_seats(snapshot.service, council, member))
+        ]
+        request = ActionRequest("federation-margin", told, words=snapshot.names.council(parent.id))
+        yield PendingItem(format_operation_id(parent.id), (request,), warning.message, is_optional=True)
+
+
+def _list_own_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    council, names = snapshot.council, snapshot.names
+    repair, unbelieving = find_repair(snapshot.service, council), list_unbelieving_parents(snapshot.service, council)
+    if repair is not None and (repair.effects or repair.obstacle or not unbelieving):
+        snapshot.has_passed(repair.quiet_at)
+        asked = [member for member in snapshot.voters if list_effects_to_sign(council, repair, member)]
+        told = snapshot.members if repair.parents else ()
+        title = " ".join(describe_split(names, council.id, parent) for parent in repair.parents)
+        requests = (ActionRequest("resume", asked), ActionRequest("seat-split", told))
+        yield PendingItem(format_operation_id(council.id), requests, title or None, is_optional=True)
+        return
+    for parent in unbelieving:
+        request = ActionRequest("unbelieved", snapshot.members, words=names.council(parent))
+        title = describe_split(names, council.id, parent)
+        yield PendingItem(format_operation_id(parent), (request,), title, is_optional=True)
+
+
+FEATURE: Final = Feature(
+    list_items=_list_items,
+    item_kinds={
+        "resume": ItemKind(1, gettext_noop("Some of our decisions were lost. Do you agree to repair this?"), ("look",), "unheard", "moot seat resume"),
+        "seat-split": ItemKind(6, gettext_noop("The two councils have different records of what was decided."), ("look",), "unheard", "moot doctor"),
+        "believe": ItemKind(6, gettext_noop("%(words)s has new counting computers. Do you accept them?"), ("look",), "unheard", "moot seat believe {id}"),
+        "unbelieved": ItemKind(6, gettext_noop("%(words)s has to accept our new counting computers. Tell the delegates there."), ("look",), "unheard", "moot doctor"),
+        "federation-margin": ItemKind(6, gettext_noop("See who still answers in %(words)s, and what we can do."), ("look",), "federation/{id}/margin", "moot doctor"),
+    },
+)  # fmt: skip

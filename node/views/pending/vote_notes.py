@@ -1,0 +1,129 @@
+"""Tell members about votes of theirs that are unconfirmed, or that do not count."""
+
+from collections.abc import Iterator
+from itertools import islice
+from typing import Final
+
+from node.views.messages.ballots.fate_lines import FateSetting, describe_fate
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.reader_context import Reader
+from node.views.pending.feature import AnswerNote, CouncilSnapshot
+from node.views.pending.notice_expiry import NoticeExpiry
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer
+from node.views.queries.federation.answer_ballots import is_part_of_question
+from node.views.queries.federation.mandates import list_seat_delegates
+from node.views.queries.federation.seat_votes import find_delegate_key
+from node.views.queries.federation.seats import find_seat
+from node.views.schemas.fates import LastAnswer
+from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership, format_operation_id
+from protocol.tellers.ballot_close import CastVote
+
+_RECENT_BALLOTS: Final = 100
+"""How many of the newest ballots are searched besides the running ones, so that old councils do not slow down."""
+
+
+def describe_last_answer(facts: BallotFacts, last: LastAnswer, owner: Membership | None = None) -> str:
+    """Return a voter's line in the reader's language. owner: the member for whom she voted as a proxy."""
+    ballot, language = facts.ballot, facts.names.language
+    setting = FateSetting(
+        build_shown_question(facts.names, ballot),
+        find_standing(facts.service, facts.council, ballot).end,
+        ballot.profile.n,
+        is_extended=ballot.current.number > 0,
+        is_over=not facts.takes_votes,
+        is_counted=facts.counted is not None,
+    )
+    line = describe_fate(last, setting, Reader(facts.service.clock(), None, language)).words
+    if owner is None:
+        return line
+    return language.gettext("For %(name)s: %(words)s", name=facts.names.person(owner).name, words=line)
+
+
+def list_proxy_pairs(ballot: Ballot) -> list[tuple[Membership, Membership]]:
+    """List `(owner, proxy)` for each member for whom someone has voted in a ballot."""
+    votes = ballot.proxy_votes.values() if isinstance(ballot, ItemBallot) else ()
+    return sorted({(ballot.now(vote.owner), ballot.now(Membership(vote.voter))) for vote in votes})
+
+
+def needs_note(last: LastAnswer) -> bool:
+    """Return whether an answer is in doubt, and its voter is only told so."""
+    return not last.asked and last.fate not in ("confirmed", "counted", "lapsed")
+
+
+def _is_plain(ballot: Ballot, votes: list[CastVote]) -> bool:
+    """Recognise the usual case without reading others' votes: a person's only vote, which was on time.
+
+    If its device is removed, she gets a request instead of a note.
+    """
+    voter = ballot.roll.get(Membership(votes[0].voter))
+    if len(votes) > 1 or voter is None or voter.seat is not None:
+        return False
+    listed = ballot.listed()
+    return len(ballot.seen.get(votes[0].id, ())) >= ballot.profile.q if listed is None else votes[0].id in listed
+
+
+def _list_recent_ballots(snapshot: CouncilSnapshot, council: Council, expiry: NoticeExpiry) -> Iterator[Ballot]:
+    """Yield the ballots that are undecided, or whose end the reader may not have seen. Their pages keep notes for good."""
+    recent = islice(reversed(council.box.ballots.items()), _RECENT_BALLOTS)
+    for ballot in {**council.box.running, **dict(recent)}.values():
+        if ballot.endorsing:
+            continue
+        if ballot.final is not None:
+            # A vote can arrive long after the result.
+            events = [ballot.final.operation, *islice(reversed(ballot.casts), 1)] if council is snapshot.council else []
+            has_expired = expiry.has_expired(council.time_of(ballot.final.operation), events)
+        else:
+            standing = find_standing(snapshot.service, council, ballot)
+            has_expired = standing.phase == "failed" and expiry.has_expired(standing.end)
+        if not has_expired:
+            yield ballot
+
+
+def _list_former_delegate_notes(
+    snapshot: CouncilSnapshot, me: Membership, expiry: NoticeExpiry
+) -> Iterator[AnswerNote]:
+    """Tell her of votes that ended with her term. She reads this in her own council, having no seat in the parent."""
+    service, council = snapshot.service, snapshot.council
+    for parent in map(service.councils.get, sorted(council.head.parents)):
+        if parent is None or (found := find_seat(parent, council.id)) is None:
+            continue
+        seat, person = Membership(found), council.head.members[me].person
+        keys = {key for key, (holder, _) in list_seat_delegates(parent, seat).items() if holder == person}
+        for ballot in _list_recent_ballots(snapshot, parent, expiry) if keys else ():
+            votes = [vote for vote in ballot.own(seat) if vote.device in keys]
+            if not votes or seat not in ballot.roll or find_delegate_key(parent, ballot, seat) in keys:
+                continue
+            facts, id = BallotFacts(service, parent, ballot), format_operation_id(ballot.id)
+            if (last := build_last_answer(facts, seat, votes)) is not None and last.why == "term":
+                title, words = find_ballot_title(service, parent, ballot), describe_last_answer(facts, last)
+                yield AnswerNote(id, title, words, f"question/{id}", can_change=False)
+
+
+def list_vote_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
+    """Yield a note for each answer of `snapshot.me` that is in doubt, unless she is asked about it."""
+    service, council, me = snapshot.service, snapshot.council, snapshot.me
+    assert me is not None
+    expiry = NoticeExpiry(snapshot, me)
+    yield from _list_former_delegate_notes(snapshot, me, expiry)
+    for ballot in _list_recent_ballots(snapshot, council, expiry):
+        votes, owners = ballot.own(me), [owner for owner, proxy in list_proxy_pairs(ballot) if proxy == me]
+        if not owners and (not votes or _is_plain(ballot, votes)):
+            continue
+        facts, id = BallotFacts(service, council, ballot), format_operation_id(ballot.id)
+        own = build_last_answer(facts, me, facts.select_present(me, votes)) if votes else None
+        for owner, last in [(None, own), *((owner, build_proxy_answer(facts, owner, me)) for owner in owners)]:
+            # A ballot that belongs to a federation's question makes no requests of its own.
+            if last is None or not (needs_note(last) or (last.asked and is_part_of_question(service, council, ballot))):
+                continue
+            if facts.counted is not None and last.why == "owner":  # Nothing went wrong, and nothing is left to do.
+                continue
+            page = f"b/{id}"
+            if owner is not None and isinstance(ballot, ItemBallot):
+                page = f"assembly/{format_operation_id(ballot.body.call)}"
+            title, words = find_ballot_title(service, council, ballot), describe_last_answer(facts, last, owner)
+            yield AnswerNote(id, title, words, page, can_change=last.can_change and last.fate != "sent")

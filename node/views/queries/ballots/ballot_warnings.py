@@ -1,0 +1,112 @@
+"""Warn voters if a ballot would undo an instruction, a recall or an appointment, or leave a seat without a voice."""
+
+from collections.abc import Iterator
+from typing import Any, Final
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.i18n.languages import Language
+from node.views.queries.ballots.acceptance_time import find_acceptance_time
+from node.views.queries.ballots.handovers import list_handover_warnings
+from node.views.queries.federation.mandate_renewal import list_former_keys, list_lost_mandates
+from node.views.queries.federation.mandates import MANDATE_WARNING_MS, get_delegate_name
+from protocol.codec import decode
+from protocol.council.council import Council
+from protocol.council.epoch.effect_subjects import EffectSubject, list_subjects
+from protocol.council.epoch.state import EpochState
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import Elect, Office
+from protocol.council.operations.seats import ElectDelegates, Instruct, Mandated, Recall
+from protocol.council.voting.ballot import Ballot
+from protocol.light_client.mandate import Delegate
+
+_RECENT_MS: Final = 300 * 86_400_000
+"""How long an election counts as undoing a decision. Offices have no term, and a yearly election needs no warning."""
+
+
+def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballot, language: Language) -> list[str]:
+    """List the warnings about a running ballot. They can arise after members have voted."""
+    warnings, effect = [describe_reversal(council, ballot, language)], read_effect(ballot.body.effect)
+    warnings += list_handover_warnings(service, council, ballot.body, language)
+    if isinstance(effect, Mandated | ElectDelegates):
+        former = list_former_keys(service, council, effect.parent)
+        warnings += [
+            language.gettext(
+                "%(name)s was recalled or replaced, and this vote names the old key. "
+                "If it passes, it can leave us without a delegate until we choose again.",
+                name=get_delegate_name(service, council, council.id, one.person),
+            )
+            for one in _list_possible_delegates(effect)
+            if one.device in former
+        ]
+    return [*filter(None, warnings), *list_lost_mandates(service, council, effect, language)]
+
+
+def describe_reversal(council: Council, ballot: Ballot, language: Language) -> str:
+    """Say how many of today's members agreed to, or voted on, the decision that a running ballot would undo.
+
+    Empty unless they are several, and under rules before `folkmoot/3`, which do not record them.
+    """
+    if ballot.body.effect is None or ballot.endorsing or ballot.drawn:
+        return ""
+    effect = read_effect(ballot.body.effect)
+    if not list_subjects(effect):
+        return ""
+    state, dag = council.coming(), council.dag
+    undone = [*filter(None, map(state.history.settled.get, _list_undone(state, effect, ballot.current.deadline)))]
+    if is_election := isinstance(effect, Elect | ElectDelegates):
+        if ballot.assembly is not None:
+            return ""  # Its invitation says whose terms end.
+        now = find_acceptance_time(council, ballot) or council.time_of(ballot.id)
+        undone = [one for one in undone if now - max(map(council.time_of, (one.by, one.motion))) < _RECENT_MS]
+    number = max((len(one.people & state.members.keys()) for one in undone), default=0)
+    if number < 2:
+        return ""
+    # A ballot only overrides a decision made after its opening if more people take part in it.
+    if is_election or any(
+        one.by in dag and dag.depth[dag.rows[one.by]] >= dag.depth[dag.rows[ballot.id]] for one in undone
+    ):
+        return language.gettext("This could undo what %(number)s of us decided.", number=number)
+    return language.gettext("This would undo what %(number)s of us decided.", number=number)
+
+
+def _list_undone(state: EpochState, effect: object, deadline: int) -> Iterator[EffectSubject]:
+    """Yield the subjects whose latest decision an effect can reverse at `deadline` (ms)."""
+    match effect:
+        case Instruct():
+            yield from (one for one in list_subjects(effect) if _contradicts(effect, _read_decision(state, one)))
+        case Office() if not set(state.offices.get(effect.office, ())) <= set(effect.members):
+            yield from list_subjects(effect)
+        case Elect() if holders := state.offices.get(effect.office):
+            if len(holders) > 1 or set(holders) != set(filter(None, effect.candidates)):
+                yield from list_subjects(effect)
+        case Recall() if mandate := state.mandates.get(effect.parent):
+            if mandate.until > deadline and effect.person in dict(mandate.delegates):
+                yield from list_subjects(effect)
+        case Mandated() | ElectDelegates():
+            possible, mandate = _list_possible_delegates(effect), state.mandates.get(effect.parent)
+            for delegate in effect.delegates if isinstance(effect, Mandated) else possible:
+                subjects = list_subjects(Recall(effect.parent, delegate.person))
+                yield from (one for one in subjects if _read_decision(state, one).get("kind") == "recall")
+            # Near the end of a term, the pages ask for a successor.
+            if mandate and mandate.until - MANDATE_WARNING_MS > deadline:
+                sitting = mandate.delegates[0][0]
+                if any(one.person != sitting for one in possible):
+                    yield from list_subjects(Recall(effect.parent, sitting))
+
+
+def _read_decision(state: EpochState, subject: EffectSubject) -> dict[str, Any]:
+    """Return the effect of the latest decision on a subject as plain data, which is empty if there is none."""
+    last = state.history.settled.get(subject)
+    return {} if last is None else dict(decode(last.wish, len(last.wish)))
+
+
+def _list_possible_delegates(effect: Mandated | ElectDelegates) -> list[Delegate]:
+    return effect.delegates[:1] if isinstance(effect, Mandated) else [*filter(None, effect.candidates)]
+
+
+def _contradicts(effect: Instruct, entry: dict[str, Any]) -> bool:
+    """Return whether an instruction permits a vote that the earlier one (`entry`, as plain data) rules out."""
+    if allowed := entry.get("allowed"):
+        return any(choice not in allowed for choice in [*effect.allowed, *(choice for *_, choice in effect.split)])
+    earlier = [tuple(part) for part in entry.get("split", ())]
+    return any(part not in effect.split for part in earlier)

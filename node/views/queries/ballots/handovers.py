@@ -1,0 +1,132 @@
+"""Find the committee to which a proposal was handed over: the one whose remit is the proposal's title.
+
+No operation links the two, and a committee's vote cannot adopt a text.
+"""
+
+import unicodedata
+from collections import defaultdict
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.i18n.languages import Language
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.discussion.current_text import find_current_text
+from node.views.queries.ballots.ballot_states import find_standing, is_undecided
+from node.views.queries.cache import cached_by_proposals_and_ballots
+from node.views.schemas.decisions import HandoverAnswer
+from protocol.council.council import Council
+from protocol.council.discussion.proposals import Proposal
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.ballots import OpenBallot
+from protocol.council.operations.committees import Form
+from protocol.council.operations.kinds import Adopt
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id
+
+
+class Handover(NamedTuple):
+    """A committee that decides on a proposal, or is proposed for that.
+
+    request: the id of the motion or ballot that would form it, None once it was formed.
+    ballot: its latest vote that has a result, or can still get one.
+    """
+
+    committee: str
+    request: bytes | None = None
+    ballot: Ballot | None = None
+
+
+def find_handover(service: CouncilSource, council: Council, proposal: Proposal) -> Handover | None:
+    """Return to whom a proposal was handed over. A committee that has ended counts only if it has decided."""
+    titles = _list_titles(service, council, proposal)
+    ballots = [council.box.ballots[id] for title in titles for id in _map_remits(council).get(title, ())]
+    for ballot in sorted(ballots, key=lambda one: (council.time_of(one.id), one.id), reverse=True):
+        if find_standing(service, council, ballot).phase != "failed":
+            return Handover(ballot.body.committee or "", ballot=ballot)
+    for name, committee in sorted(council.head.committees.items()):
+        if _normalize(committee.remit) in titles:
+            return Handover(name)
+    for id, motion in council.pending().motions.items():
+        effect = motion.effect
+        if isinstance(effect, Form) and _normalize(effect.remit) in titles and council.count(motion).yes:
+            return Handover(effect.committee, id)
+    for ballot in _list_undecided(service, council):
+        asked = read_effect(ballot.body.effect)
+        if isinstance(asked, Form) and _normalize(asked.remit) in titles:
+            return Handover(asked.committee, ballot.id)
+    return None
+
+
+def build_handover_answer(service: CouncilSource, council: Council, proposal: Proposal) -> HandoverAnswer | None:
+    """Return the result of `find_handover` as the API's type."""
+    handover = find_handover(service, council, proposal)
+    if handover is None:
+        return None
+    return HandoverAnswer(
+        handover.committee,
+        request=None if handover.request is None else format_operation_id(handover.request),
+        ballot=None if handover.ballot is None else format_operation_id(handover.ballot.id),
+    )
+
+
+def can_hand_over(service: CouncilSource, council: Council, proposal: Proposal) -> bool:
+    """Return whether a proposal is neither handed over nor being voted on. Forming a committee cancels no vote."""
+    is_voted_on = any(_find_proposal(council, one.body) is proposal for one in _list_undecided(service, council))
+    return not is_voted_on and find_handover(service, council, proposal) is None
+
+
+def list_handover_warnings(service: CouncilSource, council: Council, body: OpenBallot, language: Language) -> list[str]:
+    """Warn if a ballot with these terms asks the whole council about a proposal that was handed over."""
+    proposal = _find_proposal(council, body) if body.committee is None and body.endorses is None else None
+    warning = "" if proposal is None else describe_second_answer(service, council, proposal, language)
+    return [warning] if warning else []
+
+
+def describe_second_answer(service: CouncilSource, council: Council, proposal: Proposal, language: Language) -> str:
+    """Say that a vote of the whole council on a proposal could contradict a committee. Empty if it could not."""
+    handover = find_handover(service, council, proposal)
+    if handover is None:
+        return ""
+    if handover.request is not None:
+        return language.gettext(
+            "Someone has asked to leave this to the committee “%(name)s”. If all of us vote on it too, we could get two different answers.",
+            name=handover.committee,
+        )
+    return language.gettext(
+        "We left this to the committee “%(name)s”. If all of us vote on it too, we could get two different answers.",
+        name=handover.committee,
+    )
+
+
+def _list_undecided(service: CouncilSource, council: Council) -> list[Ballot]:
+    return [ballot for ballot in council.box.running.values() if is_undecided(service, council, ballot)]
+
+
+def _find_proposal(council: Council, body: OpenBallot) -> Proposal | None:
+    """Return the proposal that a ballot with these terms is about."""
+    effect, talk = read_effect(body.effect), council.talk
+    named = [effect.version] if isinstance(effect, Adopt) else [body.proposal, *body.pins]
+    return next((talk.proposals[talk.proposal_of[id]] for id in named if id and id in talk.proposal_of), None)
+
+
+def _list_titles(service: CouncilSource, council: Council, proposal: Proposal) -> set[str]:
+    """Return the titles of a proposal's text and of its proposer's versions, so that a new title undoes nothing."""
+    own = [one for one in proposal.versions.values() if one.author == proposal.author and one.body.title is not None]
+    versions = [find_current_text(council, proposal).version, *own]
+    titles = (proposal_title(service, council, proposal, version) for version in versions)
+    return {_normalize(title) for title in titles if title}
+
+
+def _normalize(text: str) -> str:
+    return unicodedata.normalize("NFC", " ".join(text.split()))
+
+
+@cached_by_proposals_and_ballots
+def _map_remits(council: Council) -> Mapping[str, list[bytes]]:
+    """Map each remit to the ids of the ballots that committees have opened under it."""
+    ballots = defaultdict[str, list[bytes]](list)
+    for ballot in council.box.ballots.values():
+        if ballot.body.committee is not None:
+            ballots[_normalize(ballot.remit)].append(ballot.id)
+    return ballots

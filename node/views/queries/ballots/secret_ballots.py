@@ -1,0 +1,76 @@
+"""Queries about secret ballots: the keys and the format for encrypting votes, and who could read the votes."""
+
+from math import comb
+from typing import Final
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.i18n.languages import Language
+from node.views.messages.ballots.secret_ballots import list_secrecy_notes, list_teller_administrators
+from node.views.messages.people import PeopleNames
+from node.views.schemas.votes import SealingAnswer, SecrecyAnswer
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.lost_keys import list_awaited_key_holders
+from protocol.ids import format_operation_id
+from protocol.tellers.secret_votes import MAX_QUORUMS, get_choice_format
+
+_ENGLISH: Final = Language()
+
+
+def build_secrecy_answer(service: CouncilSource, council: Council, language: Language = _ENGLISH) -> SecrecyAnswer:
+    """Return whether a secret ballot can be opened now, with which keys, and who could read the votes."""
+    link, charter = council.branch.links[-1], council.charter
+    quorum = charter.profile().q
+    keys = council.box.keys.to_name([teller.key for teller in link.tellers])
+    # Votes are sealed for each possible quorum, so only eight of ten tellers can open them.
+    while comb(len(keys), quorum) > MAX_QUORUMS:
+        keys.pop()
+    tellers = sorted(council.box.keys.all[key][0] for key in keys)
+    is_ready = charter.secret and len(keys) >= quorum
+    admins = list_teller_administrators(PeopleNames(service, council), link, tellers) if is_ready else []
+    return SecrecyAnswer(
+        on=charter.secret,
+        ready=is_ready,
+        keys=[format_operation_id(key) for key in keys],
+        words=list_secrecy_notes(admins, quorum, len(link.members), language) if is_ready else [],
+        openers=admins,
+        needed=quorum,
+    )
+
+
+def list_openers(names: PeopleNames, council: Council, ballot: Ballot) -> list[str]:
+    """Return the name of the administrator of each computer that decrypts the votes of a secret ballot.
+
+    A name is empty if no member has listed the computer. The list is empty for other ballots.
+    """
+    return (
+        []
+        if ballot.votes is None
+        else list_teller_administrators(names, council.branch.links[ballot.epoch], ballot.votes.tellers)
+    )
+
+
+def list_awaited_openers(names: PeopleNames, council: Council, ballot: Ballot) -> list[str]:
+    """Return those of `list_openers` whose computers a closed ballot waits for, since others have lost their keys."""
+    awaited = list_awaited_key_holders(ballot)
+    return list_teller_administrators(names, council.branch.links[ballot.epoch], awaited) if awaited else []
+
+
+def build_sealing(ballot: Ballot, voter: bytes) -> SealingAnswer | None:
+    """Return the public keys and the format with which a voter's program encrypts (seals) a secret vote.
+
+    None if votes are not secret.
+
+    voter: the voter's membership.
+    """
+    votes, question = ballot.votes, ballot.body.question
+    if votes is None:
+        return None
+    kind, answers, options = get_choice_format(question)
+    return SealingAnswer(
+        keys=[key.hex() for key in votes.sums],
+        context=(ballot.id + voter).hex(),
+        sort=kind,
+        answers=list(answers),
+        options=options,
+    )

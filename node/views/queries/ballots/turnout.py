@@ -1,0 +1,39 @@
+"""The turnout that a ballot needs. Apart from its quorum, secrecy and an earlier round can set a minimum."""
+
+from collections.abc import Iterable
+
+from node.views.schemas.ballots import ShareTurnout
+from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
+from protocol.tellers.secret_votes import MIN_VOTES
+
+
+def count_needed_voters(ballot: Ballot, people: int) -> int:
+    """Return how many of `people` voters have to vote or abstain for the ballot to have a result.
+
+    A secret ballot needs at least three, since fewer votes are never decrypted.
+    """
+    rules, earlier = ballot.quorum_rules, ballot.earlier if isinstance(ballot, ItemBallot) else None
+    quorum = 1 if rules is not None and rules.of == "shares" else ballot.quorum.needed(people)
+    return max(quorum, MIN_VOTES if ballot.secret else 0, 0 if earlier is None else earlier.needed_votes)
+
+
+def count_share_turnout(ballot: Ballot, voters: Iterable[bytes]) -> ShareTurnout | None:
+    """Return the shares of `voters`, and how many are needed. None if the ballot only needs a number of people."""
+    rules, earlier = ballot.quorum_rules, ballot.earlier if isinstance(ballot, ItemBallot) else None
+    by_quorum = rules is not None and rules.of in ("shares", "both")
+    by_round = 0 if earlier is None else earlier.needed_shares
+    if not by_quorum and not by_round:
+        return None
+    shares = ballot.list_shares()
+    voted, total = {ballot.place(Membership(voter)) for voter in voters} & shares.keys(), int(sum(shares.values()))
+    needed = max(by_round, ballot.quorum.needed(total) if by_quorum else 0)
+    return ShareTurnout(int(sum(shares[voter] for voter in voted)), total, needed)
+
+
+def format_needed_turnout(ballot: Ballot, people: int) -> str:
+    """Format the turnout that a ballot needs in English, such as `6 of the members, with 750 shares together`."""
+    shares = count_share_turnout(ballot, ())
+    members = f"{count_needed_voters(ballot, people)} of the members"
+    return members if shares is None else f"{members}, with {shares.needed} shares together"

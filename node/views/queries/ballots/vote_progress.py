@@ -1,0 +1,157 @@
+"""Say whether a vote or an instruction counts, and whether a ballot has its final result."""
+
+from typing import Final
+
+from msgspec.structs import replace
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.failure_reasons import describe_failure
+from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
+from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer, has_lost_mandate
+from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.seat_votes import find_delegate_key, is_against_instruction
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.log import ProgressAnswer
+from protocol.council.assembly.item_ballot import ProxyVote
+from protocol.council.council import Council
+from protocol.council.epoch_entry import InstructEntry
+from protocol.council.federation.seat_votes import Standpoint
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
+from protocol.light_client.instruction import Instruction, apply_instruction
+from protocol.tellers.ballot_close import CastVote, choose_casts
+from protocol.tellers.ballot_question import check_choice
+
+_COUNTED: Final = ProgressAnswer.done("This was counted.")
+_CONFIRMED: Final = ProgressAnswer.done("Enough tellers have confirmed that they received this on time.")
+_LATE: Final = ProgressAnswer.failed("late", "This was not counted: too few tellers received it on time.")
+_REPLACED: Final = ProgressAnswer.failed("replaced", "Another vote by the same voter has replaced this one.")
+
+
+def build_ballot_progress(service: CouncilSource, council: Council, ballot: Ballot) -> ProgressAnswer:
+    """Return whether a ballot has a final result, for or against. One that decides nothing has failed."""
+    answer = _describe_ballot(service, council, ballot)
+    if (failure := _find_ballot_failure(answer)) is not None:
+        return failure
+    if (result := answer.result) is None or not result.beyond_recall:
+        return ProgressAnswer.pending(f"The result is not final yet ({answer.words}).")
+    if result.outcome == "no quorum":
+        return ProgressAnswer.failed("no-quorum", result.words)
+    if reason := result.lapsed or result.vain:
+        return ProgressAnswer.failed("lapsed", f"The result has no effect: {describe_failure(reason)}.")
+    return ProgressAnswer.done(result.words)
+
+
+def build_vote_progress(service: CouncilSource, council: Council, ballot: Ballot, id: bytes) -> ProgressAnswer:
+    """Return whether a vote was counted or is confirmed and would count, and the fate of its signer's last answer."""
+    facts, vote = BallotFacts(service, council, ballot), ballot.cast(id)
+    signer = ballot.now(Membership(vote.voter))
+    if isinstance(vote, ProxyVote):
+        last = build_proxy_answer(facts, ballot.now(vote.owner), signer)
+    else:
+        is_seat = signer in facts.roll and facts.roll[signer].seat is not None
+        votes = [one for one in ballot.own(signer) if not is_seat or one.device == vote.device]
+        last = build_last_answer(facts, signer, votes or [vote])
+    return replace(_follow_vote(facts, id), fate=None if last is None else last.fate)
+
+
+def _follow_vote(facts: BallotFacts, id: bytes) -> ProgressAnswer:
+    service, council, ballot = facts.service, facts.council, facts.ballot
+    if (failure := _find_ballot_failure(_describe_ballot(service, council, ballot))) is not None:
+        return failure
+    counted, cast = facts.counted, ballot.casts.get(id)
+    if counted is not None and id in counted:
+        return _COUNTED
+    if cast is None:  # Only the count shows whether a proxy's vote is used.
+        if counted is None:
+            return ProgressAnswer.pending("The votes have not been counted yet.")
+        return ProgressAnswer.failed("without-effect", "This vote was not counted.")
+    compliance = None if counted is None else ballot.obedience().get(Membership(cast.voter))
+    if (
+        compliance
+        and compliance.point.id in (counted or ())
+        and cast in compliance.said
+        and cast not in compliance.against
+    ):
+        return ProgressAnswer.done("The council's instruction was counted, and this vote followed it.")
+    if (failure := _find_vote_failure(facts, cast)) is not None:
+        return failure
+    if counted is not None:
+        return _LATE
+    if has_lost_mandate(facts, cast):
+        return ProgressAnswer.pending("This delegate was recalled or replaced. The ballot has not heard of that yet.")
+    if (seen := len(ballot.seen.get(id, ()))) < ballot.profile.q:
+        return ProgressAnswer.pending(f"{seen} of the {ballot.profile.q} tellers needed have confirmed this vote.")
+    return _CONFIRMED
+
+
+def _find_vote_failure(facts: BallotFacts, cast: CastVote) -> ProgressAnswer | None:
+    """Return why a vote does not count even if it was on time, or None."""
+    service, council, ballot = facts.service, facts.council, facts.ballot
+    voter = ballot.now(Membership(cast.voter))
+    if facts.is_void(cast) or voter not in ballot.roll:
+        return ProgressAnswer.failed("cancelled", "The key that signed this vote was removed, or the voter has left.")
+    rivals = [one for one in ballot.own(voter) if not facts.is_void(one)]
+    if ballot.roll[voter].seat is not None:
+        if cast.device != find_delegate_key(council, ballot, voter):
+            return ProgressAnswer.failed("cancelled", "The delegate who cast this vote was recalled or replaced.")
+        if is_against_instruction(service, council, ballot, voter, cast.choice):
+            return ProgressAnswer.failed("overridden", "The council's instruction overrides its delegate's vote.")
+        rivals = [one for one in rivals if one.device == cast.device]
+    return None if cast in choose_casts(rivals) else _REPLACED
+
+
+def build_instruction_progress(
+    service: CouncilSource, council: Council, epoch: int, entry: InstructEntry
+) -> ProgressAnswer:
+    """Return whether an instruction that `council` has decided counts in its common council's ballot.
+
+    epoch, entry: the number of the epoch that decided it, and the entry in its record.
+    """
+    parent = service.councils.get(entry["parent"])
+    if parent is None or (ballot := parent.box.ballots.get(entry["ballot"])) is None:
+        return ProgressAnswer.pending("This is decided, but this node does not have the common council's ballot.")
+    if (failure := _find_ballot_failure(_describe_ballot(service, parent, ballot))) is not None:
+        return failure
+    seat = next((id for id, member in ballot.roll.items() if member.seat and member.person == council.id), None)
+    if seat is None or ballot.body.hidden:
+        return ProgressAnswer.failed("without-effect", "That ballot does not take instructions from this council.")
+    own = apply_instruction({}, epoch, dict(entry)).get((parent.id, ballot.id))
+    if own is None or any(check_choice(ballot.body.question, choice) is not None for choice in own.choices):
+        return ProgressAnswer.failed("without-effect", "This instruction is not a valid answer in that ballot.")
+    compliance = ballot.obedience().get(seat)
+    has_arrived = compliance is not None and _is_same(own, compliance.point.instruction)
+    if ballot.certified and has_arrived:
+        return _COUNTED
+    if not _is_same(own, own_instruction(council, parent.id, ballot.id)):
+        return ProgressAnswer.failed("overridden", "The council has since given another instruction.")
+    if ballot.certified:
+        return _LATE
+    if compliance is not None and has_arrived and _is_confirmed(ballot, compliance.point):
+        return _CONFIRMED
+    return ProgressAnswer.pending("This is decided, but the common council's tellers have not confirmed it yet.")
+
+
+def _is_confirmed(ballot: Ballot, point: Standpoint) -> bool:
+    """Return whether enough tellers have confirmed a report of a seat's instruction. Each may have another report."""
+    points = ballot.standpoints
+    reports = (
+        id for id in points.telling(point.seat, 0) if points.point(points.told[id]).instruction == point.instruction
+    )
+    return len({teller for id in reports for teller in ballot.seen.get(id, ())}) >= ballot.profile.q
+
+
+def _is_same(first: Instruction, second: Instruction | None) -> bool:
+    return second is not None and (first.split, first.allowed) == (second.split, second.allowed)
+
+
+def _describe_ballot(service: CouncilSource, council: Council, ballot: Ballot) -> BallotAnswer:
+    """Return a ballot without its list of voters, which is the expensive part."""
+    return build_ballot_answer(service, council, ballot, voter=NO_VOTER)
+
+
+def _find_ballot_failure(ballot: BallotAnswer) -> ProgressAnswer | None:
+    """Return why no vote counts in a ballot, or None if votes do."""
+    if ballot.phase == "failed":
+        return ProgressAnswer.failed("lapsed", f"The ballot decides nothing ({ballot.words}).")
+    return None

@@ -1,0 +1,315 @@
+"""Find what a member is told about discussions: mentions, replies, new talks, and suggestions that were taken in."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass, field
+from functools import cache
+from typing import Final, Literal, NamedTuple, get_args
+from weakref import WeakKeyDictionary
+
+from msgspec.structs import replace
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.texts.merge import is_contained
+from node.formats.texts.paragraphs import split_quote
+from node.views.messages.discussion.attachments import attachment_text, load_title, proposal_title
+from node.views.messages.discussion.comment_texts import comment_text
+from node.views.messages.discussion.current_text import find_current_text
+from node.views.messages.discussion.mentions import build_mention_finder
+from node.views.messages.motions.objections import parse_objection
+from node.views.messages.people import PeopleNames
+from node.views.queries.discussion.comments import is_withdrawn_question
+from node.views.queries.discussion.discussions import (
+    find_comment_target,
+    find_discussion,
+    find_known,
+    get_writer,
+    list_contributions,
+    list_roots,
+    read_announced_text,
+)
+from node.views.queries.discussion.drafts import is_draft
+from node.views.queries.discussion.hidden_comments import is_hidden
+from node.views.queries.discussion.suggestions import read_suggested_text
+from node.views.queries.operations import find_title
+from node.views.schemas.news import NewsAnswer
+from protocol.council.cached_value import CachedValue
+from protocol.council.council import Council
+from protocol.council.discussion.annotations import Annotation
+from protocol.council.discussion.proposals import Version
+from protocol.council.operations.annotations import MarkDraft, Suggest, Touch
+from protocol.ids import Membership, format_operation_id
+
+EventKind = Literal["mentioned", "answered", "taken", "talk", "commented"]
+DISCUSSION_KINDS: Final[tuple[EventKind, ...]] = get_args(EventKind)
+"""The kinds of news about discussions, the most important first."""
+_MAX_LINES_BY_ONE: Final = 3
+"""The most discussions that get a line each because of one member. If there are more, they share one."""
+_MAX_MERGED: Final = 20
+"""The number of a member's latest suggestions that are compared with changed texts."""
+_MAX_VERSIONS: Final = 5
+"""The number of a proposal's latest texts among which the one that took a suggestion in is looked for."""
+_MAX_MERGED_LENGTH: Final = 50_000
+"""The longest text that is compared, in characters. Other requests have to wait for this, once for each version."""
+_MAX_CACHED: Final = 10_000
+
+
+class DiscussionEvent(NamedTuple):
+    """Something in a discussion of which a member is told.
+
+    id: the message, talk, draft or block. For `taken`, the version that took the member's suggestion in.
+    subject: the discussion on whose page it is shown.
+    is_personal: whether it is addressed to the member. A plain message in their own topic is not.
+    """
+
+    kind: EventKind
+    id: bytes
+    subject: bytes
+    author: bytes | None
+    time: int
+    is_personal: bool = True
+
+
+@dataclass(slots=True)
+class _Cache:
+    """A council's suggestions, the latest first, its labels, and (suggestion, version) -> whether it is in it."""
+
+    suggestions: CachedValue[list[tuple[Annotation, Suggest]]] = field(default_factory=CachedValue)
+    statements: CachedValue[list[Annotation]] = field(default_factory=CachedValue)
+    contained: dict[tuple[bytes, bytes], bool] = field(default_factory=dict)
+
+
+_CACHES: "WeakKeyDictionary[Council, _Cache]" = WeakKeyDictionary()
+
+
+def list_discussion_events(
+    service: CouncilSource,
+    council: Council,
+    names: PeopleNames,
+    me: bytes,
+    since: int,
+    *,
+    personal: bool = False,
+    after: int | None = None,
+    also: Iterable[bytes] = (),
+    followed: Collection[bytes] = (),
+    keep_known: bool = False,
+) -> list[DiscussionEvent]:
+    """List what others wrote after `since` (ms) that concerns the member `me`.
+
+    Hidden and erased texts are left out, and so is what the member knew when they last commented in that discussion.
+
+    personal: list only what is addressed to the member.
+    after: a position in the log. What arrived later is listed instead, whatever time it claims.
+    also: earlier operations to consider too.
+    followed: the topics whose messages concern the member, even if they did not write there.
+    keep_known: keep what precedes their last comment, which a phone may have sent without showing anything.
+    """
+    suggestions, blocks = _list_suggestions(council), _find_blocks(council, since)
+    if after is None:
+        others = [*(one for one, _ in suggestions), *_list_statements(council)]
+        ids = [*(one.id for one in others), *council.talks.said, *blocks]
+        recent = [*council.talk.since(since), *(id for id in ids if council.time_of(id) > since)]
+    else:
+        recent = [*council.dag.ids[after + 1 :]]
+    get_finder = cache(lambda: build_mention_finder(council, names))
+    by_subject = defaultdict[bytes, list[DiscussionEvent]](list)
+    for operation in (*also, *recent):
+        id = (draft := _find_shared_draft(council, operation)) or operation
+        on, remark = draft or blocks.get(id) or _find_target(council, id), council.talk.remarks.get(id)
+        if on is None or (author := get_writer(council, id)) == me:
+            continue
+        if remark is not None or id in council.talks.said or council.beside.suggestion(id):
+            text = read_announced_text(service, council, id)
+        else:
+            text = None if is_hidden(council, id) else read_words(service, council, id)
+        if text is None:
+            continue
+        kind: EventKind = "talk" if on == id else "commented"
+        # The first text counts too, so that an edit alerts no one.
+        first = attachment_text(service, council, id, remark.text) if remark and text else text
+        if is_personal := bool(text) and all(get_finder().is_mentioned(me, one) for one in {text, first}):
+            kind = "mentioned"
+        elif on not in council.anchors.said and me in (
+            get_writer(council, on),
+            get_writer(council, find_comment_target(council, on)),
+        ):
+            is_topic = on in council.talks.said or on in council.talk.proposal_of or on in council.box.ballots
+            is_plain = is_topic and remark and parse_objection(comment_text(service, council, id)) is None
+            kind, is_personal = "answered", not is_plain
+        if is_personal or not personal:
+            subject = find_discussion(council, on)
+            by_subject[subject].append(DiscussionEvent(kind, id, subject, author, council.time_of(id), is_personal))
+    events = [
+        event
+        for subject, found in by_subject.items()
+        for event in _select_unknown(council, me, subject, found, followed, keep_known)
+    ]
+    own = [entry for entry in suggestions if entry[0].author == me][:_MAX_MERGED]
+    for annotation, body in own:
+        version = _find_taking_version(service, council, annotation, body, since if after is None else 0)
+        if version is not None and version.author != me and council.dag.rows[version.id] > (after or 0):
+            proposal = council.talk.proposal_of[version.id]
+            events.append(DiscussionEvent("taken", version.id, proposal, version.author, version.time))
+    return events
+
+
+def _find_target(council: Council, id: bytes) -> bytes | None:
+    """Return what a message answers, or the id itself if it begins a talk. None for other operations."""
+    if (message := council.talk.remarks.get(id) or council.beside.suggestion(id)) is not None:
+        return message.on
+    if (annotation := council.beside.said.get(id)) is not None and isinstance(annotation.body, Touch):
+        return annotation.body.on if annotation in council.beside.touched(annotation.body.on) else None
+    return id if id in council.talks.said else None
+
+
+def _find_shared_draft(council: Council, id: bytes) -> bytes | None:
+    """Return the proposal that this operation first called a draft, if it still is one."""
+    label = council.beside.said.get(id)
+    if label is None or not isinstance(label.body, MarkDraft) or council.erased(label.body.on):
+        return None
+    first = next(one for one in council.beside.about(label.body.on) if isinstance(one.body, MarkDraft))
+    return label.body.on if first.id == id and is_draft(council, label.body.on) else None
+
+
+def _find_blocks(council: Council, since: int) -> dict[bytes, bytes]:
+    """Map each open block that its voter has not replaced to its ballot, if that ends after `since` (ms)."""
+    return {
+        cast.id: ballot.id
+        for ballot in council.box.ballots.values()
+        if ballot.casts and ballot.current.deadline > since
+        for cast in ballot.casts.values()
+        if cast.choice == "block" and cast in ballot.latest(Membership(cast.voter))
+    }
+
+
+def read_words(service: CouncilSource, council: Council, id: bytes) -> str:
+    """Return the author's own words in the operation of a `DiscussionEvent`, without a quotation. They may be empty."""
+    if id in council.talk.remarks:
+        text = comment_text(service, council, id) or ""
+        return split_quote(split_quote(text)[1])[1] or text  # A second quotation may give the paragraph's line.
+    envelope = None if id in council.talk.proposal_of else service.find_envelope(council.id, id)
+    if envelope is None:
+        return ""
+    field = {"proposal.suggest": "note", "ballot.cast": "reason"}.get(envelope.operation.kind, "text")
+    return attachment_text(service, council, id, envelope.operation.body.get(field)) or ""
+
+
+def list_written(council: Council, me: bytes, subject: bytes) -> list[bytes]:
+    """List what a member wrote in a discussion, including the text or question that it is about."""
+    roots = list_roots(council, subject)
+    ids = (*roots, *list_contributions(council, subject), *(one.id for one in council.beside.touched(*roots)))
+    return [id for id in ids if get_writer(council, id) == me]
+
+
+def _list_statements(council: Council) -> list[Annotation]:
+    said = council.beside.said
+    return _CACHES.setdefault(council, _Cache()).statements.of(
+        (council.head, len(said)), lambda: [one for one in said.values() if isinstance(one.body, Touch | MarkDraft)]
+    )
+
+
+def _list_suggestions(council: Council) -> list[tuple[Annotation, Suggest]]:
+    beside = council.beside
+    return _CACHES.setdefault(council, _Cache()).suggestions.of(
+        (council.head, beside.suggested.total()), lambda: beside.suggestions(*beside.suggested)[::-1]
+    )
+
+
+def _select_unknown(
+    council: Council,
+    me: bytes,
+    subject: bytes,
+    events: Iterable[DiscussionEvent],
+    followed: Collection[bytes],
+    keep_known: bool,
+) -> Iterator[DiscussionEvent]:
+    """Yield the events of one discussion that `me` does not know. Other comments only concern its followers."""
+    if is_withdrawn_question(council, subject):
+        return
+    written = list_written(council, me, subject)
+    follows = written or subject in followed
+    own = [id for id in written if id in council.talk.remarks and not keep_known]
+    known = find_known(council, list_contributions(council, subject), own)
+    for event in events:
+        if event.id not in known and not (own and event.id == subject) and (follows or event.kind != "commented"):
+            yield event
+
+
+def _find_taking_version(
+    service: CouncilSource, council: Council, annotation: Annotation, body: Suggest, since: int
+) -> Version | None:
+    """Return the version with which a suggestion got into the text, if that was after `since` (ms) and it is there."""
+    proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
+    if all(version.time <= since for version in proposal.versions.values()):
+        return None
+    version: Version | None = find_current_text(council, proposal).version
+    first = None
+    for _ in range(_MAX_VERSIONS + 1):
+        if version is None or version.id == body.on or not _has_suggestion(service, council, annotation, version):
+            return first
+        if version.time <= since or council.dag.rows[version.id] < council.dag.rows[annotation.id]:
+            return None
+        first, version = version, proposal.versions.get(version.replaces or b"")
+    return None
+
+
+def _has_suggestion(service: CouncilSource, council: Council, annotation: Annotation, version: Version) -> bool:
+    """Return whether a version has all changes of a suggestion. False if one of the texts is missing, erased or long."""
+    body, known = annotation.body, _CACHES.setdefault(council, _Cache()).contained
+    assert isinstance(body, Suggest)
+    proposal = council.talk.proposals[council.talk.proposal_of[version.id]]
+    suggested = read_suggested_text(service, council, annotation.id)
+    if suggested is not None and (annotation.id, version.id) not in known:
+        base = attachment_text(service, council, body.on, proposal.versions[body.on].body.text)
+        text = attachment_text(service, council, version.id, version.body.text)
+        if base is None or text is None or max(map(len, (base, text, suggested))) > _MAX_MERGED_LENGTH:
+            return False
+        title = load_title(service, council, annotation.id, body.title)
+        is_renamed = title not in (None, proposal_title(service, council, proposal, proposal.versions[body.on]))
+        if len(known) > _MAX_CACHED:
+            known.clear()
+        known[annotation.id, version.id] = (
+            title == proposal_title(service, council, proposal, version) if is_renamed else suggested != base
+        ) and is_contained(base, text, suggested)
+    return suggested is not None and known[annotation.id, version.id]
+
+
+def summarize_events(
+    service: CouncilSource, council: Council, names: PeopleNames, events: Iterable[DiscussionEvent]
+) -> list[NewsAnswer]:
+    """Return one news item for each discussion, about its most important kind of event, the latest first.
+
+    A proposal and its suggestions count as one discussion. Many discussions with news from one member share one item.
+    """
+    by_topic = defaultdict[bytes, list[DiscussionEvent]](list)
+    for event in sorted(events, key=lambda event: (DISCUSSION_KINDS.index(event.kind), -event.time, event.id)):
+        found = by_topic[event.subject]
+        if not found or found[0].kind == event.kind:
+            found.append(event)
+    by_authors = defaultdict[frozenset[bytes | None], list[list[DiscussionEvent]]](list)
+    for found in by_topic.values():
+        by_authors[frozenset(event.author for event in found)].append(found)
+    news = list[NewsAnswer]()
+    for authors, lines in by_authors.items():
+        if len(authors) == 1 and len(lines) > _MAX_LINES_BY_ONE:
+            news.append(replace(_build_item(service, council, names, lines[0]), elsewhere=len(lines) - 1))
+        else:
+            news += [_build_item(service, council, names, found) for found in lines]
+    return sorted(news, key=lambda item: -item.time)
+
+
+def _build_item(
+    service: CouncilSource, council: Council, names: PeopleNames, events: list[DiscussionEvent]
+) -> NewsAnswer:
+    latest = events[0]
+    topic = latest.subject
+    return NewsAnswer(
+        kind=latest.kind,
+        time=latest.time,
+        people=[names.person(author) for author in dict.fromkeys(event.author for event in events)],
+        on=format_operation_id(topic),
+        title=find_title(service, council, topic),
+        text=comment_text(service, council, latest.id) if latest.id in council.talk.remarks else None,
+        latest=format_operation_id(latest.id),
+    )

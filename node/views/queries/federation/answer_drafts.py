@@ -1,0 +1,42 @@
+"""Plan the votes that go with a member's answer to a question from above."""
+
+from contextlib import suppress
+
+from node.engine.context import NodeContext
+from node.errors import Refused
+from node.views.messages.federation.answer_title import ANSWER_TITLE, compute_answer_deadline
+from node.views.queries.ballots.ballot_drafts import build_ballot_draft
+from node.views.queries.ballots.ballot_states import takes_votes
+from node.views.queries.federation.answer_ballots import (
+    list_answer_ballots,
+    map_choices,
+    map_crossed_voters,
+    needs_answer_ballot,
+)
+from node.views.queries.federation.councils_above import list_questions
+from node.views.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked, BallotAsked
+from protocol.codec import encode
+from protocol.council.council import Council
+from protocol.council.operations.seats import Instruct
+from protocol.ids import Membership, format_operation_id, parse_operation_id
+
+
+def plan_answer_votes(local: NodeContext, council: Council, question: bytes, asked: AnswerVotesAsked) -> AnswerVotes:
+    """Return the ballots to open and to vote in. Raise `Refused` unless the ballot `question` asks for an endorsement.
+
+    An abstention only replaces a vote. Otherwise it would fill the quorum, and one yes could answer for everyone.
+    """
+    service, me = local.service, Membership(parse_operation_id(asked.membership))
+    above = next((one for _, one in list_questions(service, council) if one.id == question), None)
+    if above is None or not above.endorsing or not takes_votes(service, service.councils[above.council], above):
+        raise Refused("unknown-endorsement", "No federation is asking this council about that now.")
+    skipped, opening = set(map(parse_operation_id, asked.skipped)), None
+    running = [one for one in list_answer_ballots(service, council, above) if one.id not in skipped]
+    if asked.answer != "abstain" and needs_answer_ballot(service, council, above, running):
+        terms = encode({"effect": Instruct(above.council, above.id, [(1, 1, "yes")]).data()})
+        request = BallotAsked(asked.membership, ANSWER_TITLE, deadline=compute_answer_deadline(above), terms=terms)
+        with suppress(Refused):  # A member who cannot open a ballot still agrees to the answer.
+            opening = build_ballot_draft(local, council, request)
+    due = [one for one in running if me in one.roll and map_choices(council, one).get(me, "abstain") != asked.answer]
+    due += [one for one in running if one not in due and me in map_crossed_voters(service, council, [one])]
+    return AnswerVotes(opening, [format_operation_id(one.id) for one in due])

@@ -1,0 +1,137 @@
+"""Total a council's answers to a ballot above it, and compare them with its delegate's vote."""
+
+import dataclasses
+from collections.abc import Mapping
+from functools import lru_cache
+from typing import Any
+
+from msgspec import msgpack
+from msgspec.structs import replace
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.errors import Refused
+from node.formats.parsing.ballot_question import get_rule
+from node.formats.parsing.choice import format_choice
+from node.formats.parsing.elections import TickedElection, is_election
+from node.formats.parsing.pledges import read_pledge_question
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.federation.answer_totals import describe_totals
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.advised_choice import Advice, compute_advice, normalize_choice
+from node.views.queries.federation.councils_above import find_item_above
+from node.views.queries.federation.delegate_votes import list_delegate_votes
+from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.queries.federation.member_answers import map_member_answers
+from node.views.queries.federation.seat_votes import SeatVotes
+from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
+from node.views.schemas.answer_totals import AnswerTotals, OptionTotal
+from protocol.codec import decode, encode
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
+from protocol.tellers.ballot_close import CastVote
+from protocol.tellers.ballot_question import BallotQuestion
+
+
+def get_answer_totals(service: CouncilSource, council: Council, id: bytes) -> AnswerTotals:
+    """Return the totals for the ballot `id` above a council. Raise `Refused` if it is not for them, or has none."""
+    item = find_item_above(service, council, id)
+    if item is None or (ballot := item.council.box.ballots.get(id)) is None:
+        raise Refused("unknown-ballot", "No federation of this council has such a ballot on this node.")
+    if (totals := build_answer_totals(service, council, ballot)) is None:
+        raise Refused("no-totals", "There are no totals for approvals of a decision, lots, pledges or hidden votes.")
+    return totals
+
+
+def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot) -> AnswerTotals | None:
+    """Total the answers that the members of `council` signed before the end of a ballot above it.
+
+    None for an endorsement, a lot, a pledge round, and for hidden or secret votes. The caller checks who may read this.
+    """
+    if ballot.endorsing or ballot.drawn or ballot.body.hidden or ballot.secret:
+        return None
+    top = service.councils[ballot.council]
+    names = PeopleNames(service, top)
+    question = build_shown_question(names, ballot)
+    if read_pledge_question(question) is not None:
+        return None
+    end, tier = find_standing(service, top, ballot).end, find_tier_question(service, council, ballot.id)
+
+    def map_answers(until: int) -> dict[bytes, Any]:
+        by_ballot = tier.map_answers(until) if tier is not None and tier.middle is council else {}
+        return map_member_answers(service, council, ballot, until) | by_ballot
+
+    answers = map_answers(end)
+    answered, advice = _add_up(question, ballot, answers)
+    options = map(OptionTotal, get_rule(question).answers or question.options, advice.totals)
+    is_bound, holder, cast = _find_vote(service, council, ballot)
+    if tier is not None and tier.middle is not council:
+        holder, cast = tier.middle, _find_tier_answer(tier, council)
+    totals = AnswerTotals(
+        answered=answered,
+        measure=advice.measure,
+        options=sorted(options, key=lambda one: -one.total),
+        choice=advice.choice,
+        words=None if advice.choice is None else format_choice(question, advice.choice),
+        tied=advice.is_tied,
+        bound=is_bound,
+        of_delegates=bool(council.head.seats),
+    )
+    if cast is not None and (delegate := list_seat_delegates(holder, Membership(cast.voter)).get(cast.device)):
+        before = map_answers(min(cast.time, end))
+        # A middle tier's ballots only give each delegate's last answer, so the advice before a change is unknown.
+        is_known = tier is None or tier.middle is not council or before == answers
+        answered_before, advice_before = _add_up(question, ballot, before)
+        totals = replace(totals, voted_at=cast.time, voted_first=is_known and answered > 0 and not answered_before)
+        if is_bound:
+            return totals
+        earlier = advice_before.choice if is_known else None
+        advised, voted = (earlier, advice.choice), normalize_choice(question, cast.choice)
+        totals = replace(
+            totals,
+            delegate=get_delegate_name(service, holder, council.id, delegate[0]),
+            voted=cast.choice,
+            later=sum(before.get(who) != answers.get(who) for who in before.keys() | answers.keys()),
+            earlier=earlier,
+            differs=None not in advised and voted not in advised,
+            unchanged=totals.voted_first and advice.choice not in (None, voted),
+        )
+    return replace(totals, summary=describe_totals(totals, question, names.language))
+
+
+def _find_vote(service: CouncilSource, council: Council, ballot: Ballot) -> tuple[bool, Council, CastVote | None]:
+    """Return whether an instruction is a council's vote, the council in which its delegate votes, and that vote."""
+    top = service.councils[ballot.council]
+    seat = next((id for id, one in ballot.roll.items() if one.seat and one.person == council.id), None)
+    if seat is None:
+        return False, top, None
+    instruction = SeatVotes(service, top, ballot, PeopleNames(service, top)).find_instructions(seat).binding
+    (vote,) = list_delegate_votes(top, ballot, seat)
+    is_bound = instruction is not None and bool(instruction.split)
+    return is_bound, top, vote.own if is_bound else vote.counted
+
+
+def _find_tier_answer(tier: TierQuestion, commune: Council) -> CastVote | None:
+    """Return the yes by which a commune's delegate freely answered in the middle tier, with that answer as its choice."""
+    seats = set(tier.middle.branch.seats_of(commune.id)) & tier.map_answers().keys()
+    for one in tier.leading:
+        for seat in seats & one.supporters:
+            (vote,) = list_delegate_votes(tier.middle, one.ballot, seat)
+            if vote.instruction is None and vote.counted is not None:
+                return dataclasses.replace(vote.counted, choice=one.choice)
+    return None
+
+
+def _add_up(question: BallotQuestion, ballot: Ballot, answers: Mapping[bytes, Any]) -> tuple[int, Advice]:
+    """Return the number of valid answers, and their advice. A count is slow, so it is cached: do not change it."""
+    choices = tuple(sorted(map(encode, answers.values())))
+    return _add_up_encoded(msgpack.encode(ballot.body.question), is_election(question), choices, ballot.id)
+
+
+@lru_cache(maxsize=256)
+def _add_up_encoded(data: bytes, is_ticked: bool, choices: tuple[bytes, ...], seed: bytes) -> tuple[int, Advice]:
+    question = msgpack.decode(data, type=TickedElection if is_ticked else BallotQuestion)
+    normal = {one: normalize_choice(question, decode(one, len(one))) for one in set(choices)}
+    valid = [normal[one] for one in choices if normal[one] is not None]
+    return len(valid), compute_advice(question, valid, seed)

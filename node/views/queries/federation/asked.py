@@ -1,0 +1,293 @@
+"""The query for a question or proposal from above, for pages and commands. A node without the log asks its teller."""
+
+import logging
+from collections.abc import Awaitable, Callable, Sequence
+from itertools import pairwise
+from typing import TypeVar
+
+import msgspec
+from msgspec.structs import asdict, replace
+
+from node.engine.councils.foreign_subjects import can_pass, find_subject
+from node.engine.councils.visitor_view import CouncilSource, VisitorView
+from node.formats.documents.instruction_text import describe_instruction
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.federation.answer_force import describe_answer_force
+from node.views.messages.federation.relay_notes import RelayNotes, build_relay_notes
+from node.views.messages.federation.waiting_details import describe_asked_effect
+from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_states import takes_votes
+from node.views.queries.ballots.ballot_texts import build_pinned_text
+from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
+from node.views.queries.discussion.change_summary import summarize_change
+from node.views.queries.discussion.comments import list_comments
+from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.queries.federation.answer_force import find_answer_force
+from node.views.queries.federation.binding_decisions import get_endorsement_title
+from node.views.queries.federation.councils_above import (
+    ItemAbove,
+    find_item_above,
+    list_questions,
+    list_readable_paths,
+    shares_debate,
+)
+from node.views.queries.federation.endorsements import get_endorsement
+from node.views.queries.federation.federation_questions import list_open_texts
+from node.views.queries.federation.foreign_debates import SubjectReader
+from node.views.queries.federation.held_reports import list_held_reports
+from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.outcomes_above import OutcomesAbove
+from node.views.queries.federation.seats import find_seat
+from node.views.queries.federation.texts_above import list_texts_above
+from node.views.queries.operations import find_title
+from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments
+from node.views.schemas.news import DecidedAnswer
+from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import CharterChange
+from protocol.council.operations.talks import About
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_node_key, format_operation_id, parse_operation_id
+
+log = logging.getLogger("folkmoot.above")
+
+_T = TypeVar("_T")
+AskTeller = Callable[[Council, bytes | None], Awaitable[tuple[bytes, bytes] | None]]
+"""See `node.engine.p2p.above.ask_teller`."""
+
+
+async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Council, id: bytes) -> AskedItem | None:
+    """Return a ballot or proposal above as the members of `home` read it. None if it is unknown, or not for them."""
+    answer, names = await _build_answer(service, home, id), PeopleNames(service, home)
+    is_here = answer is not None and _has_log(service, parse_operation_id(answer.council))
+    if not is_here and (report := await _fetch_report(ask, home, id, AskedItem)):
+        # A teller must not replace the question that a member is about to answer.
+        kept = ("id", "title", "text", "version", *RelayNotes._fields) if answer and answer.asks else ()
+        own = {name: getattr(answer, name) for name in kept}
+        answer = replace(report[1], reported_by=names.computer(report[0]), **own)
+    outcomes = OutcomesAbove(service, home)
+    if answer is None:
+        answer = _build_ended(service, home, id, outcomes.find(id))
+    elif answer.version is None:
+        answer = replace(answer, result=outcomes.find(parse_operation_id(answer.id)))
+    else:
+        answer = replace(
+            answer, result=None if answer.open else outcomes.find_for_subject(parse_operation_id(answer.version))
+        )
+    if answer is None:
+        return None
+    anchors = read_at_home(service, home, answer).list_anchors()
+    force = find_answer_force(service, home, parse_operation_id(answer.id))
+    return replace(
+        answer,
+        binds=None if force is None else describe_answer_force(force, names.language),
+        open=answer.open and answer.result is None,
+        anchor=format_operation_id(anchors[0]) if anchors else None,
+        discussion=[one for anchor in anchors for one in list_comments(service, home, names, anchor)],
+    )
+
+
+async def fetch_asked_lines(service: CouncilSource, ask: AskTeller | None, home: Council) -> list[AskedLine]:
+    """List the ballots and proposals above that the members of `home` may read, one for each subject."""
+    parents = [path[0] for path in list_readable_paths(service, home)]
+    is_here = all(_has_log(service, id) for one in (home, *parents) for id in one.head.parents)
+    report = None if is_here else await _fetch_report(ask, home, None, list[AskedLine])
+    lines = (*_list_reported_lines(service, home), *(report[1] if report else ()), *_list_lines(service, home))
+    return list({line.id: line for line in lines}.values())
+
+
+async def build_report(service: VisitorView, home: Council, id: bytes | None) -> bytes | None:
+    """Return the JSON that a member's node gets for the item `id`, or for the list. None if there is no such item."""
+    answer = _list_lines(service, home) if id is None else await _build_answer(service, home, id)
+    return None if answer is None else msgspec.json.encode(answer)
+
+
+def read_at_home(service: CouncilSource, home: Council, answer: AskedItem) -> SubjectReader:
+    """Return the reader for the anchors and passes that `home` has on the subject of an answer."""
+    about = About(parse_operation_id(answer.council), parse_operation_id(answer.on))
+    item = find_item_above(service, home, parse_operation_id(answer.id))
+    aliases = (About(about.council, parse_operation_id(id)) for id in answer.aliases)
+    return SubjectReader(service, home, about, item.about if item else about, *aliases)
+
+
+def find_debated_version(service: CouncilSource, council: Council, proposal: bytes) -> bytes:
+    """Return the version of a proposal about which its council is asked: an open change, or else its text."""
+    statuses = ProposalStatuses(service, council, PeopleNames(service, council))
+    return statuses.find_asked(council.talk.proposals[proposal]).version.id
+
+
+def list_voted_rules(service: CouncilSource, council: Council, ballot: Ballot) -> list[str]:
+    """List the rules that the delegates' running ballot would change. Empty if it is not about the charter."""
+    effect = read_effect(ballot.body.effect)
+    if ballot.endorsing or not isinstance(effect, CharterChange) or not takes_votes(service, council, ballot):
+        return []
+    asked = AskedEffect(build_sheet(service, council, effect.data()))
+    return describe_asked_effect(asked, PeopleNames(service, council).language).split("\n\n")
+
+
+def _build_ended(service: CouncilSource, home: Council, id: bytes, result: DecidedAnswer | None) -> AskedItem | None:
+    """Return an item of which only the result is known, or the wording in force. None if there is neither."""
+    text = None
+    if result is None:
+        found = (one for one in list_texts_above(service, home) if one.text.id == format_operation_id(id))
+        if (binding := next(found, None)) is None:
+            return None
+        text, result = binding.text.text, binding.build_decision()
+    assert result.council is not None
+    return AskedItem(
+        id=result.id,
+        title=result.title,
+        council=result.council,
+        council_name=result.council_name or "",
+        open=False,
+        on=result.id,
+        text=text,
+        changes=[],
+        options=[],
+        asks=False,
+        readers=[],
+        can_pass=False,
+        public=False,
+        readable=False,
+        debates=[],
+        arguments=[],
+        arrived={},
+        instruction=None,
+        reported_by=result.reported_by if text else None,
+        result=result,
+    )
+
+
+def _list_reported_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
+    outcomes = OutcomesAbove(service, home)
+    rows = (outcomes.find(id) for held in list_held_reports(service, home) for id in held.report.results)
+    return [
+        AskedLine(row.id, row.title, row.council, row.council_name or "", open=False)
+        for row in rows
+        if row is not None and row.council is not None
+    ]
+
+
+def _has_log(service: CouncilSource, id: bytes) -> bool:
+    return id in service.councils and service.may_read(service.councils[id], service.node)
+
+
+async def _fetch_report(
+    ask: AskTeller | None, home: Council, id: bytes | None, shape: type[_T]
+) -> tuple[bytes, _T] | None:
+    if ask is None or not home.head.parents or (reply := await ask(home, id)) is None:
+        return None
+    try:
+        return reply[0], msgspec.json.decode(reply[1], type=shape)
+    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+        log.warning("%s sent an invalid answer about a council above: %s", format_node_key(reply[0]), error)
+        return None
+
+
+def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
+    found, questions = dict[About, tuple[Council, bytes, bool]](), list(list_questions(service, home))
+    shared = [path[-1] for path in list_readable_paths(service, home) if shares_debate(path[-1])]
+    for top in shared:
+        unsettled = _list_open_proposals(service, top)
+        found |= {About(top.id, id): (top, id, id in unsettled) for id in top.talk.proposals}
+    for council, ballot in (*((top, one) for top in shared for one in top.box.ballots.values()), *questions):
+        about = find_subject(service.councils, council.id, ballot.id)
+        if (is_open := takes_votes(service, council, ballot)) or about not in found:
+            found[about] = council, ballot.id, is_open
+    return [_build_line(service, *entry) for entry in reversed(found.values())]
+
+
+def _list_open_proposals(service: CouncilSource, council: Council) -> set[bytes]:
+    return {council.talk.proposal_of[id] for id, needed in list_open_texts(service, council) if needed is not None}
+
+
+def _build_line(service: CouncilSource, council: Council, id: bytes, is_open: bool) -> AskedLine:
+    ballot = council.box.ballots.get(id)
+    title = get_endorsement_title(service, council, ballot) if ballot and ballot.endorsing else None
+    return AskedLine(
+        id=format_operation_id(id),
+        title=title or find_title(service, council, id),
+        council=format_operation_id(council.id),
+        council_name=PeopleNames(service, council).council(council.id),
+        open=is_open,
+    )
+
+
+async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> AskedItem | None:
+    if (item := find_item_above(service, home, id)) is None:
+        return None
+    council, about, path = item.council, item.about, item.path
+    names, ballot = PeopleNames(service, council), council.box.ballots.get(item.id)
+    is_open = takes_votes(service, council, ballot) if ballot else item.id in _list_open_proposals(service, council)
+    line = _build_line(service, council, item.id, is_open)
+    line = replace(line, council=format_operation_id(about.council), council_name=names.council(about.council))
+    text, changes = await _read_text(service, item)
+    tiers = [SubjectReader(service, one, about) for one in (home, *path)]
+    readers = list(dict.fromkeys([*(one.id for one in path), about.council]))
+    question = None if ballot is None else build_shown_question(names, ballot)
+    instruction = own_instruction(home, council.id, item.id)
+    aliases = {home.anchors.said[id].body.on for id in tiers[0].list_anchors()} - {about.on}
+    return AskedItem(
+        **asdict(line),
+        **build_relay_notes(service, ballot)._asdict(),
+        on=format_operation_id(about.on),
+        text=text,
+        changes=changes,
+        options=list(question.options) if question else [],
+        asks=item.asks,
+        readers=[names.council(one) for one in readers],
+        can_pass=bool(path) and about.council in {path[0].id, *path[0].head.parents} and can_pass(home, *path),
+        public=any(one.charter.visibility == "public" for one in path),
+        readable=any(one.id == about.council and shares_debate(one) for one in path),
+        debates=[tier.build_debate() for tier in reversed(tiers[1:]) if shares_debate(tier.council)],
+        arguments=_list_arguments(tiers),
+        arrived=_trace_passes(tiers),
+        instruction=describe_instruction(question, instruction) if question and instruction else None,
+        aliases=sorted(map(format_operation_id, aliases)),
+        version=None if ballot else format_operation_id(find_debated_version(service, council, item.id)),
+    )
+
+
+async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | None, list[str]]:
+    """Return the words that an item decides, and the lines on what they change."""
+    council, id = item.find_origin()
+    if (ballot := council.box.ballots.get(id)) is None:
+        version = find_debated_version(service, council, id)
+        texts, words = [build_pinned_text(service, council, PeopleNames(service, council), version)], []
+    else:
+        answer = build_ballot_answer(service, council, ballot, voter=NO_VOTER)
+        texts, words = answer.texts, [answer.effect_words, answer.text]
+        if ballot.endorsing:
+            words = [] if texts else [get_endorsement(service, item.council, item.id).text]
+    changes = [] if ballot is None else list_voted_rules(service, council, ballot)
+    # These lines name drafts and objectors, which belong to the debate.
+    for text in texts if council in item.path and shares_debate(council) else ():
+        changes += await summarize_change(service, council, parse_operation_id(text.version), None)
+    return "\n\n".join(filter(None, (*(one.text for one in texts), *words))) or None, changes
+
+
+def _list_arguments(tiers: Sequence[SubjectReader]) -> list[CommuneArguments]:
+    """List each argument once, from the highest log in which members may read it. tiers: from their own upwards."""
+    groups, carried = list[CommuneArguments](), set[bytes]()
+    for below, tier in reversed(list(pairwise(tiers))):
+        seat, is_shared = find_seat(tier.council, below.council.id), shares_debate(tier.council)
+        if is_shared or (seat is not None and below is tiers[0]):
+            passes = [one for one in tier.list_passes() if one.onward_source not in carried]
+            groups += tier.group_arguments(passes, only=None if is_shared else seat)
+            carried = {one.body.source for one in passes if one.body.seat == seat}
+    return sorted(groups, key=lambda group: group.name.casefold())
+
+
+def _trace_passes(tiers: Sequence[SubjectReader]) -> dict[str, str]:
+    """Return `AskedItem.arrived`. A copy with other words does not count."""
+    arrived = dict[str, str]()
+    for own in tiers[0].list_passes():
+        source, words = own.onward_source, tiers[0].read_pass(own)
+        for below, tier in pairwise(tiers):
+            copies = tier.council.passes.copies(find_seat(tier.council, below.council.id), source)
+            if words is None or not copies or tier.read_pass(copies[0]) != words:
+                break
+            arrived[format_operation_id(own.body.source)] = tier.names.council(tier.council.id)
+            source = copies[0].onward_source
+    return arrived

@@ -1,0 +1,36 @@
+"""List what a commune's delegates have agreed to without a vote."""
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.federation_questions import (
+    find_delegate_assent,
+    find_question_title,
+    get_lasting_id,
+    list_federation_questions,
+)
+from node.views.schemas.mandates import DelegateAssentAnswer
+from protocol.council.council import Council
+from protocol.ids import format_operation_id
+
+
+def list_delegate_assents(service: CouncilSource, home: Council) -> list[DelegateAssentAnswer]:
+    """List the assents in the parent councils whose logs are here, as far as the members of `home` may read them."""
+    names = PeopleNames(service, home)
+    return [
+        DelegateAssentAnswer(
+            council=format_operation_id(home.id),
+            council_name=names.council(home.id),
+            parent=format_operation_id(parent.id),
+            parent_name=names.council(parent.id),
+            question=format_operation_id(get_lasting_id(question)),
+            title=find_question_title(service, parent, question),
+            delegate=assent.name,
+            time=assent.time,
+            changed=question.time,
+            stage=question.stage,
+            open=question.is_open,
+        )
+        for parent in (service.councils[id] for id in sorted(home.head.parents & service.councils.keys()))
+        for question in list_federation_questions(service, parent, home)
+        if (assent := find_delegate_assent(service, parent, home, question)) is not None
+    ]

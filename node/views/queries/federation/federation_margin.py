@@ -1,0 +1,192 @@
+"""Whether a federation can still decide, how many communes it can lose, and which repairs could pass.
+
+"Can" means: if all who still answer agree. Only the federation's log is read, so every node gives the same answer.
+"""
+
+from bisect import bisect_left
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Literal
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.queries.federation.quiet_seats import list_missing_seats, list_quiet_seats
+from node.views.queries.federation.unheard_seats import list_believable_epochs
+from protocol.council.council import Council
+from protocol.council.epoch.motions import can_decide_while_forming
+from protocol.council.epoch.state import EpochState
+from protocol.council.operations.kinds import CharterChange, Remove
+from protocol.council.operations.seats import Believe, Suspend
+
+Seats = frozenset[bytes]
+SeatDecision = Believe | Suspend | Remove | CharterChange
+
+
+@dataclass(frozen=True)
+class FederationMargin:
+    """A federation's seats that have a vote, by whether they answer.
+
+    quiet: those that seem dormant. This is only evidence: they can come back.
+    unheard: those whose answers do not count until their new tellers are believed.
+    speaking: those with a delegate in office.
+    missing: others whose members have not answered lately. They may have voted no, so they are expected to answer.
+    """
+
+    state: EpochState
+    voting: Seats
+    quiet: Seats
+    unheard: Seats
+    speaking: Seats
+    missing: Seats
+
+    @property
+    def observed(self) -> "FederationMargin":
+        """The margin if the missing seats go on giving no answer."""
+        return replace(self, quiet=self.quiet | self.missing, missing=frozenset())
+
+    @property
+    def at_best(self) -> "FederationMargin":
+        """The margin if the quiet seats come back. Silence is only evidence, so this decides what is offered."""
+        return replace(self, quiet=frozenset())
+
+    @property
+    def answering(self) -> Seats:
+        """The seats from which a yes can be expected, and would count."""
+        return self.voting - self.quiet - self.unheard
+
+    @cached_property
+    def in_person(self) -> frozenset[bytes]:
+        """The members with a vote who are people, not councils."""
+        return frozenset(self.state.list_voters().keys() - self.state.seats.keys())
+
+    @property
+    def needed(self) -> int:
+        """How many seats an ordinary decision takes, if they have enough people."""
+        rule, total = self.state.charter.endorsement, len(self.voting)
+        if rule is None:
+            return max(0, self._count_needed_delegates("adoption") - len(self.in_person))
+        return max(rule.threshold.needed(total), total // 2 + 1)
+
+    @property
+    def decides(self) -> bool:
+        """Whether enough seats answer for an ordinary decision, or for a yes to a parent's question.
+
+        Only the latter is possible while `missing_members` is positive.
+        """
+        rule, yes = self.state.charter.endorsement, self.answering
+        if rule is None:
+            return self.has_delegates("adoption")
+        return len(yes) >= self.needed and rule.threshold.met(self.count_people(yes), self.count_people(self.voting))
+
+    @property
+    def missing_members(self) -> int:
+        """How many more members it needs before its own ordinary decisions are accepted."""
+        return self.state.charter.size.min - len(self.state.members) if self.state.forming else 0
+
+    @property
+    def spare(self) -> int:
+        """How many more seats can fall silent, even the largest. Negative if ordinary decisions fail already."""
+        if not self.decides:
+            return min(-1, len(self.answering) - self.needed)
+        largest = sorted(self.answering, key=lambda seat: -(self.state.seats[seat].people or 1))
+
+        def fails_without(count: int) -> bool:
+            return not replace(self, quiet=self.quiet.union(largest[:count])).decides
+
+        # Losing a further seat never helps, so the first failure can be found by bisection.
+        return bisect_left(range(1, len(largest) + 1), True, key=fails_without)
+
+    @property
+    def repairs(self) -> list[bytes]:
+        """The unheard seats to believe and the quiet ones to suspend, in an order in which each can pass."""
+        return [seat for seat, _ in self._iterate_repairs()]
+
+    @property
+    def lock(self) -> Literal["unheard", "quiet"] | None:
+        """Why no repair leads to decisions again, or None. `quiet` ends if the quiet seats return, `unheard` does not."""
+        if self._recovers():
+            return None
+        return "quiet" if self.at_best._recovers() else "unheard"
+
+    def is_locked_by_rescue(self, seats: Seats) -> bool:
+        """Return whether the federation works, but would be locked if these seats replaced their tellers by signatures."""
+        rescued = replace(self, unheard=self.unheard | (seats & self.voting - self.quiet))
+        return self._recovers() and not rescued._recovers()
+
+    def count_people(self, seats: Seats) -> int:
+        """Return the weight of these seats in an endorsement."""
+        return sum(self.state.seats[seat].people or 1 for seat in seats)
+
+    def has_delegates(self, matter: str) -> bool:
+        """Return whether a ballot of the delegates can pass. An unheard seat keeps its delegate, but gets no new one."""
+        seats = self.answering | (self.unheard & self.speaking)
+        return len(seats) + len(self.in_person) >= self._count_needed_delegates(matter)
+
+    def can_decide_on(self, seat: bytes, *, believes: bool) -> bool:
+        """Return whether a decision about this seat can pass, as `endorsement_consent.is_endorsed` counts."""
+        charter = self.state.charter
+        if not self.has_delegates("admission" if believes else "removal"):
+            return False
+        if charter.endorsement is None or not charter.behaviour.delegates_only_propose:
+            return True
+        yes, others = len(self.answering - {seat}), len(self.voting - {seat})
+        if yes == others and believes:
+            return True
+        is_met = yes == others or charter.endorsement.threshold.met(yes, others)
+        return is_met and 2 * len(self.answering) > len(self.voting)
+
+    def _count_needed_delegates(self, matter: str) -> int:
+        charter, voters = self.state.charter, len(self.voting) + len(self.in_person)
+        by_motion, by_ballot = charter.thresholds[matter].needed(voters), charter.ballots.quorum.needed(voters)
+        return min(by_motion, max(by_ballot, 1 if matter == "adoption" else voters // 2 + 1))
+
+    def _iterate_repairs(self) -> Iterator[tuple[bytes, "FederationMargin"]]:
+        """Yield each repair with the margin after it. A belief is never harder than a suspension, so those come first."""
+        margin = self
+        for seat in (*sorted(self.unheard), *sorted(self.quiet)):
+            if margin.can_decide_on(seat, believes=seat in self.unheard):
+                voting = margin.voting - (self.quiet & {seat})
+                margin = replace(margin, voting=voting, quiet=margin.quiet - {seat}, unheard=margin.unheard - {seat})
+                yield seat, margin
+
+    def _recovers(self) -> bool:
+        return self.decides or any(margin.decides for _, margin in self._iterate_repairs())
+
+
+def assess_federation(service: CouncilSource, parent: Council, present: bytes = b"") -> FederationMargin | None:
+    """Return a federation's margin, or None if no seat has a vote.
+
+    present: a seat that is known not to be dormant, because its delegate is asking.
+    """
+    head, now = parent.head, service.clock()
+    voters = head.list_voters() if head.seats else {}
+    if not (voting := frozenset(head.seats.keys() & voters.keys())):
+        return None
+    unheard = frozenset(seat for seat in voting if list_believable_epochs(parent, seat))
+    speaking = frozenset(id for id, one in voters.items() if one.devices and one.seat and one.seat.speaks(now))
+    quiet = (voting & list_quiet_seats(parent, now)) - unheard - {present}
+    missing = (voting & list_missing_seats(parent)) - unheard - quiet if head.refers else frozenset()
+    return FederationMargin(head, voting, quiet, unheard, speaking, missing)
+
+
+def find_way(parent: Council, margin: FederationMargin, effect: SeatDecision) -> Literal["motion", "ballot"] | None:
+    """Return how the delegates can get an effect decided, or None if it would fail even with the quiet seats.
+
+    A ballot takes longer, but needs fewer delegates, counts the seat concerned, and lets communes without one instruct.
+    """
+    head, seat = parent.head, b""
+    if isinstance(effect, CharterChange):
+        can_pass = margin.decides and margin.has_delegates("charter")
+    else:
+        seat = effect.membership if isinstance(effect, Remove) else effect.seat
+        can_pass = margin.can_decide_on(seat, believes=isinstance(effect, Believe))
+    if not can_pass and margin.quiet:
+        return find_way(parent, margin.at_best, effect)
+    if not can_pass or (isinstance(effect, Remove) and len(head.members) <= parent.charter.size.min):
+        return None
+    signers = (margin.speaking - margin.quiet - {seat}) | margin.in_person
+    has_signers = len(signers) >= preview_assent_count(parent, effect).needed
+    if head.forming:  # It can open no ballot.
+        return "motion" if has_signers and can_decide_while_forming(parent.charter, effect) else None
+    return "motion" if has_signers else "ballot"

@@ -1,0 +1,113 @@
+"""Summaries of a federation: who takes part, where a question stands, and what a delegate is told."""
+
+from typing import Literal
+
+from node.engine.context import NodeContext
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.endorsements import get_endorsement
+from node.views.queries.federation.federation_questions import (
+    FederationQuestion,
+    find_federation_question,
+    find_version_above,
+)
+from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.quiet_seats import map_last_answers
+from node.views.queries.federation.seat_votes import build_seat_vote
+from node.views.queries.operations import find_title
+from node.views.queries.tellers.teller_silence import get_last_seen
+from node.views.schemas.federation_state import FederationActivity, InstructionAnswer, QuestionProgress, SeatActivity
+from protocol.council.council import Council
+from protocol.council.operations.kinds import Move
+from protocol.ids import Membership, format_operation_id
+
+
+def map_seat_tellers(local: NodeContext, parent: Council) -> dict[bytes, Literal["on", "off"]]:
+    """Map each seat that supplies tellers to whether this node reaches all of them."""
+    seen, states = get_last_seen(local, parent), dict[bytes, Literal["on", "off"]]()
+    for seat, link in parent.head.seats.items():
+        if own := seen.keys() & {*link.nodes, *(node for _, node in link.tellers)}:
+            states[seat] = "on" if all(seen[node] is None for node in own) else "off"
+    return states
+
+
+def build_activity(local: NodeContext, parent: Council) -> FederationActivity:
+    """Describe a federation's seats and tellers, as seen from this node."""
+    tellers, answers, seats = map_seat_tellers(local, parent), map_last_answers(parent), []
+    for seat, link in parent.head.seats.items():
+        member = parent.head.members[Membership(seat)]
+        until = member.seat.until if member.devices and member.seat and member.seat.speaks(local.clock()) else None
+        seats.append(SeatActivity(format_operation_id(link.council), until, answers.get(seat), tellers.get(seat)))
+    seen = list(get_last_seen(local, parent).values())
+    return FederationActivity(seats, len(seen), seen.count(None), parent.charter.profile().q)
+
+
+def find_progress(service: CouncilSource, home: Council, id: bytes, *, exact: bool = False) -> QuestionProgress | None:
+    """Return where a parent's question stands. None if no log here has it, or if `home` may not read it.
+
+    exact: whether `id` stands for just that version, which may then also be two tiers up.
+    """
+    if exact:
+        found = find_version_above(service, home, id)
+        return None if found is None else _build_progress(service, *found)
+    for parent in _list_parents(service, home):
+        if question := find_federation_question(service, parent, home, id):
+            return _build_progress(service, parent, question)
+    return None
+
+
+def _build_progress(service: CouncilSource, parent: Council, question: FederationQuestion) -> QuestionProgress:
+    names, standing = PeopleNames(service, parent), question.standing
+    return QuestionProgress(
+        stage=question.stage,
+        needs_communes=question.needs_communes,
+        agreed=sorted(names.person(member).name for member in question.assents),
+        needed=question.needed,
+        deadline=standing.end if standing and standing.takes_votes else None,
+        endorsement=get_endorsement(service, parent, question.asking.id) if question.asking else None,
+        all_answered=standing is not None and standing.all_answered,
+    )
+
+
+def list_instructions(service: CouncilSource, home: Council, only: bytes | None) -> list[InstructionAnswer]:
+    """List a council's instructions for the delegates' running ballots, or for the ballot `only`."""
+    answers = []
+    for parent in _list_parents(service, home):
+        for ballot in filter(None, [parent.box.ballots.get(only)] if only else parent.box.running.values()):
+            standing = find_standing(service, parent, ballot)
+            if not only and (ballot.endorsing or not standing.takes_votes):
+                continue
+            seat = next((id for id, one in ballot.roll.items() if one.seat and one.person == home.id), None)
+            if seat and not ballot.body.hidden and (instruction := own_instruction(home, parent.id, ballot.id)):
+                answers.append(
+                    InstructionAnswer(
+                        ballot=format_operation_id(ballot.id),
+                        title=find_title(service, parent, ballot.id),
+                        deadline=standing.end,
+                        seat=build_seat_vote(service, parent, ballot, seat),
+                        reason=instruction.why or _find_proposer_reason(service, home, parent.id, ballot.id),
+                    )
+                )
+    return sorted(answers, key=lambda one: one.deadline)
+
+
+def _list_parents(service: CouncilSource, home: Council) -> list[Council]:
+    return [service.councils[id] for id in sorted(home.head.parents & service.councils.keys())]
+
+
+def _find_proposer_reason(service: CouncilSource, home: Council, parent: bytes, ballot: bytes) -> str | None:
+    """Return the reason in the motion or ballot that decided the latest instruction, which must exist."""
+    entries = (entry for link in reversed(home.branch.links) for entry in reversed(link.effects))
+    latest = next(
+        one for one in entries if one["kind"] == "instruct" and (one["parent"], one["ballot"]) == (parent, ballot)
+    )
+    cause = next((id for id, (_, entry) in home.settled.items() if entry == latest), b"")
+    if (motion := home.motions.get(cause)) and isinstance(motion.body, Move):
+        return attachment_text(service, home, cause, motion.body.reason)
+    vote = next((one for one in home.box.ballots.values() if cause in one.certificates), None)
+    # A ballot among several answers has a text that does not argue for the winner.
+    if vote is None or not (vote.body.effect or {}).keys() & {"split", "allowed"}:
+        return None
+    return attachment_text(service, home, vote.id, vote.body.text)

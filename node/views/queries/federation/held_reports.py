@@ -1,0 +1,111 @@
+"""Store each teller's latest report on the councils above, and combine them so that one liar cannot overrule the rest."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from functools import lru_cache
+from typing import Final, NamedTuple, TypeVar
+
+import msgspec
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.audience_language import audience_language
+from node.views.queries.federation.councils_above import has_logs_above
+from node.views.queries.federation.result_reports import (
+    ReportedResult,
+    ResultReport,
+    TextAbove,
+    build_result_report,
+    decode_report,
+)
+from protocol.council.council import Council
+
+_REFRESH_MS: Final = 86_400_000
+"""How often an unchanged report is fetched again, which shows that its teller still stands by it."""
+_OUTDATED_MS: Final = 3 * _REFRESH_MS
+"""How much older than another teller's a report may be. A teller that is off must not outvote those that are on."""
+
+_E = TypeVar("_E", ReportedResult, TextAbove)
+
+
+class _Received(msgspec.Struct, frozen=True):
+    """A report as it arrived at `time` (ms) from the teller with this node key."""
+
+    teller: bytes
+    time: int
+    data: bytes
+
+
+class HeldReport(NamedTuple):
+    """The combined report of the tellers of `council`.
+
+    is_past: whether all logs above that council are here now, so that it no longer belongs to any other in the report.
+    """
+
+    council: Council
+    report: ResultReport
+    is_past: bool
+
+    def name_reporter(self, service: CouncilSource) -> str:
+        """Return who reported it, in the reader's language. Most tellers have no name that members would know."""
+        name = " ".join(self.council.charter.name.split())
+        return audience_language(service).gettext("a counting computer of %(name)s", name=name)
+
+
+def load_recent_report(service: CouncilSource, council: Council, teller: bytes, *, below: bool) -> bytes | None:
+    """Return a teller's stored report, or None if it has to be fetched again.
+
+    below: whether it is the one for the members of the council's member councils, instead of that for its own.
+    """
+    own = (one for one in _load_received(service, council, below=below) if one.teller == teller)
+    return next((one.data for one in own if abs(service.clock() - one.time) < _REFRESH_MS), None)
+
+
+def save_report(service: CouncilService, council: Council, teller: bytes, data: bytes, *, below: bool) -> None:
+    """Store a teller's report, and forget outdated ones and those of former tellers. Raise `Malformed` if it is none."""
+    decode_report(data)
+    now, others = service.clock(), {one.node for one in council.head.tellers} - {teller}
+    held = _load_received(service, council, below=below)
+    kept = [one for one in held if one.teller in others and now - one.time < _OUTDATED_MS]
+    stored = msgspec.msgpack.encode([_Received(teller, now, data), *kept])
+    service.save_fact(_format_fact_name(council, below=below), stored)
+    service.signal_change()
+
+
+def list_held_reports(service: CouncilSource, home: Council) -> list[HeldReport]:
+    """List the reports that are meant for the members of `home`: by its parents' tellers, and then by its own."""
+    if not home.head.parents:
+        return []
+    parents = [service.councils[id] for id in sorted(home.head.parents & service.councils.keys())]
+    seated = [one for one in parents if any(link.council == home.id for link in one.head.seats.values())]
+    found = ((one, service.load_fact(_format_fact_name(one, below=one is not home))) for one in (*seated, home))
+    return [HeldReport(one, _combine(stored), has_logs_above(service, one)) for one, stored in found if stored]
+
+
+def _format_fact_name(council: Council, *, below: bool) -> str:
+    return f"reports above {council.id.hex()}{' for member councils' if below else ''}"
+
+
+def _load_received(service: CouncilSource, council: Council, *, below: bool) -> list[_Received]:
+    stored = service.load_fact(_format_fact_name(council, below=below))
+    return [] if stored is None else msgspec.msgpack.decode(stored, type=list[_Received])
+
+
+@lru_cache(maxsize=16)
+def _combine(stored: bytes) -> ResultReport:
+    reports = [(one.time, decode_report(one.data)) for one in msgspec.msgpack.decode(stored, type=list[_Received])]
+    results = [(time, {one.id: one for one in report.results.values()}) for time, report in reports]
+    texts = [(time, {one.id: one for one in report.texts}) for time, report in reports]
+    return build_result_report(_choose_entries(results), _choose_entries(texts))
+
+
+def _choose_entries(reports: Sequence[tuple[int, Mapping[str, _E]]]) -> Iterator[_E]:
+    """Yield the commonest entry for each id, unless most of the reports that could have one lack it.
+
+    reports: when each arrived (ms), and its entries by id. The latest comes first, and wins a tie.
+    """
+    for id in dict.fromkeys(id for _, entries in reports for id in entries):
+        claims = [entries[id] for _, entries in reports if id in entries]
+        chosen = max(claims, key=claims.count)
+        denials = sum(id not in entries and time >= chosen.time for time, entries in reports)
+        if denials <= len(claims):
+            yield chosen

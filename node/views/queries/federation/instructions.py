@@ -1,0 +1,118 @@
+"""How a council decided that its delegate votes in a parent council (an instruction), and the motions for that."""
+
+from typing import NamedTuple
+
+from node.engine.councils.history_index import fold_epochs
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.json_data import effect_data, is_same_effect
+from node.views.queries.motions.obsolete_motions import find_superseded_reason
+from node.views.queries.motions.twins import group_twins
+from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
+from protocol.council.epoch.record import Motion
+from protocol.council.epoch_entry import InstructEntry
+from protocol.council.operations.seats import Instruct
+from protocol.light_client.instruction import Instruction, apply_instruction
+
+
+def latest_instruction(service: CouncilSource, parent: Council, child: bytes, ballot: bytes) -> Instruction | None:
+    """Return a council's latest decision on how its delegate votes in a ballot of its parent council.
+
+    It is read from the council's own log if that is here, otherwise from its signed states in the parent's log. None if
+    there is none.
+    """
+    council = service.councils.get(child)
+    if council is None:
+        links = [link for link in parent.head.seats.values() if link.council == child]
+        return links[0].instructions.get((parent.id, ballot)) if links else None
+    return own_instruction(council, parent.id, ballot)
+
+
+def own_instruction(council: Council, parent: bytes, ballot: bytes) -> Instruction | None:
+    """Return a council's latest decision on how its delegate votes in a parent council's ballot, from its own log.
+
+    None if there is none.
+    """
+    latest = _index_instructions(council).get((parent, ballot))
+    return None if latest is None else apply_instruction({}, latest[0], dict(latest[1])).get((parent, ballot))
+
+
+def _add_instructions(
+    latest: dict[tuple[bytes, bytes], tuple[int, InstructEntry]], _: Council, link: BranchEpoch
+) -> None:
+    for entry in link.effects:
+        if entry["kind"] == "instruct":
+            latest[entry["parent"], entry["ballot"]] = link.number, entry
+
+
+_index_instructions = fold_epochs(dict[tuple[bytes, bytes], tuple[int, InstructEntry]], _add_instructions)
+
+
+class ProposedInstruction(NamedTuple):
+    """A choice that some members want their council to cast in a ballot of its parent council.
+
+    There can be several motions for the same choice, because they were started at the same time or give different
+    reasons.
+
+    motion: the best-supported motion for this choice.
+    yes: the members who agree to `motion`.
+    needed: how many have to agree.
+    apart: the members who agree only to other motions for the same choice.
+    idle: whether `motion` reached its threshold only because someone left or the rules changed. It then needs one more
+        assent, from any member.
+    unaware: the supporters who did not know of another decision on this vote, and can help by agreeing again.
+    reasons: the different reasons in all supported motions for this choice.
+    """
+
+    motion: Motion
+    effect: Instruct
+    yes: frozenset[bytes]
+    needed: int
+    apart: frozenset[bytes]
+    idle: bool = False
+    unaware: frozenset[bytes] = frozenset()
+    reasons: tuple[str, ...] = ()
+
+
+def list_instruction_motions(council: Council, ballot: bytes) -> list[Motion]:
+    """List the open motions on how the council votes in a parent council's ballot.
+
+    The one with the most support comes first.
+    """
+    motions = [
+        motion
+        for motion in group_twins(council).pending
+        if isinstance(motion.effect, Instruct)
+        and motion.effect.ballot == ballot
+        and find_superseded_reason(council, motion) is None
+    ]
+    return sorted(motions, key=lambda motion: (-len(council.count(motion).yes), motion.id))
+
+
+def list_proposed_instructions(council: Council, ballot: bytes) -> list[ProposedInstruction]:
+    """List the votes that members want their council to cast in a parent council's ballot, each once.
+
+    The one with the most support comes first.
+    """
+    choices: list[ProposedInstruction] = []
+    for motion in list_instruction_motions(council, ballot):
+        count, effect = council.count(motion), motion.effect
+        assert isinstance(effect, Instruct)
+        yes, reasons = frozenset(count.yes), (effect.why,) if effect.why and count.yes else ()
+        index = next(
+            (index for index, choice in enumerate(choices) if _is_same_instruction(choice.effect, effect)), None
+        )
+        if index is None:
+            choices.append(
+                ProposedInstruction(motion, effect, yes, count.needed, frozenset(), count.idle, count.unaware, reasons)
+            )
+        else:
+            best = choices[index]
+            choices[index] = best._replace(
+                apart=(best.apart | yes) - best.yes, reasons=tuple(dict.fromkeys((*best.reasons, *reasons)))
+            )
+    return [choice for choice in choices if choice.yes]
+
+
+def _is_same_instruction(effect: object, other: Instruct) -> bool:
+    return isinstance(effect, Instruct) and is_same_effect(effect_data(effect.data()), effect_data(other.data()))

@@ -1,0 +1,38 @@
+"""Recognise instructions that come too late for the vote that they answer, if its log is here."""
+
+from node.engine.councils.relayed_words import find_instructed_ballot
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.failure_reasons import VOTE_ABOVE_ENDED
+from node.views.messages.federation.referrals import Referral
+from node.views.queries.ballots.voting_time import has_stopped
+from protocol.council.council import Council
+
+
+def find_vote_end(service: CouncilSource, effect: object) -> int | None:
+    """Return when the vote that an instruction answers ends (ms), or 0 if it has stopped. None for other effects."""
+    if (above := find_instructed_ballot(service.councils, effect)) is None:
+        return None
+    return 0 if has_stopped(above) else above.current.deadline
+
+
+def comes_too_late(service: CouncilSource, effect: object) -> bool:
+    """Return whether an effect is an instruction for a vote that has ended."""
+    end = find_vote_end(service, effect)
+    return end is not None and service.earliest_clock() >= end
+
+
+def find_referral_failure(service: CouncilSource, council: Council, referral: Referral) -> str | None:
+    """Return `referral.failure`, or that it is an instruction which was endorsed too late for its vote."""
+    effect = referral.effect
+    if referral.end is None or referral.state != "in force" or effect["kind"] != "instruct":
+        return referral.failure
+    parent = service.councils.get(effect["parent"])
+    if parent is None or (above := parent.box.ballots.get(effect["ballot"])) is None:
+        return None
+    if above.certified:
+        seats = parent.branch.seats_of(council.id)
+        told = (one.point.instruction for seat, one in above.obedience().items() if seat in seats)
+        is_late = not any(one is not None and one.number >= referral.end[0] for one in told)
+    else:
+        is_late = council.time_of(council.branch.links[referral.end[0]].operation) >= above.current.deadline
+    return VOTE_ABOVE_ENDED if is_late else None

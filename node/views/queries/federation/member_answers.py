@@ -1,0 +1,49 @@
+"""Find each member's latest answer to a ballot above, from the signatures, which outlast their motions."""
+
+from bisect import bisect_right
+from typing import Any
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.queries.last_answers import list_last_answers
+from node.views.queries.motions.assent_history import get_effect, group_instructions
+from protocol.council.council import Council
+from protocol.council.membership.roll import Member
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+
+
+def map_member_answers(service: CouncilSource, council: Council, ballot: Ballot, until: int) -> dict[bytes, Any]:
+    """Map those who had a vote at `until` (ms) to the choice in their latest answer that they had not withdrawn.
+
+    Dates decide only between devices that had not heard from each other. A proposal to split the vote, or to leave the
+    delegate several choices, is no answer. The choices are unchecked.
+    """
+    links, dag, groups = council.branch.links, council.dag, group_instructions(council)
+    epoch = links[bisect_right(links, until, lo=1, key=lambda link: council.time_of(link.operation)) - 1]
+
+    def is_in_time(id: bytes) -> bool:
+        # An operation that builds on a later epoch is late, whatever its date says.
+        return council.time_of(id) <= until and dag.epoch[dag.rows[id]] <= epoch.number
+
+    def has_device(member: Member, id: bytes) -> bool:
+        then = links[dag.epoch[dag.rows[id]]].members.get(member.membership)
+        if then is not None and then.devices <= member.devices:
+            return True
+        envelope = service.find_envelope(council.id, id)
+        return envelope is not None and envelope.operation.author in member.devices
+
+    standing: dict[bytes, dict[bytes, bytes]] = {}
+    for motion in (id for one in {ballot.council, *council.head.parents} for id in groups.get((one, ballot.id), ())):
+        for assent in council.fold.list_assents(motion):
+            member = epoch.members.get(who) if (who := council.membership_of(assent)) else None
+            if member is None or not (member.has_vote and is_in_time(assent) and has_device(member, assent)):
+                continue
+            withdrawals = (id for id in council.fold.withdrawals.get(assent, ()) if council.membership_of(id) == who)
+            if not any(is_in_time(id) for id in withdrawals):
+                standing.setdefault(member.membership, {})[assent] = motion
+    answers = {}
+    for voter, motions in standing.items():
+        effect = get_effect(council, motions[max(list_last_answers(council, motions), key=council.time_of)])
+        if isinstance(effect, Instruct) and [part == whole for part, whole, _ in effect.split] == [True]:
+            answers[voter] = effect.split[0][2]
+    return answers

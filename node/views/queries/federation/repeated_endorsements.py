@@ -1,0 +1,69 @@
+"""Find out why member councils are asked about the same decision again, and what they answered before."""
+
+from typing import Literal
+
+from msgspec.structs import replace
+
+from node.engine.councils.history_index import list_endorsements_about
+from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.endorsement_ballots import find_endorsement_ballot, find_lapse_reason, list_same_questions
+from node.views.queries.federation.endorsers import list_endorsers
+from node.views.schemas.endorsements import EndorserAnswer
+from protocol.council import lapse_reasons
+from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+
+Cause = Literal["seats", "tellers", "uncounted"]
+
+
+def find_void_cause(council: Council, ballot: Ballot) -> Cause | None:
+    """Return why the answers in a ballot have to be given again, or None if they count or still can."""
+    if not ballot.certified:
+        return "tellers" if ballot.epoch < council.head.replaced else None
+    match find_lapse_reason(council, ballot):
+        case lapse_reasons.TOO_FEW_ASKED | lapse_reasons.TOO_FEW_AGREED:
+            return "seats"
+        case lapse_reasons.TELLERS_REPLACED:
+            return "tellers"
+    return None if any(map(ballot.effect, ballot.certified.values())) else "uncounted"
+
+
+def is_refused(council: Council, proposal: bytes) -> bool:
+    """Return whether the member councils refused a proposal's adopted text, in each ballot since its adoption.
+
+    This reads no answers. Other texts can be returned too, such as those that had a second reading.
+    """
+    adopted = council.head.adopted[proposal]
+    outcomes = [
+        any(council.settled[id][1]["kind"] == "returned" for id in ballot.certificates if id in council.settled)
+        for ballot in list_endorsements_about(council, adopted.version)
+        if ballot.epoch >= adopted.epoch and (ballot.certificates or not ballot.refused())
+    ]
+    return bool(outcomes) and all(outcomes) and adopted.version not in council.head.stayed
+
+
+def is_spare_endorsement(council: Council, ballot: Ballot) -> bool:
+    """Return whether the councils answer this ballot's question in another one, as when two tellers ask at once."""
+    if ballot.body.endorses is None:
+        return False
+    effect = read_effect(ballot.body.effect)
+    asking = find_endorsement_ballot(council, ballot.body.endorses, 0, effect if isinstance(effect, Instruct) else None)
+    return asking is not None and asking is not ballot
+
+
+def list_answers(service: CouncilSource, council: Council, ballot: Ballot) -> tuple[Cause | None, list[EndorserAnswer]]:
+    """Return why a ballot repeats an earlier one, if it does, and the councils with their answers in both."""
+
+    def get_order(one: Ballot) -> tuple[int, int]:
+        return one.epoch, council.time_of(one.id)
+
+    endorsers, same = list_endorsers(service, council, ballot), list_same_questions(council, ballot)
+    order, latest_first = get_order(ballot), sorted(same, key=get_order, reverse=True)
+    previous = next((one for one in latest_first if get_order(one) < order and one.accepted()), None)
+    if previous is None or (cause := find_void_cause(council, previous)) is None:
+        return None, endorsers
+    said = list_endorsers(service, council, previous)
+    earlier = {one.council: one.state for one in said if one.state in ("yes", "no", "abstain")}
+    return cause, [replace(one, earlier=earlier.get(one.council)) for one in endorsers]

@@ -1,0 +1,52 @@
+"""List a council's votes in the ballots of its parent councils, and whether its delegates voted as it instructed."""
+
+from collections.abc import Iterator
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballots import build_ballot_line, find_ballot_title
+from node.views.queries.federation.binding_decisions import get_endorsement_title
+from node.views.queries.federation.seat_votes import build_seat_vote
+from node.views.schemas.mandates import StandAnswer
+from protocol.council.council import Council
+from protocol.ids import format_operation_id
+
+
+def list_seat_standings(service: CouncilSource, council: Council, *, running: bool = False) -> list[StandAnswer]:
+    """List how this council votes in the ballots of its parent councils, and then how those vote in their own parents.
+
+    Only councils whose logs are on this node are included. For each, running ballots come first, then the latest.
+
+    running: whether to leave out the ballots that have a result.
+    """
+    return list(_iterate_standings(service, council, {council.id}, running))
+
+
+def _iterate_standings(
+    service: CouncilSource, council: Council, seen: set[bytes], running: bool
+) -> Iterator[StandAnswer]:
+    parents = [service.councils[id] for id in council.head.parents - seen if id in service.councils]
+    for parent in sorted(parents, key=lambda other: (other.charter.name.casefold(), other.id)):
+        if parent.id in seen:  # Councils could have seats in each other, which forms a cycle.
+            continue
+        seen.add(parent.id)
+        names = PeopleNames(service, parent)
+        answers = [
+            StandAnswer(
+                council=format_operation_id(council.id),
+                council_name=names.council(council.id),
+                parent=format_operation_id(parent.id),
+                parent_name=names.council(parent.id),
+                ballot=build_ballot_line(service, parent, names, ballot),
+                seat=build_seat_vote(service, parent, ballot, membership),
+                title=(get_endorsement_title if ballot.endorsing else find_ballot_title)(service, parent, ballot),
+            )
+            for ballot in (parent.box.running if running else parent.box.ballots).values()
+            for membership, member in ballot.roll.items()
+            if member.seat is not None and member.person == council.id and not ballot.drawn
+        ]
+        yield from sorted(
+            answers,
+            key=lambda row: (row.ballot.phase in ("decided", "failed"), -row.ballot.deadline, row.ballot.ballot),
+        )
+        yield from _iterate_standings(service, parent, seen, running)

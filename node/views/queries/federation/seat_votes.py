@@ -1,0 +1,421 @@
+"""The vote of a member council: how it decided to vote, how its delegate voted, and which of them counts.
+
+A seat is the place of a member council in its parent council, where a delegate votes for it.
+"""
+
+from fractions import Fraction
+from functools import cached_property
+from typing import Any, NamedTuple
+
+import msgspec
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.documents.instruction_text import describe_instruction, describe_split, quote_choice
+from node.formats.parsing.choice import format_choice
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_results import find_counted_votes, read_choice
+from node.views.queries.ballots.voting_time import has_stopped
+from node.views.queries.federation.instructions import latest_instruction, list_proposed_instructions
+from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.schemas.ballots import FormerSeatVote, SeatVote, SeatWish
+from protocol.council.council import Council
+from protocol.council.federation.epochs_to_carry import is_on_branch
+from protocol.council.federation.seat_votes import InstructionCompliance, SplitChoice
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership, format_did_key
+from protocol.light_client.instruction import Instruction
+from protocol.tellers.ballot_close import CastVote, choose_casts
+from protocol.tellers.question_fields import BallotQuestion
+
+
+class FormerVote(NamedTuple):
+    """The last vote that was cast with an earlier delegate's key, in words.
+
+    is_overruled: whether it contradicts the instruction that the ballot has received.
+    """
+
+    name: str
+    said: str
+    is_overruled: bool
+
+
+class SeatInstructions(NamedTuple):
+    """A member council's instructions for a ballot.
+
+    received: the one that the ballot has received.
+    later: a newer one that it has not.
+    binding: the one that binds the delegate: the latest known or, once voting is over, the received one.
+    """
+
+    received: Instruction | None
+    later: Instruction | None
+    binding: Instruction | None
+
+
+class SeatPosition(NamedTuple):
+    """A member council's position in a ballot, before it is put into words.
+
+    device: the delegate's key; None if no delegate can vote.
+    own_votes: the vote of that key that counts, if it has voted.
+    former_votes: the last votes of earlier delegates' keys.
+    is_asked: whether the council has no valid vote until its delegate votes, or changes their vote.
+    """
+
+    instructions: SeatInstructions
+    device: bytes | None
+    own_votes: list[CastVote]
+    former_votes: list[CastVote]
+    is_asked: bool
+
+    @property
+    def can_choose(self) -> bool:
+        """Whether there is a delegate, and no instruction takes the place of their vote."""
+        binding = self.instructions.binding
+        return self.device is not None and (binding is None or not binding.split)
+
+
+class SeatVotes:
+    """The votes of the member councils in one ballot. What all seats have in common is computed once.
+
+    It is valid until the council changes.
+
+    parent: the council that holds the ballot.
+    names: those of its members.
+    """
+
+    def __init__(self, service: CouncilSource, parent: Council, ballot: Ballot, names: PeopleNames) -> None:
+        self._service, self._parent, self._ballot, self._names = service, parent, ballot, names
+        self._roll, self._is_certified = ballot.roll, bool(ballot.certified)
+        self._is_over = has_stopped(ballot)
+        self._keys: dict[Membership, bytes | None] = {}
+        self._instructions: dict[Membership, SeatInstructions] = {}
+        self._obedience = ballot.obedience()
+
+    @cached_property
+    def _question(self) -> BallotQuestion:
+        return build_shown_question(self._names, self._ballot)
+
+    @cached_property
+    def _counted(self) -> dict[bytes, CastVote] | None:
+        """Voter -> the vote that counts. None until the ballot has a result."""
+        counted = find_counted_votes(self._ballot)
+        return None if counted is None else {cast.voter: cast for cast in counted.values()}
+
+    def find_delegate_key(self, seat: Membership) -> bytes | None:
+        """Return the result of the function `find_delegate_key` for a seat."""
+        if seat not in self._keys:
+            self._keys[seat] = find_delegate_key(self._parent, self._ballot, seat)
+        return self._keys[seat]
+
+    def find_instructions(self, seat: Membership) -> SeatInstructions:
+        """Return the instructions of a seat on the ballot's roll."""
+        if seat not in self._instructions:
+            ballot, compliance, child = self._ballot, self._obedience.get(seat), self._roll[seat].person
+            received = None if compliance is None else compliance.point.instruction
+            later = _find_later_instruction(self._service, self._parent, ballot, seat, child, received)
+            binding = received if later is None or self._is_over else later
+            # A council cannot instruct its delegate in a ballot with hidden votes.
+            self._instructions[seat] = SeatInstructions(received, later, None if ballot.body.hidden else binding)
+        return self._instructions[seat]
+
+    def find_position(self, seat: Membership, casts: list[CastVote]) -> SeatPosition:
+        """Return the facts that `build` puts into words. It takes the same arguments."""
+        instructions, device = self.find_instructions(seat), self.find_delegate_key(seat)
+        own_votes = choose_casts(cast for cast in casts if cast.device == device)
+        former_votes = _list_former_votes(self._obedience.get(seat), casts, device, over=self._is_over)
+        can_vote = not self._is_over and not self._ballot.endorsing and device is not None
+        is_asked = can_vote and _needs_delegate_vote(own_votes, instructions.binding)
+        return SeatPosition(instructions, device, own_votes, former_votes, is_asked)
+
+    def build(self, seat: Membership, casts: list[CastVote]) -> SeatVote:
+        """Return, for the API, how a member council decided to vote, how its delegate voted, and what counts.
+
+        seat: the member council's membership.
+        casts: all votes cast for it, as in `Ballot.own`.
+        """
+        service, parent, ballot, question = self._service, self._parent, self._ballot, self._question
+        child, compliance, is_over = self._roll[seat].person, self._obedience.get(seat), self._is_over
+        (received, later, binding), device, own_votes, former_votes, is_asked = self.find_position(seat, casts)
+        delegates = list_seat_delegates(parent, seat)
+
+        def get_name(key: bytes) -> str:
+            if key not in delegates:
+                return "somebody"
+            return get_delegate_name(service, parent, child, delegates[key][0], self._names)
+
+        def get_person(key: bytes | None) -> str | None:
+            return format_did_key(delegates[key][0]) if key in delegates else None
+
+        former = [
+            FormerSeatVote(get_name(cast.device), get_person(cast.device), _describe_choice(ballot, question, cast))
+            for cast in former_votes
+        ]
+        received_words = None if received is None else describe_instruction(question, received)
+        later_words = None if later is None else describe_instruction(question, later)
+        binding_words = received_words if binding is received else later_words
+        counted = self._find_counted_vote(seat, casts, device)
+        answer = SeatVote(
+            told=received_words,
+            discretion=received is not None and bool(received.allowed),
+            later=later_words,
+            late=later is not None and is_over,
+            delegate=None if device is None else get_name(device),
+            said=_describe_choice(ballot, question, own_votes[0]) if own_votes else None,
+            verdict=("free" if own_votes else "silent") if compliance is None else compliance.verdict,
+            lapsed=[f"{one.delegate} voted {one.said}" for one in former],
+            vote=None if counted is None else _describe_choice(ballot, question, counted),
+            words=[],
+            says=binding_words if binding is not None and binding.split else None,
+            may=binding_words if binding is not None and binding.allowed else None,
+            asked=is_asked,
+            before=list(dict.fromkeys(one.delegate for one in former)),
+            person=get_person(device),
+            voted_first=self._is_first(seat, own_votes[0], received) if own_votes and received else None,
+            former=former,
+            **({} if is_over or ballot.body.hidden else _build_wishes(service, child, ballot, question)),
+        )
+        is_missed = later is not None and _is_left_out(parent, ballot, _list_reports(ballot, seat, later))
+        words = _describe_vote(
+            answer, over=self._is_certified, endorsing=ballot.endorsing, missed=is_missed, hidden=ballot.body.hidden
+        )
+        return msgspec.structs.replace(answer, words=words)
+
+    def _is_first(self, seat: Membership, cast: CastVote, received: Instruction) -> bool:
+        reports = (id for id in _list_reports(self._ballot, seat, received) if id in self._parent.dag.rows)
+        return all(cast.time < self._parent.time_of(id) for id in reports)
+
+    def _find_counted_vote(self, seat: Membership, casts: list[CastVote], device: bytes | None) -> CastVote | None:
+        """Return the vote that counts for a member council, or would if the ballot ended now.
+
+        casts: all votes cast for it.
+        device: its current delegate's key.
+        """
+        if self._counted is not None:
+            return self._counted.get(seat)
+        compliance = self._obedience.get(seat)
+        if compliance is not None and (compliance.point.device == device or compliance.point.instruction is not None):
+            return compliance.point.cast(casts, self._ballot.body.question)
+        return next(iter(choose_casts(cast for cast in casts if cast.device == device)), None)
+
+
+def build_seat_vote(service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership) -> SeatVote:
+    """Return the result of `SeatVotes.build` for a single seat.
+
+    parent: the council that holds the ballot.
+    seat: the member council's membership in it.
+    """
+    return SeatVotes(service, parent, ballot, PeopleNames(service, parent)).build(seat, ballot.own(seat))
+
+
+def list_predecessor_votes(
+    service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership
+) -> list[FormerVote]:
+    """List how a member council's delegates voted in a ballot before they were recalled or replaced."""
+    compliance, delegates = ballot.obedience().get(seat), list_seat_delegates(parent, seat)
+    instruction = None if compliance is None else compliance.point.instruction
+    question = build_shown_question(PeopleNames(service, parent), ballot)
+    return [
+        FormerVote(
+            get_delegate_name(service, parent, ballot.roll[seat].person, delegates[cast.device][0]),
+            _describe_choice(ballot, question, cast),
+            _contradicts(ballot, instruction, cast.choice),
+        )
+        for cast in _list_former_votes(
+            compliance, ballot.own(seat), find_delegate_key(parent, ballot, seat), over=False
+        )
+        if cast.device in delegates
+    ]
+
+
+def is_against_instruction(
+    service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership, choice: Any
+) -> bool:
+    """Return whether a delegate's `choice` in an open ballot contradicts the latest instruction that this node knows.
+
+    seat: the membership of the delegate's council.
+    """
+    compliance = ballot.obedience().get(seat)
+    received = None if compliance is None else compliance.point.instruction
+    later = _find_later_instruction(service, parent, ballot, seat, ballot.roll[seat].person, received)
+    return _contradicts(ballot, later or received, choice)
+
+
+def _contradicts(ballot: Ballot, instruction: Instruction | None, choice: Any) -> bool:
+    if instruction is None or ballot.body.hidden:
+        return False
+    if instruction.split:
+        return list(instruction.split) != [(Fraction(1), choice)]
+    return choice not in instruction.allowed
+
+
+def _find_later_instruction(
+    service: CouncilSource,
+    parent: Council,
+    ballot: Ballot,
+    seat: Membership,
+    child: bytes,
+    received: Instruction | None,
+) -> Instruction | None:
+    """Return a member council's instruction that is newer than the one that the ballot has `received`, if any.
+
+    seat, child: that council's membership and its id.
+    """
+    later = latest_instruction(service, parent, child, ballot.id)
+    if later is None or received is None or later.number > received.number:
+        return later
+    if later == received:
+        return None
+    # After a `resume`, a lower number can be the later one. But this node's copy of the log may also be behind.
+    log, followed = service.councils.get(child), parent.head.seats.get(seat)
+    is_current = log is None or (followed is not None and is_on_branch(log, followed))
+    return later if is_current else None
+
+
+def _list_reports(ballot: Ballot, seat: Membership, instruction: Instruction) -> list[bytes]:
+    points = ballot.standpoints
+    reports = points.telling(seat, instruction.number)  # Those of lost epochs can have higher numbers too.
+    return [id for id in reports if points.point(points.told[id]).instruction == instruction]
+
+
+def _needs_delegate_vote(votes: list[CastVote], instruction: Instruction | None) -> bool:
+    """Return whether a member council has no valid vote until its delegate votes, or changes their vote.
+
+    votes: the delegate's votes so far, starting with the one that counts.
+    instruction: the council's instruction on how to vote, if it gave one.
+    """
+    if instruction is None or not instruction.allowed:
+        return instruction is None and not votes
+    return not votes or votes[0].choice not in instruction.allowed
+
+
+def _list_former_votes(
+    compliance: InstructionCompliance | None, casts: list[CastVote], device: bytes | None, *, over: bool
+) -> list[CastVote]:
+    """Return the last vote of each former delegate who voted for a member council in a ballot.
+
+    compliance: the comparison of the delegates' votes with the council's decision.
+    casts: all votes cast for the council.
+    device: the current delegate's key.
+    over: whether a teller has closed the ballot, or it has a result.
+    """
+    if over:
+        return [cast for cast in (() if compliance is None else compliance.against) if cast.device != device]
+    keys = dict.fromkeys(cast.device for cast in casts if cast.device != device)
+    return [choose_casts(cast for cast in casts if cast.device == key)[0] for key in keys]
+
+
+def _build_wishes(service: CouncilSource, child: bytes, ballot: Ballot, question: BallotQuestion) -> dict[str, Any]:
+    """Return how members of a council (`child`) want it to vote in a ballot of its parent council.
+
+    The result has two fields of `SeatVote`: `wishes`, each proposed vote with its number of supporters, and `people`,
+    the council's number of members. Empty if the council's log is not on this node.
+    """
+    child_council = service.councils.get(child)
+    if child_council is None:
+        return {}
+    wishes = []
+    for wish in list_proposed_instructions(child_council, ballot.id):
+        split = tuple((Fraction(part, whole), choice) for part, whole, choice in wish.effect.split)
+        text = describe_instruction(question, Instruction(0, split, tuple(wish.effect.allowed)))
+        wishes.append(SeatWish(text, len(wish.yes), wish.needed))
+    return {"people": len(child_council.head.members), "wishes": wishes}
+
+
+def _is_left_out(parent: Council, ballot: Ballot, relayed: list[bytes]) -> bool:
+    """Return whether a teller had already received one of the operations `relayed` when it closed the ballot.
+
+    Callers use this to tell a decision that the teller left out of its list of votes from one that came too late.
+
+    relayed: the ids of the operations that brought a member council's decision on how to vote into the parent's log.
+    """
+    rows = parent.dag.rows
+    closes = [rows[id] for id in ballot.current.closes if id in rows]
+    return any(parent.dag.past_holds([close], [rows[id]]) for close in closes for id in relayed if id in rows)
+
+
+def _describe_choice(ballot: Ballot, question: BallotQuestion, cast: CastVote) -> str:
+    """Return the choice of a vote in words, as in the ballot's question."""
+    if isinstance(cast.choice, SplitChoice):
+        return describe_split(question, cast.choice.parts)
+    choice = read_choice(ballot, cast)
+    return "(hidden)" if choice is None else quote_choice(format_choice(question, choice))
+
+
+def find_delegate_key(parent: Council, ballot: Ballot, seat: Membership) -> bytes | None:
+    """Return the key of the delegate who can vote for a member council in a ballot. None if no one can.
+
+    seat: the council's membership.
+    """
+    if not ballot.has_delegate(ballot.roll[seat]):
+        return None  # A delegate who is chosen after this ballot opened can only vote in later ones.
+    compliance = ballot.obedience().get(seat)
+    member, link = parent.head.members.get(seat), parent.head.seats.get(seat)
+    is_running = not ballot.certified and member is not None and member.seat is not None
+    if is_running and link is not None and (compliance is None or not compliance.point.is_read_from(link)):
+        # The member council may have chosen another delegate, and that change will reach the ballot soon.
+        assert member is not None
+        assert member.seat is not None
+        until = member.seat.until
+        return None if until is None or ballot.body.deadline > until else next(iter(member.devices), None)
+    if compliance is not None:
+        return compliance.point.device
+    latest = choose_casts(ballot.own(seat))
+    if latest:
+        return latest[0].device
+    return None if member is None else next(iter(member.devices), None)
+
+
+def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool, hidden: bool) -> list[str]:
+    """Describe in clauses how a member council voted: what it decided, and what its delegate did.
+
+    over: whether voting has ended.
+    endorsing: whether the ballot asks for an endorsement, in which delegates have no say.
+    missed: whether the council's latest decision reached the ballot, but its tellers did not list it.
+    hidden: whether the votes are hidden, so that `vote` may not show the one that counts.
+    """
+    delegate, instruction, choice = vote.delegate, vote.told, vote.said
+    no_vote = "did not vote" if over else "has not voted"
+    own_vote = (
+        ""
+        if choice is None
+        else f"{delegate} voted {choice}" + (", which has no effect" if vote.verdict == "differs" else "")
+    )
+    if endorsing:
+        clauses = [
+            f"its council answered: {instruction}"
+            if instruction is not None
+            else f"no answer from its council {'was counted' if over else 'has arrived'}"
+        ]
+    elif instruction is not None and vote.discretion:
+        clauses = [f"{delegate or 'no one'} can choose: {instruction}", own_vote or no_vote]
+    elif instruction is not None and vote.verdict == "as told":
+        clauses = [f"{delegate} voted as instructed: {instruction}"]
+    elif instruction is not None:
+        clauses = [f"instructed to vote {instruction}, which counts as its vote", own_vote]
+    elif delegate is None:
+        clauses = [f"no one {'represented' if over else 'represents'} it in this ballot"]
+    elif over and own_vote and vote.vote is None and not hidden:
+        clauses = [f"{delegate} voted {choice}, but this was not counted"]
+    else:
+        clauses = [f"{delegate} was free to choose, and voted {choice}" if own_vote else f"{delegate} {no_vote}"]
+    if vote.later is not None:
+        late = (
+            "which the tellers did not count because it was late"
+            if missed
+            else "which did not arrive there before the vote ended"
+        )
+        clauses.append(f"instructed to vote {vote.later}, {late if vote.late else 'which has not arrived there yet'}")
+    return [clause for clause in [*clauses, *(f"{clause}, which no longer counts" for clause in vote.lapsed)] if clause]
+
+
+def list_replaceable_votes(ballot: Ballot, voter: Membership) -> list[CastVote]:
+    """Return the votes of which a voter's next one replaces the latest.
+
+    A new delegate continues the revisions of her predecessors, unless they have used up half and she can start again.
+    """
+    latest, member = ballot.latest(voter), ballot.roll[voter]
+    if member.seat is None or not ballot.charter.behaviour.delegates_only_propose:
+        return latest
+    own = [cast for cast in ballot.own(voter) if cast.device in member.devices]
+    return own or [cast for cast in latest if cast.revision < ballot.share // 2]

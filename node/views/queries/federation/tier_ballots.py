@@ -1,0 +1,249 @@
+"""The ballots by which a middle tier answers an ordinary vote of its parent.
+
+A motion would wait for the member councils, but a ballot applies at once (docs/protocol.md, 15.6). A ballot's effect is
+fixed, so each answer has one of its own. An answer is a yes in its ballot, and a no in the others.
+"""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any, Final
+
+from node.engine.councils.history_index import list_instructing_ballots
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.parsing.opened_ballots import get_ballot_question
+from node.formats.parsing.pledges import PledgeRound
+from node.views.messages.failure_reasons import VOTE_ABOVE_ENDED
+from node.views.messages.federation.answer_title import compute_answer_deadline, read_tier_instruction
+from node.views.queries.ballots.ballot_states import Standing, find_standing
+from node.views.queries.federation.answer_ballots import map_choices
+from node.views.queries.federation.councils_above import shares_debate
+from node.views.queries.federation.delegate_votes import list_delegate_votes
+from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
+from node.views.queries.federation.seats import find_seat
+from protocol.council.council import Council
+from protocol.council.epoch_entry import EpochEntry
+from protocol.council.voting.ballot import Ballot
+from protocol.tellers.ballot_question import check_choice
+
+_DELIVERY_MS: Final = 300_000
+"""The time in which a new ballot has to reach its tellers."""
+
+
+@dataclass(frozen=True)
+class TierBallot:
+    """The ballot on one answer. votes: `yes`, `no` or `abstain` for each member whose vote counts."""
+
+    ballot: Ballot
+    choice: Any
+    votes: dict[bytes, Any]
+    standing: Standing
+
+    @property
+    def supporters(self) -> set[bytes]:
+        """The members who give this answer."""
+        return {who for who, vote in self.votes.items() if vote == "yes"}
+
+    @property
+    def needed(self) -> int:
+        """How many members have to."""
+        return len(self.ballot.roll) // 2 + 1
+
+    def get_vote(self, choice: Any) -> str:
+        """Return the vote here that stands for an answer to the original question."""
+        return "yes" if choice == self.choice else "no"
+
+
+@dataclass(frozen=True)
+class TierQuestion:
+    """The vote `above` of `origin`, which the delegates in `middle` answer. Times are in ms."""
+
+    service: CouncilSource
+    origin: Council
+    above: Ballot
+    middle: Council
+
+    @cached_property
+    def standing(self) -> Standing:
+        """Where the vote above stands."""
+        return find_standing(self.service, self.origin, self.above)
+
+    @property
+    def end(self) -> int:
+        """When the middle tier's ballots end."""
+        return compute_answer_deadline(self.above)
+
+    @property
+    def last_opening(self) -> int:
+        """Until when a ballot on a new answer can be opened."""
+        return self.end - self.middle.charter.durations.notice * 1000 - _DELIVERY_MS
+
+    @property
+    def deadline(self) -> int:
+        """Until when the delegates can answer."""
+        return min((one.standing.end for one in self.running), default=self.last_opening)
+
+    @property
+    def communes_deadline(self) -> int:
+        """Until when members are asked, so that their delegate has time to follow them."""
+        return min(self.deadline, self.end - max(0, self.end - self.origin.time_of(self.above.id)) // 3)
+
+    @property
+    def is_open(self) -> bool:
+        """Whether the delegates can answer now. Below its minimum size, a council can open no ballot."""
+        can_open = not self.middle.head.forming and self.service.clock() < self.last_opening
+        return (bool(self.running) or can_open) and self.standing.phase == "open"
+
+    @property
+    def can_bind(self) -> bool:
+        """Whether members are offered to bind their delegate.
+
+        Not in a choice among options: an instruction only says yes or no to an answer that a delegate has offered, so
+        it could block her answer without giving theirs.
+        """
+        return not self.above.body.question.options
+
+    @property
+    def is_overdue(self) -> bool:
+        """Whether all of the delegates' ballots end too late for the vote above."""
+        opened = [one for one in self.opened if not one.standing.never_opened]
+        is_late = (one.standing.end >= self.standing.end or one.standing.void == VOTE_ABOVE_ENDED for one in opened)
+        return bool(opened) and all(is_late)
+
+    @cached_property
+    def opened(self) -> list[TierBallot]:
+        """All ballots on an answer, the best supported first."""
+        service, middle, found = self.service, self.middle, []
+        for one in list_instructing_ballots(middle, self.above.id):
+            effect = read_tier_instruction(service, middle, one)
+            if effect is not None and effect.parent == self.origin.id:
+                standing = find_standing(service, middle, one)
+                found.append(TierBallot(one, effect.split[0][2], _map_votes(middle, one), standing))
+        return sorted(found, key=lambda one: (-len(one.supporters), one.ballot.id))
+
+    @cached_property
+    def ballots(self) -> list[TierBallot]:
+        """Those that have a result or can get one."""
+        return [one for one in self.opened if one.ballot.certified or one.standing.phase != "failed"]
+
+    @cached_property
+    def running(self) -> list[TierBallot]:
+        """Those that take votes, and end in time. An extension can outlast the vote above."""
+        return [one for one in self.ballots if one.standing.takes_votes and one.standing.end < self.standing.end]
+
+    @cached_property
+    def leading(self) -> list[TierBallot]:
+        """The best supported ballot on each answer. Delegates who answer at the same time open several."""
+        choices = [one.choice for one in self.ballots]
+        return [one for index, one in enumerate(self.ballots) if one.choice not in choices[:index]]
+
+    def map_answers(self, until: int | None = None) -> dict[bytes, Any]:
+        """Map the middle tier's members to their answers. One who supports several has given none.
+
+        until: leave out the answers that were signed or changed later.
+        """
+        answers = dict[bytes, list[Any]]()
+        for one in self.leading:
+            later = {cast.voter for cast in one.ballot.casts.values() if until is not None and cast.time > until}
+            for who in one.supporters - later:
+                answers.setdefault(who, []).append(one.choice)
+        return {who: choices[0] for who, choices in answers.items() if len(choices) == 1}
+
+    def list_answered(self) -> set[bytes]:
+        """Return the members who have an answer, or have voted on all answers without supporting any."""
+        voters = [one.votes.keys() - one.supporters for one in self.leading]
+        return set(self.map_answers()) | (set.intersection(*voters) if voters else set())
+
+    def find_commune_answer(self, commune: Council) -> Any:
+        """Return the one answer on which a member council has agreed, or None."""
+        told = own_instruction(commune, self.middle.id, self.above.id)
+        choice = told.split[0][1] if told is not None and len(told.split) == 1 else None
+        return choice if check_choice(self.above.body.question, choice) is None else None
+
+    def list_contrary(self, commune: Council) -> list[TierBallot]:
+        """List the running ballots in which a commune's delegate votes against its answer, without being overruled.
+
+        Once the members' time is over, her silence counts as against it too. Empty unless `can_bind`.
+        """
+        choice = self.find_commune_answer(commune) if self.can_bind else None
+        seat = find_seat(self.middle, commune.id)
+        return [
+            one
+            for one in (() if choice is None else self.running)
+            if seat in (one.ballot.roll if self.service.clock() >= self.communes_deadline else one.votes)
+            and (seat in one.supporters) != (choice == one.choice)
+            and own_instruction(commune, self.middle.id, one.ballot.id) is None
+        ]
+
+    def list_insisting(self, commune: Council) -> frozenset[bytes]:
+        """Return the members who have said how to vote in each of those ballots."""
+        said = (list_supporters(commune, one.ballot.id) for one in self.list_contrary(commune))
+        return frozenset[bytes](commune.head.members).intersection(*said)
+
+
+def list_supporters(council: Council, ballot: bytes) -> frozenset[bytes]:
+    """Return the members whose answer to a ballot above, by a motion, needs nothing more from them."""
+    proposed = (one for one in list_proposed_instructions(council, ballot) if not one.idle)
+    return frozenset[bytes]().union(*(one.yes - one.unaware for one in proposed))
+
+
+def _map_votes(council: Council, ballot: Ballot) -> dict[bytes, Any]:
+    people = {who for who, member in ballot.roll.items() if member.seat is None}
+    votes: dict[bytes, Any] = {who: vote for who, vote in map_choices(council, ballot).items() if who in people}
+    votes.update((one.seat, one.counted.choice) for one in list_delegate_votes(council, ballot) if one.counted)
+    return votes
+
+
+def instructs_by_ballot(council: Council) -> bool:
+    """Return whether a council's motion to instruct its delegate would wait for its member councils."""
+    return council.head.refers and council.charter.behaviour.delegates_only_propose
+
+
+def list_tier_questions(service: CouncilSource, home: Council, only: bytes | None = None) -> Iterator[TierQuestion]:
+    """Yield the uncounted votes that `home` answers as a middle tier, or as a commune directly below one.
+
+    only: the id of the one vote to look for, which may have been counted.
+    """
+
+    def list_parents(child: Council) -> list[Council]:
+        return [service.councils[id] for id in sorted(child.head.parents & service.councils.keys())]
+
+    middles = [home] if home.head.refers else [one for one in list_parents(home) if find_seat(one, home.id)]
+    for middle in filter(instructs_by_ballot, middles):
+        for origin in list_parents(middle):
+            for above in filter(None, [origin.box.ballots.get(only)] if only else origin.box.running.values()):
+                if above.endorsing or above.drawn or above.body.hidden or read_tier_instruction(service, origin, above):
+                    continue
+                # What one commune can give is no answer for the whole middle tier.
+                is_for_communes = shares_debate(origin) and not isinstance(
+                    get_ballot_question(above.body, above.charter), PledgeRound
+                )
+                has_vote = any(one.seat is not None and one.person == middle.id for one in above.roll.values())
+                if has_vote and (middle is home or is_for_communes):
+                    yield TierQuestion(service, origin, above, middle)
+
+
+def find_tier_question(service: CouncilSource, home: Council, id: bytes) -> TierQuestion | None:
+    """Return the vote `id` if `home` answers it as a middle tier, or as a commune directly below one."""
+    return next(list_tier_questions(service, home, id), None)
+
+
+def follows_from_answer(service: CouncilSource, commune: Council, entry: EpochEntry) -> bool:
+    """Return whether a commune's decision only repeats, for a middle tier's ballot, its answer to the original."""
+    if entry["kind"] != "instruct":
+        return False
+    middle = service.councils.get(entry["parent"])
+    ballot = None if middle is None else middle.box.ballots.get(entry["ballot"])
+    if middle is None or ballot is None or (effect := read_tier_instruction(service, middle, ballot)) is None:
+        return False
+    if (answer := own_instruction(commune, middle.id, effect.ballot)) is None:
+        return False
+    vote = "yes" if list(answer.choices) == [effect.split[0][2]] else "no"
+    return [list(part) for part in entry.get("split", ())] == [[1, 1, vote]]
+
+
+def find_original_question(service: CouncilSource, home: Council, ballot: Ballot) -> TierQuestion | None:
+    """Return the question that the members of `home` answer in place of a middle tier's ballot, or None."""
+    effect = read_tier_instruction(service, service.councils[ballot.council], ballot)
+    found = None if effect is None else find_tier_question(service, home, effect.ballot)
+    return found if found and effect and found.origin.id == effect.parent else None

@@ -1,0 +1,74 @@
+"""Plan the votes by which an answer counts in a middle tier's ballots."""
+
+from typing import Any
+
+from node.engine.context import NodeContext
+from node.errors import Refused
+from node.views.messages.federation.answer_force import describe_answer_force
+from node.views.messages.federation.answer_title import TIER_RULE, TIER_TITLE
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_drafts import build_ballot_draft
+from node.views.queries.federation.answer_force import build_tier_force
+from node.views.queries.federation.seats import find_seat
+from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
+from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft, TierAnswerAsked, TierVotes
+from protocol.codec import encode
+from protocol.council.council import Council
+from protocol.council.operations.seats import Instruct
+from protocol.ids import Membership, format_operation_id, parse_operation_id
+from protocol.tellers.ballot_question import check_choice
+
+
+def plan_tier_votes(
+    local: NodeContext, home: Council, id: bytes, asked: TierAnswerAsked, *, can_insist: bool = True
+) -> TierVotes:
+    """Return what follows from an answer to the vote `id`. Raise `Refused` if it is invalid, or too late.
+
+    can_insist: whether a member who repeats her commune's agreed choice among options instructs its delegate.
+    """
+    question, choice = find_tier_question(local.service, home, id), asked.choice
+    if question is None:
+        raise Refused("unknown-ballot", "Neither this council nor its federation answers that by a delegates' vote.")
+    if (fault := check_choice(question.above.body.question, choice)) is not None:
+        raise Refused(fault.rule, fault.message)
+    if not question.is_open and question.middle.head.forming:
+        raise Refused("ballot-forming", "This council has too few members to start a vote yet.")
+    if not question.is_open:
+        raise Refused("answer-late", "There is too little time left for the delegates to vote on an answer.")
+    if question.middle is home:
+        me, openings = Membership(parse_operation_id(asked.membership)), _plan_openings(local, question, asked)
+        due = [one for one in question.running if me in one.ballot.roll and one.votes.get(me) != one.get_vote(choice)]
+    else:
+        # Members whose budgets differ in details would otherwise block every answer.
+        binds = question.can_bind or (can_insist and choice == question.find_commune_answer(home))
+        seat, openings = find_seat(question.middle, home.id), []
+        due = [one for one in question.running if binds and seat in one.ballot.roll]
+    offered = [*(one.choice for one in question.running), *(answer for answer, _ in openings)]
+    force = build_tier_force(question, home)
+    if due and question.middle is not home and not home.head.forming:
+        force = force._replace(kind="tier instruction" if choice in offered else "tier veto")
+    return TierVotes(
+        {format_operation_id(one.ballot.id): one.get_vote(choice) for one in due},
+        openings,
+        choice in offered,
+        describe_answer_force(force, PeopleNames(local.service, home).language),
+    )
+
+
+def _plan_openings(local: NodeContext, question: TierQuestion, asked: TierAnswerAsked) -> list[tuple[Any, BallotDraft]]:
+    """Open both sides at once. Otherwise a late first answer would leave its opponents without a ballot."""
+    above, running = question.above, [one.choice for one in question.running]
+    sides = [one for one in ("yes", "no", "agree", "disagree") if check_choice(above.body.question, one) is None]
+    wanted = [asked.choice, *(one for one in sides if one != asked.choice)]
+
+    def draft(choice: Any) -> BallotDraft:
+        terms = encode({"effect": Instruct(above.council, above.id, [(1, 1, choice)]).data()})
+        request = BallotAsked(asked.membership, TIER_TITLE, rule=TIER_RULE, deadline=question.end, terms=terms)
+        return build_ballot_draft(local, question.middle, request)
+
+    try:
+        return [(one, draft(one)) for one in wanted if one not in running and local.clock() < question.last_opening]
+    except Refused:
+        if not running:
+            raise
+        return []  # A delegate who cannot open a ballot still votes against the other answers.

@@ -1,0 +1,288 @@
+"""Texts that members propose to a council above, and how far the delegates have taken them.
+
+A member asks with a `talk.about` that names the destination and a version in her own council's log. In each council on
+the way, the delegate makes a draft of it and asks in the same way. A copy is recognised by its content alone, so that no
+one can pass off other words as that text.
+"""
+
+from typing import NamedTuple
+
+from msgspec.structs import replace
+
+from node.engine.councils.relayed_words import is_relay, read_relayed_words
+from node.engine.councils.visitor_view import CouncilSource
+from node.errors import Refused
+from node.formats.parsing.matters import select_matter
+from node.views.messages.discussion.attachments import find_missing_part, list_operation_files, proposal_title
+from node.views.messages.discussion.current_text import find_base_version, is_version_erased
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.discussion.alternatives import compute_wording_digest
+from node.views.queries.federation.councils_above import list_questions
+from node.views.queries.federation.destinations import HIGHEST, find_next_council, is_highest, map_destinations
+from node.views.queries.federation.mandates import list_delegate_seats
+from node.views.queries.federation.matters import group_seats_by_matter
+from node.views.schemas.upward_proposals import LatestCopy, UpwardPlanAnswer, UpwardProposalAnswer
+from protocol.council.council import Council
+from protocol.council.discussion.anchors import Anchor
+from protocol.council.discussion.proposals import Proposal
+from protocol.council.operations.kinds import Adopt
+from protocol.council.operations.talks import About
+from protocol.ids import Membership, format_operation_id, parse_operation_id
+
+
+class _Request(NamedTuple):
+    """The parent to which a text goes next, and the anchor that asks for that, if there is one."""
+
+    parent: bytes
+    anchor: Anchor | None = None
+
+
+class _Copy(NamedTuple):
+    """A delegate's proposal that began with the words of a text from below.
+
+    version: its present wording.
+    passed: the version that the next delegate is asked to take up, if any.
+    is_intact: whether it stands, and the original words can still be decided, or were.
+    is_done: whether those words are moved in their destination, or passed on in a council on the way.
+    """
+
+    id: bytes
+    version: bytes
+    passed: bytes | None
+    is_intact: bool
+    is_done: bool
+    is_withdrawn: bool
+
+
+def list_upward_proposals(
+    service: CouncilSource, home: Council, proposal: bytes | None = None
+) -> list[UpwardProposalAnswer]:
+    """List the texts that members of `home` propose further up. proposal: list only the versions of this one."""
+    return [
+        _build_answer(service, home, about, request)
+        for about, request in _map_requests(service, home).items()
+        if proposal in (None, home.talk.proposal_of[about.on])
+    ]
+
+
+def add_same_title(service: CouncilSource, home: Council, text: UpwardProposalAnswer) -> UpwardProposalAnswer:
+    """Fill in `LatestCopy.same_title`, which takes too long for the lists of pending items."""
+    parent = service.councils.get(parse_operation_id(text.parent))
+    if (
+        parent is None
+        or text.last_copy is None
+        or not text.last_copy.is_passing
+        or parent.head.parents <= service.councils.keys()
+    ):
+        return text
+    relays = (one for council, one in list_questions(service, home) if council is parent and is_relay(one))
+    later = [one for one in relays if parent.time_of(one.id) >= text.time]
+    same = next((one for one in reversed(later) if read_relayed_words(service, one).title == text.title), None)
+    return (
+        text
+        if same is None
+        else replace(text, last_copy=replace(text.last_copy, same_title=format_operation_id(same.id)))
+    )
+
+
+def list_proposed_up(service: CouncilSource, home: Council) -> set[bytes]:
+    """Return the proposals of which a member of `home` proposes a version to a council above."""
+    return {home.talk.proposal_of[about.on] for about in _map_requests(service, home)}
+
+
+def can_propose_up(home: Council, version: bytes) -> bool:
+    """Return whether this is a version in `home` that was neither withdrawn nor erased."""
+    proposal = home.talk.proposal_of.get(version)
+    if proposal is None or is_version_erased(home, version):
+        return False
+    return proposal in home.head.adopted or not home.withdrawn(proposal)
+
+
+def build_upward_plan(
+    service: CouncilSource, council: Council, me: bytes, version: bytes, destination: bytes | None, matter: str = ""
+) -> UpwardPlanAnswer:
+    """Return how the member `me` of `council` brings a version one tier up. Raise `Refused` if she cannot.
+
+    council: the one that has the version, or else the parent, in which `me` is that council's seat.
+    destination: by default the only council to which the text is proposed, or else the only parent.
+    matter: the subject as typed. Only the motion in the destination can name one.
+    """
+    home, member = council, council.head.members.get(Membership(me))
+    if version not in council.talk.proposal_of and member is not None and member.seat is not None:
+        home = service.councils.get(member.person, council)
+    if not can_propose_up(home, version):
+        raise Refused("upward-text", "Your council has no such text, or it was withdrawn or deleted.")
+    requests = _map_requests(service, home)
+    asked = {about.council: one.parent for about, one in requests.items() if about.on == version}
+    if home is council:
+        ends = {destination} if destination else set(asked or home.head.parents)
+    elif destination and find_next_council(service, home, destination) == council.id:
+        ends = {destination}
+    else:
+        ends = {end for end, parent in asked.items() if parent == council.id and council.id not in asked} or {
+            council.id
+        }
+    if len(ends) != 1 or (parent := find_next_council(service, home, min(ends))) is None:
+        problem = "several federations. Name one" if len(ends) > 1 else "no such federation"
+        raise Refused("upward-parent", f"{home.charter.name} belongs to {problem}.")
+    about = About(min(ends), version)
+    status = _build_answer(service, home, about, requests.get(about, _Request(parent)))
+    if status.title is None or find_missing_part(service, home, version):
+        raise Refused("upward-missing", "A part of this text has not arrived, or was deleted.")
+    above = {one.id for one, _ in list_delegate_seats(service, home, me)}
+    copied = _list_parts(service.councils[parent], parse_operation_id(status.copy)) if status.copy else []
+    is_delegate = home is not council or parent in above
+    is_moving = is_delegate and status.destination == status.parent
+    matters = list(group_seats_by_matter(service.councils[parent])) if is_moving else []
+    if matter and (home is council or not is_moving):
+        raise Refused(
+            "upward-matter",
+            f"The subject is chosen in {status.destination_name}, by the delegate who takes the text up there.",
+        )
+    return UpwardPlanAnswer(
+        status=status,
+        is_delegate=is_delegate,
+        parts=_list_parts(home, version),
+        copied_parts=copied,
+        files=list_operation_files(service, home, version),
+        matters=matters,
+        matter=matter and select_matter(matter, matters, status.parent_name),
+    )
+
+
+def _list_parts(council: Council, id: bytes) -> list[tuple[str, int]]:
+    proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    version = proposal.versions[id]
+    titled = proposal.titled(id) or version
+    rest = [(format_operation_id(id), index) for index in (version.body.text, *(version.body.files or ()))]
+    return [(format_operation_id(titled.id), titled.body.title or 0), *rest]
+
+
+def _map_requests(service: CouncilSource, home: Council) -> dict[About, _Request]:
+    """Return the standing requests.
+
+    A member replaces her own, but never someone else's, by naming another version or another tier on the same way.
+    """
+    anchors = [one for one in home.anchors.said.values() if one.body.on in home.talk.proposal_of]
+    parents = {end: find_next_council(service, home, end) for end in {one.body.council for one in anchors}}
+    latest = {
+        (one.author, parent, home.talk.proposal_of[one.body.on]): (one.body, _Request(parent, one))
+        for one in sorted(anchors, key=lambda one: (one.depth, one.id))
+        if (parent := parents[one.body.council]) is not None
+    }
+    return {about: request for about, request in reversed(latest.values()) if can_propose_up(home, about.on)}
+
+
+def _build_answer(
+    service: CouncilSource, home: Council, about: About, request: _Request, below: tuple[bytes, ...] = ()
+) -> UpwardProposalAnswer:
+    """Follow a text as far as the logs are here. below: the councils that it has passed, which may form a circle."""
+    names, proposal = PeopleNames(service, home), home.talk.proposals[home.talk.proposal_of[about.on]]
+    parent, version = service.councils.get(request.parent), proposal.versions[about.on]
+    wording = compute_wording_digest(service, home, proposal, version)
+    copies = [] if parent is None or wording is None else _list_copies(service, home, parent, wording)
+    if parent is not None and about.council == HIGHEST and _ends_in(service, parent, copies):
+        about = About(parent.id, about.on)
+    found = [_read_copy(service, parent, one, about.council) for one in copies] if parent is not None else []
+    intact = [one for one in found if one.is_intact]
+    moved = [one for one in intact if one.is_done]
+    amended = [one for one in found if not (one.is_intact or one.is_withdrawn)]
+    changed = format_operation_id(amended[0].id) if amended and not intact else None
+    followed = next(iter(moved or amended or ([] if intact else found)), None)
+    reached, arrived, latest = names.council(home.id), None, None
+    if parent is not None and followed is not None:
+        reached, latest = names.council(parent.id), _describe_copy(names.council(parent.id), followed)
+        if parent.id == about.council:
+            arrived = format_operation_id(followed.id) if moved else None
+        elif (
+            followed.passed and parent.id not in below and (higher := find_next_council(service, parent, about.council))
+        ):
+            onward = _build_answer(
+                service, parent, About(about.council, followed.passed), _Request(higher), (*below, home.id)
+            )
+            if moved:
+                arrived, changed = onward.arrived, onward.changed
+            if onward.last_copy is not None:
+                amended_in = onward.last_copy.amended_in or latest.amended_in
+                reached, latest = onward.reached, replace(onward.last_copy, amended_in=amended_in)
+    known = {} if about.council in service.councils else map_destinations(service, home)
+    known[HIGHEST] = reached if arrived else names.language.gettext("the highest council")
+    return UpwardProposalAnswer(
+        council=format_operation_id(home.id),
+        council_name=names.council(home.id),
+        parent=format_operation_id(request.parent),
+        parent_name=names.council(request.parent),
+        proposal=format_operation_id(proposal.id),
+        version=format_operation_id(version.id),
+        title=proposal_title(service, home, proposal, version),
+        by=None if request.anchor is None else names.person(request.anchor.author),
+        time=0 if request.anchor is None else request.anchor.time,
+        state="unknown" if parent is None or wording is None else "taken up" if moved else "waiting",
+        copy=format_operation_id((moved or intact)[0].id) if intact else None,
+        changed=changed,
+        destination=format_operation_id(about.council),
+        destination_name=known.get(about.council) or names.council(about.council),
+        reached=reached,
+        arrived=arrived,
+        last_copy=latest,
+    )
+
+
+def _read_copy(service: CouncilSource, parent: Council, copy: Proposal, destination: bytes) -> _Copy:
+    base, is_withdrawn = find_base_version(parent, copy).id, not can_propose_up(parent, copy.id)
+    versions = [one.id for one in copy.ordered()]
+    if parent.id == destination:
+        done, passed = [id for id in versions if _is_moved(service, parent, id)], None
+        later = [id for id in versions[versions.index(base) :] if id in done]
+        version = later[-1] if later and base not in later else base
+    else:
+        done = [id for id in versions if parent.anchors.about(destination, id)]
+        passed = done[-1] if done else None
+        version = passed or base
+    is_intact = not is_withdrawn and (version == base == copy.id or _was_adopted(parent, copy.id))
+    return _Copy(copy.id, version, passed, is_intact, copy.id in done, is_withdrawn)
+
+
+def _describe_copy(council_name: str, copy: _Copy) -> LatestCopy:
+    return LatestCopy(
+        version=format_operation_id(copy.version),
+        council_name=council_name,
+        is_passing=copy.passed is not None and not copy.is_withdrawn,
+        amended_in=None if copy.version == copy.id else council_name,
+        withdrawn=copy.is_withdrawn,
+    )
+
+
+def _ends_in(service: CouncilSource, parent: Council, copies: list[Proposal]) -> bool:
+    """Return whether a text for the highest council stays in `parent`, which may have joined another since it came."""
+    stayed = (one for one in copies if not parent.anchors.about(HIGHEST, one.id))
+    return is_highest(parent) or any(_is_moved(service, parent, one.id) for one in stayed)
+
+
+def _list_copies(service: CouncilSource, home: Council, parent: Council, wording: tuple[str, bytes]) -> list[Proposal]:
+    """List the proposals of our delegates whose first version has this digest, by id."""
+    seats = {seat for seat, link in parent.head.seats.items() if link.council == home.id}
+    ours = (one for one in parent.talk.proposals.values() if one.author in seats)
+    same = (one for one in ours if compute_wording_digest(service, parent, one, one.versions[one.id]) == wording)
+    return sorted(same, key=lambda one: one.id)
+
+
+def _was_adopted(parent: Council, version: bytes) -> bool:
+    if (adopted := parent.head.adopted.get(parent.talk.proposal_of[version])) is None:
+        return False
+    entries = (entry for _, entry in parent.settled.values() if entry["kind"] == "adopt")
+    return adopted.version == version or any(entry["version"] == version for entry in entries)
+
+
+def _is_moved(service: CouncilSource, parent: Council, version: bytes) -> bool:
+    """Return whether a version was adopted, was put to a vote that has not failed, or has a delegate's agreement."""
+    ballots = (parent.box.ballots[id] for id in parent.box.adopting.get(version, ()))
+    motions = parent.pending().motions.values()
+    return (
+        _was_adopted(parent, version)
+        or any(find_standing(service, parent, one).phase not in ("waiting", "failed") for one in ballots)
+        or any(
+            isinstance(one.effect, Adopt) and one.effect.version == version and parent.count(one).yes for one in motions
+        )
+    )

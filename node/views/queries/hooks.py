@@ -1,0 +1,107 @@
+"""The hooks through which features add to the queries of the core. Times are in ms."""
+
+# mypy: disable-error-code="empty-body"
+# The declaration of a hook has types and a docstring, but no code.
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING, NamedTuple
+
+from node.support.hook_registry import find_hook, function_hook, list_hook, state_hook
+
+if TYPE_CHECKING:
+    from node.engine.councils.visitor_view import CouncilSource
+    from node.views.schemas.news import NewsAnswer
+    from protocol.council.council import Council
+    from protocol.council.discussion.proposals import Proposal
+    from protocol.ids import Membership
+
+QuestionFilter = Callable[[bytes, int, int], bool]
+"""Says whether a question is wanted, given its id, the index of its title among the attachments, and its end (ms)."""
+
+
+class HideRequest(NamedTuple):
+    """A member's request to hide a text, or to show it. reason: the index of the attachment that says why."""
+
+    id: bytes
+    author: Membership
+    time: int
+    hidden: bool
+    reason: int | None
+
+
+@function_hook("queries")
+def preload_data(service: CouncilSource, council: Council, /) -> Iterator[None]:
+    """Read what the feature's pages need from the disk before anyone asks, yielding after each small step."""
+
+
+@list_hook("queries")
+def list_news(service: CouncilSource, council: Council, since: int, /) -> Iterable[NewsAnswer]:
+    """List what happened after `since`, for the home page, the API and `moot`."""
+
+
+@list_hook("queries")
+def list_own_requests(service: CouncilSource, person: bytes, /) -> Iterable[str]:
+    """List the ids of questions to a person alone, for notifications."""
+
+
+@find_hook("queries")
+def find_carried_data(service: CouncilSource, council: Council, version: bytes, /) -> bool | None:
+    """Return True if adopting this version of a proposal puts data of the feature into effect.
+
+    Such a text gets no suggestions.
+    """
+
+
+@list_hook("queries")
+def list_adoption_effects(service: CouncilSource, council: Council, version: bytes, /) -> Iterable[str]:
+    """List sentences on what adopting a version does besides its words and files, which need not mention it."""
+
+
+@find_hook("queries")
+def find_ending(service: CouncilSource, council: Council, version: bytes, /) -> bool | None:
+    """Return True if this version of a proposal ends what its earlier versions set up."""
+
+
+@find_hook("queries")
+def find_allocation(service: CouncilSource, council: Council, proposal: bytes, /) -> tuple[int, str] | None:
+    """Return the money that a proposal's adopted versions allocate in all: its smallest coins, and its currency."""
+
+
+@function_hook("queries")
+def warm_caches(council: Council, /) -> Iterator[None]:
+    """Update the feature's cached values after a change, yielding after each small step."""
+
+
+@state_hook("queries")
+def find_activity(council: Council, /) -> bool | None:
+    """Return True if members have used the feature, so that their council no longer counts as new."""
+
+
+@state_hook("queries")
+def find_question(council: Council, operation: bytes, /) -> bytes | None:
+    """Return the question to whose discussion the comments on an operation belong, such as those on an idea."""
+
+
+@state_hook("queries")
+def find_withdrawal(council: Council, operation: bytes, /) -> bool | None:
+    """Return whether a question of the feature was withdrawn or erased, which hides its comments too."""
+
+
+@state_hook("queries")
+def find_hide_requests(council: Council, operation: bytes, /) -> tuple[Sequence[HideRequest], bool] | None:
+    """Return each member's latest request to hide or show a text of the feature, and whether it is hidden."""
+
+
+@state_hook("queries")
+def find_personal_data(council: Council, proposal: Proposal, /) -> bool | None:
+    """Return True if a proposal has data of the feature about individual members, which guests must not see."""
+
+
+@state_hook("queries")
+def check_closing_report(council: Council, proposal: Proposal, adopted: bytes | None, /) -> bool | None:
+    """Return whether a proposed report has closed its period, or would if it were adopted.
+
+    adopted: the id of the proposal's adopted version, if any.
+    """

@@ -1,0 +1,75 @@
+"""A member's proposals, questions and comments, as shown to the others, the latest first."""
+
+from collections.abc import Iterator
+from heapq import merge
+from itertools import islice
+from typing import Literal, NamedTuple
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.ballots.paper_votes import is_paper_vote_comment
+from node.views.messages.discussion.attachments import signed_at
+from node.views.messages.discussion.comment_texts import comment_text
+from node.views.messages.members.contact_details import parse_contact_details
+from node.views.messages.motions.objections import parse_objection
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.discussion.comments import get_comment_subject, is_withdrawn_question
+from node.views.queries.discussion.hidden_comments import is_hidden
+from node.views.queries.operations import find_title
+from protocol.council.council import Council
+
+
+class Contribution(NamedTuple):
+    """A proposal, ballot or comment that a member wrote, as one entry in the list of their recent activity.
+
+    id: the id of the proposal, ballot or comment.
+    title: the title of the proposal or ballot, also for a comment on it.
+    """
+
+    kind: Literal["proposed", "asked", "said"]
+    id: bytes
+    time: int
+    title: str | None
+    text: str | None = None
+    """The text of a comment."""
+
+
+def list_contributions(service: CouncilSource, council: Council, membership: bytes, limit: int) -> list[Contribution]:
+    """List up to `limit` of a member's proposals, questions and comments, the latest first by their timestamps.
+
+    Withdrawn, erased and hidden ones are left out.
+    """
+    return list(islice(_iterate_contributions(service, council, membership), limit))
+
+
+def _iterate_contributions(service: CouncilSource, council: Council, membership: bytes) -> Iterator[Contribution]:
+    """Yield the proposals, ballots and comments of the member `membership`, the latest first.
+
+    They are built one by one, because most members have written more than is shown.
+    """
+    talk, ballots = council.talk, council.box.ballots
+    times = {item.id: item.versions[item.id].time for item in talk.proposals.values() if item.author == membership and item.id in item.versions and not item.withdrawn}  # fmt: skip
+    times |= {
+        ballot.id: signed_at(service, council, ballot.id)
+        for ballot in ballots.values()
+        if ballot.opener == membership and find_standing(service, council, ballot).phase != "failed"
+    }
+    started = sorted(((time, id) for id, time in times.items()), reverse=True)
+    remarks = ((talk.remarks[id].time, id) for id in reversed(talk.since(0)) if talk.remarks[id].author == membership)
+    for time, id in merge(started, remarks, reverse=True):
+        if id in talk.proposals:
+            yield Contribution("proposed", id, time, find_title(service, council, id))
+        elif id in ballots:
+            yield Contribution("asked", id, time, find_title(service, council, id))
+        elif not is_withdrawn_question(council, subject := get_comment_subject(council, id)) and (
+            text := _get_comment_text(service, council, id)
+        ):
+            yield Contribution("said", id, time, find_title(service, council, subject), text)
+
+
+def _get_comment_text(service: CouncilSource, council: Council, id: bytes) -> str | None:
+    """Return the text of a comment on one line. None if it was erased, is hidden, or is no ordinary comment."""
+    text = comment_text(service, council, id)
+    if text is None or parse_contact_details(text) is not None or is_paper_vote_comment(text) or is_hidden(council, id):
+        return None
+    objection = parse_objection(text)
+    return " ".join((text if objection is None else objection).split()) or None

@@ -1,0 +1,96 @@
+"""Tell a member what has become of her last answer to a motion or a federation, and what counts instead."""
+
+from collections.abc import Iterable
+from typing import Final
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages.federation.seat_status import translate_choice
+from node.views.queries.federation.requested_instructions import describe_instruct_effect
+from node.views.queries.motions.assent_fate import AssentFate
+from node.views.queries.motions.assent_history import SignedAnswer, get_effect
+from protocol.council.council import Council
+from protocol.council.operations.kinds import Effect
+from protocol.council.operations.seats import Instruct
+
+_ELSEWHERE: Final = gettext_noop("You also answered on another device.")
+_WITHDRAWN: Final = gettext_noop("You withdrew your agreement.")
+_ASSENT_TEXTS: Final = {
+    "confirmed": gettext_noop("You agree."),
+    "counted": gettext_noop("Your agreement was counted."),
+    "late": gettext_noop("This was decided before your agreement was counted."),
+    "void": gettext_noop("Your agreement does not count."),
+    "lapsed": gettext_noop("This ended without a decision."),
+}
+_ANSWER_TEXTS: Final = {
+    "confirmed": gettext_noop("Your “%(answer)s” stands."),
+    "counted": gettext_noop("Your “%(answer)s” was counted."),
+    "late": gettext_noop("We decided “%(answer)s” before your answer was counted."),
+    "void": gettext_noop("Your “%(answer)s” does not count."),
+    "lapsed": gettext_noop("You said “%(answer)s”, but we did not agree on an answer in time."),
+}
+
+
+def describe_assent_fate(service: CouncilSource, council: Council, found: AssentFate, language: Language) -> str:
+    """Return a member's line about her last answer."""
+    if isinstance(get_effect(council, found.last[0].motion), Instruct):
+        return " ".join(_list_answer_sentences(service, council, found, language))
+    return " ".join(map(language.gettext, _list_assent_sentences(found)))
+
+
+def _list_assent_sentences(found: AssentFate) -> Iterable[str]:
+    if found.used is not None and found.fate in ("crossed", "late"):
+        yield from [_ELSEWHERE] if found.fate == "crossed" else []
+        yield gettext_noop("This was decided with your agreement. Your withdrawal did not stop it.")
+    elif found.is_asked:
+        yield _ELSEWHERE if found.fate == "crossed" else gettext_noop("Your withdrawal does not count.")
+        if found.standing:
+            yield gettext_noop("For now, your agreement counts.")
+        else:
+            yield gettext_noop("For now, your withdrawal counts.")
+    elif found.fate == "crossed" and found.standing:
+        yield from (gettext_noop("Your agreement stands."), gettext_noop("Your withdrawal does not count."))
+    elif found.fate == "crossed":
+        yield from (gettext_noop("Your withdrawal stands."), _ASSENT_TEXTS["void"])
+    else:
+        yield _ASSENT_TEXTS[found.fate] if found.last[0].agrees else _WITHDRAWN
+
+
+def _list_answer_sentences(
+    service: CouncilSource, council: Council, found: AssentFate, language: Language
+) -> Iterable[str]:
+    def name(effect: Effect) -> str:
+        assert isinstance(effect, Instruct)
+        return translate_choice(describe_instruct_effect(service, effect), language)
+
+    def list_names(answers: Iterable[SignedAnswer]) -> list[str]:
+        return sorted({name(get_effect(council, one.motion)) for one in answers if one.agrees})
+
+    standing, decided = list_names(found.standing), found.decided and name(found.decided.effect)
+    if found.fate == "instructed":
+        ours = " ".join(council.charter.name.split())
+        yield language.gettext("%(council)s decided “%(answer)s”. That counts instead.", council=ours, answer=decided)
+    elif not found.is_noted:
+        answers = list_names(found.last[:1]) or list_names([found.used] if found.used else [])
+        text = _ANSWER_TEXTS["counted" if found.used and not found.standing else found.fate]
+        yield language.gettext(text, answer=answers[0]) if answers else language.gettext(_WITHDRAWN)
+    else:
+        if found.fate == "crossed" and (found.is_asked or found.used):
+            yield language.gettext(_ELSEWHERE)
+        if found.used:
+            yield language.gettext(
+                "We decided “%(answer)s”, and your “%(answer)s” helped to decide it.", answer=decided
+            )
+        if len(standing) > 1:
+            yield language.gettext("For now, each of these counts: %(answers)s.", answers=language.join_parts(standing))
+        elif standing and decided:
+            yield language.gettext("Your “%(answer)s” counts towards changing our answer.", answer=standing[0])
+        elif standing:
+            text = gettext_noop("For now, “%(answer)s” counts.") if found.is_asked else _ANSWER_TEXTS["confirmed"]
+            yield language.gettext(text, answer=standing[0])
+        for answer in list_names(found.last):
+            if answer not in (*standing, decided):
+                yield language.gettext(_ANSWER_TEXTS["void"], answer=answer)
+        counting = {one.choice for one in (*found.standing, found.used) if one}
+        if any(not one.agrees and one.choice in counting for one in found.last):
+            yield language.gettext("Your withdrawal does not count.")

@@ -1,0 +1,125 @@
+"""What a member has to sign in order to support a change. Pages, commands and programs all ask here."""
+
+from typing import Any
+
+from node.errors import Refused
+from node.views.messages.federation.referrals import list_referrals
+from node.views.messages.json_data import effect_data, get_spelling, is_same_effect
+from node.views.queries.federation.instructions import list_instruction_motions, own_instruction
+from node.views.queries.members.invitations import list_choices_to_withdraw
+from node.views.queries.motions.assent_history import group_instructions
+from node.views.queries.motions.later_answers import follow_last_answers
+from node.views.queries.motions.obsolete_motions import find_superseded_reason
+from node.views.queries.motions.twins import group_twins, list_own_assents
+from node.views.schemas import AgreeingAnswer
+from node.views.schemas.mandates import TellingAnswer
+from protocol.council.council import Council
+from protocol.council.epoch.record import Motion
+from protocol.council.operations.committees import Overrule
+from protocol.council.operations.kinds import Effect, Move
+from protocol.council.operations.seats import Instruct, Join, Mandated, Recall, SeatChild
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id
+from protocol.tellers.ballot_question import check_choice
+
+
+def build_motion_plan(council: Council, effect: Effect, me: bytes, now: int = 0) -> AgreeingAnswer:
+    """Return the operations with which the member `me` supports `effect`.
+
+    The member agrees to all motions for it, or starts one, and withdraws from rival instructions. If it is in force,
+    only the withdrawals remain, and `motions` has those that decided it, the latest first.
+
+    now: the time in ms, to leave out motions that have expired.
+    """
+    rivals = group_instructions(council).get((effect.parent, effect.ballot), []) if isinstance(effect, Instruct) else []
+    return follow_last_answers(council, _list_missing_steps(council, effect, me, now), me, rivals)
+
+
+def _list_missing_steps(council: Council, effect: Effect, me: bytes, now: int) -> AgreeingAnswer:
+    wanted = effect_data(effect.data())
+    rivals = list_instruction_motions(council, effect.ballot) if isinstance(effect, Instruct) else []
+    own = [id for one in rivals if not _is_same(one.effect, effect) for id in list_own_assents(council, one, me)]
+    back = list(map(format_operation_id, own))
+    if _is_in_force(council, effect):
+        return AgreeingAnswer(_list_deciding_motions(council, effect), [], None, [], [], back)
+    same = _list_open_motions(council, effect, now)
+    for one in () if same else list_referrals(council):
+        if one.end is None and one.reason in council.motions and is_same_effect(effect_data(one.effect), wanted):
+            return AgreeingAnswer([format_operation_id(one.reason)], [], None, [], [], back)
+    if not same:
+        needs = [format_operation_id(effect.application)] if isinstance(effect, SeatChild) else []
+        needs += [format_operation_id(effect.ballot)] if isinstance(effect, Overrule) else []
+        return AgreeingAnswer([], [], wanted, needs, [], back, choices=list_choices_to_withdraw(council, effect))
+    unsigned = [format_operation_id(one.id) for one in same if me not in council.count(one).done]
+    if isinstance(effect, Join | Mandated | SeatChild | Recall | Instruct) and any(
+        council.passed(one.id) for one in same
+    ):
+        unsigned = []  # It is as good as in force.
+    return AgreeingAnswer([format_operation_id(one.id) for one in same], unsigned, None, [], [], back)
+
+
+def _is_same(first: Effect, second: Effect) -> bool:
+    return type(first) is type(second) and is_same_effect(effect_data(first.data()), effect_data(second.data()))
+
+
+def _list_open_motions(council: Council, effect: Effect, now: int) -> list[Motion]:
+    """List the open motions for `effect`, the best supported first.
+
+    Those that spell a name differently from the first are left out, since both could take effect.
+    """
+    same = [
+        one
+        for one in group_twins(council).pending
+        if _is_same(one.effect, effect) and find_superseded_reason(council, one, now) is None
+    ]
+    same.sort(key=lambda one: (-len(council.count(one).yes), format_operation_id(one.id)))
+    return [one for one in same if get_spelling(one.effect.data()) == get_spelling(same[0].effect.data())]
+
+
+def _list_deciding_motions(council: Council, effect: Effect) -> list[str]:
+    """List the ids of the motions by which the council has decided `effect`, the latest first."""
+    decided = [
+        (epoch, format_operation_id(id))
+        for id, (epoch, entry) in council.settled.items()
+        if entry["kind"] != "lapse" and id in council.motions
+        if isinstance(body := council.motions[id].body, Move) and _is_same(body.effect, effect)
+    ]
+    return [id for _, id in sorted(decided, reverse=True)]
+
+
+def _is_in_force(council: Council, effect: Effect) -> bool:
+    if isinstance(effect, Instruct) and (told := own_instruction(council, effect.parent, effect.ballot)):
+        split = [(share.numerator, share.denominator, choice) for share, choice in told.split]
+        return _is_same(Instruct(effect.parent, effect.ballot, split, list(told.allowed)), effect)
+    if isinstance(effect, Mandated) and (mandate := council.head.mandates.get(effect.parent)):
+        # Once more than a hundredth of the term has passed, the same motion renews it.
+        return (
+            mandate.delegates == tuple((one.person, one.device) for one in effect.delegates)
+            and _is_same(Mandated(effect.parent, effect.delegates, mandate.since, mandate.until), effect)
+            and effect.until - mandate.until <= (effect.until - effect.since) // 100
+        )
+    if isinstance(effect, Recall):
+        mandate = council.head.mandates.get(effect.parent)
+        serves = mandate is not None and effect.person in dict(mandate.delegates)
+        return not serves and bool(_list_deciding_motions(council, effect))
+    if isinstance(effect, SeatChild):
+        return effect.application in council.head.seats
+    return isinstance(effect, Join) and effect.parent in council.head.parents
+
+
+def build_instruction_plan(
+    council: Council, parent: Council, ballot: Ballot, me: bytes, choice: Any, why: str
+) -> TellingAnswer:
+    """Return the operations that the member `me` signs to support `choice` as the council's vote in a parent's ballot.
+
+    The member agrees to all motions for this choice, whatever their reasons, or starts one. Any agreement to motions
+    for other choices is withdrawn. If the council has already decided on this choice, only the withdrawals remain.
+
+    Raises `Refused` for an invalid choice.
+
+    why: the reason to give in a new motion.
+    """
+    if (error := check_choice(ballot.body.question, choice)) is not None:
+        raise Refused(error.rule, error.message)
+    plan = build_motion_plan(council, Instruct(parent.id, ballot.id, [(1, 1, choice)], why=why), me)
+    return TellingAnswer(plan.assent, plan.effect, plan.back, plan.after)

@@ -1,0 +1,196 @@
+"""Motions as the API shows them: what they would do, who agreed, and their state."""
+
+from msgspec.structs import replace
+
+from node.engine.councils.foreign_subjects import find_asking_council
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.effects import describe_effect, find_unendorsed_subject
+from node.views.messages.federation.referrals import Referral, find_entry_referral, needs_endorsement
+from node.views.messages.json_data import effect_data
+from node.views.messages.motions.effect_wording import word_effect
+from node.views.messages.motions.motion_details import describe_open_motion
+from node.views.messages.motions.motions import describe_motion
+from node.views.messages.people import PeopleNames
+from node.views.queries.discussion.comments import list_comments
+from node.views.queries.federation.late_instructions import find_referral_failure
+from node.views.queries.federation.mandate_renewal import list_lost_mandates
+from node.views.queries.motions.committee_elections import list_empty_seat_warnings
+from node.views.queries.motions.decision_status import describe_not_in_force, find_end_reason
+from node.views.queries.motions.obsolete_motions import find_superseded_reason
+from node.views.queries.motions.overtaken_rules import find_overtaken_change
+from node.views.queries.motions.twins import group_twins
+from node.views.schemas import Assent, MotionAnswer, Twin
+from protocol.council.council import Council
+from protocol.council.epoch.motions import can_decide_while_forming, get_matter
+from protocol.council.epoch.record import GoverningOperation, Motion
+from protocol.council.operations.kinds import Effect, Move
+from protocol.council.operations.seats import Instruct
+from protocol.ids import format_did_key, format_operation_id
+
+
+def list_motions(service: CouncilSource, council: Council) -> list[MotionAnswer]:
+    """List all motions: open ones first, then the latest first by their authors' clocks. Twins are listed as one."""
+    names, groups = PeopleNames(service, council), group_twins(council)
+    facts = [fact for fact in council.motions.values() if groups.is_lead(fact.id)]
+    answers = [build_motion_answer(service, council, names, fact) for fact in facts]
+    return sorted(answers, key=lambda answer: (answer.state != "open", -answer.time, answer.motion))
+
+
+def build_motion_answer(
+    service: CouncilSource, council: Council, names: PeopleNames, fact: GoverningOperation
+) -> MotionAnswer:
+    """Describe a motion for the API: what it would do, who has agreed, how many have to, and whether it took effect.
+
+    All twins get the same answer, that of the motion which leads them.
+
+    fact: the operation that made the motion.
+    """
+    group = group_twins(council).list_group(fact.id)
+    fact = council.motions[group[0]]
+    body = fact.body
+    assert isinstance(body, Move)
+    effect: Effect = body.effect
+    pending = council.pending().motions.get(fact.id)
+    settled = council.settled.get(fact.id)
+    kind = str(effect.data()["kind"])
+    counts_all = is_idle = lacks_shares = False
+    shares, twin_ids, unaware = None, group[1:], frozenset[bytes]()
+    if pending is not None:
+        count = council.count(pending)
+        counts_all, is_idle, unaware = count.whole, count.idle, count.unaware
+        counted, yes, total, needed, met = set(count.assents), len(count.yes), count.of, count.needed, count.met
+        shares, lacks_shares, twins = count.shares, count.lacks_shares, council.twins(pending)
+        twin_ids = [twin.id for twin in twins if twin.id != fact.id]
+        assents: dict[bytes, Motion | None] = {
+            id: twin
+            for twin in twins or [pending]
+            for id, (member, _) in twin.assents.items()
+            if not twin_ids or id in counted or member not in count.yes  # No one is listed twice as agreeing.
+        }
+    else:
+        recorded = () if settled is None else settled[1].get("assents", ())
+        assents = dict.fromkeys(recorded)
+        counted, yes, total, needed, met = set(recorded), len(recorded), len(recorded), len(recorded), bool(recorded)
+    lapsed = settled is not None and settled[1]["kind"] == "lapse"
+    obsolete_reason = None
+    if settled is None and pending is not None:
+        obsolete_reason = find_superseded_reason(council, pending, service.clock()) or _find_late_instruction_reason(
+            service, effect
+        )
+    prior_epoch = None if settled is None or lapsed else settled[0] - 1
+    charter = council.charter if prior_epoch is None else council.charters[prior_epoch]
+    threshold = charter.thresholds[get_matter(effect)]
+    threshold_text = threshold.words()
+    if unaware:
+        threshold_text = "more than usual, since some agreed without knowing of a competing decision"
+    elif counts_all:
+        threshold_text = f"{threshold_text if needed == threshold.needed(total) else 'more than 1/2'} of all members, including those who are away"
+    wording = word_effect(service, council, names, effect, fact.id)
+    notes = describe_open_motion(council, names, fact.id)
+    if settled is None:
+        notes += list_lost_mandates(service, council, effect, names.language)
+        notes += list_empty_seat_warnings(service, council, names, effect)
+    answer = MotionAnswer(
+        motion=format_operation_id(fact.id),
+        council=format_operation_id(council.id),
+        kind=kind,
+        words=describe_motion(
+            service, council, names, effect, None if prior_epoch is None else council.charters[prior_epoch]
+        ),
+        effect=effect_data(effect.data()),
+        effect_title=wording.title,
+        effect_rows=wording.rows,
+        effect_notes=[] if obsolete_reason else notes,
+        mover=names.person(fact.membership),
+        time=fact.time,
+        reason=attachment_text(service, council, fact.id, body.reason),
+        threshold=threshold_text,
+        yes=yes,
+        of=total,
+        needed=needed,
+        met=met,
+        waits=_describe_delay(council, effect) if met and settled is None else None,
+        forming=settled is None and _describe_delay(council, effect) is not None,
+        state="lapsed" if lapsed or obsolete_reason is not None else "open" if settled is None else "effective",
+        epoch=None if settled is None else settled[0],
+        why=settled[1]["why"] if settled is not None and settled[1]["kind"] == "lapse" else obsolete_reason,
+        idle=is_idle,
+        needs_councils=settled is None and needs_endorsement(council, effect),
+        assents=[_build_assent(service, council, names, twin, id, id in counted) for id, twin in assents.items()],
+        endorses=None if settled is None else find_unendorsed_subject(council, settled[1]),
+        ended=None if settled is None or lapsed else describe_not_in_force(council, names, *settled),
+        comments=[comment for id in group for comment in list_comments(service, council, names, id)],
+        done=None if settled is None or lapsed else describe_effect(service, council, names, settled[1]),
+        final=council.passed(fact.id),
+        gone=None if settled is None or lapsed else find_end_reason(council, names, *settled),
+        twins=[_build_twin(service, council, names, council.motions[id]) for id in twin_ids],
+        shares=None if shares is None else shares[0],
+        all_shares=None if shares is None else shares[1],
+        lacks_shares=lacks_shares,
+        lacking_classes=[] if pending is None else list(council.count(pending).lacking_classes),
+        unaware=sorted(map(format_operation_id, unaware)),
+    )
+    if answer.state == "lapsed" and (change := find_overtaken_change(council, fact.id)) and change.merged:
+        answer = replace(answer, carried_over=effect_data(change.merged.data()))
+    referral = None if settled is None else find_entry_referral(council, settled[1])
+    return answer if referral is None else _follow_referral(service, council, names, answer, referral)
+
+
+def _follow_referral(
+    service: CouncilSource, council: Council, names: PeopleNames, answer: MotionAnswer, referral: Referral
+) -> MotionAnswer:
+    """Return the answer for a motion that was referred to the member councils, with what has become of it."""
+    answer = replace(answer, referred=referral.subject.hex(), done=None)
+    if referral.end is None:
+        return replace(answer, state="waiting")
+    if (failure := find_referral_failure(service, council, referral)) is not None:
+        return replace(answer, state="lapsed", why=failure, gone=None)
+    return replace(answer, done=describe_effect(service, council, names, referral.end[1]))
+
+
+def _build_twin(service: CouncilSource, council: Council, names: PeopleNames, fact: GoverningOperation) -> Twin:
+    assert isinstance(fact.body, Move)
+    reason = attachment_text(service, council, fact.id, fact.body.reason)
+    return Twin(format_operation_id(fact.id), names.person(fact.membership), fact.time, reason)
+
+
+def _find_late_instruction_reason(service: CouncilSource, effect: Effect) -> str | None:
+    """Return why it is too late to decide how this council votes in a parent council's ballot. None if it is not.
+
+    effect: the change that a motion proposes.
+    """
+    if (
+        not isinstance(effect, Instruct)
+        or (parent := find_asking_council(service.councils, effect.parent, effect.ballot)) is None
+    ):
+        return None
+    ballot = parent.box.ballots.get(effect.ballot)
+    return None if ballot is None or not ballot.certified else "the council above has counted already"
+
+
+def _describe_delay(council: Council, effect: Effect) -> str | None:
+    """Return why a motion to which enough members agree does not take effect yet. None if nothing delays it.
+
+    The only such reason is that the council has fewer members than its charter requires.
+
+    effect: the change that the motion proposes.
+    """
+    if council.head.forming and not can_decide_while_forming(council.charter, effect):
+        return f"the council needs at least {council.charter.size.min} members to decide this"
+    return None
+
+
+def _build_assent(
+    service: CouncilSource, council: Council, names: PeopleNames, motion: Motion | None, id: bytes, counts: bool
+) -> Assent:
+    envelope = service.find_envelope(council.id, id)
+    return Assent(
+        assent=format_operation_id(id),
+        member=names.person(council.membership_of(id)),
+        time=0 if envelope is None else envelope.operation.time,
+        counts=counts,
+        device="" if envelope is None else format_did_key(envelope.operation.author),
+        ended=None if motion is None or counts else council.ended(motion, id),
+        withdrawn=motion is not None and id in motion.withdrawn,
+    )

@@ -1,0 +1,68 @@
+"""Warn a member of the ballots that depend on a proposal, an invitation or a text that she is about to withdraw."""
+
+from dataclasses import replace
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.ballots.ballot_events import describe_ballot
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import capitalize
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.schemas import ConsequenceAnswer
+from protocol.council.council import Council
+from protocol.council.epoch.effects import predict_lapse
+from protocol.council.epoch.record import EpochState
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import Admit, Adopt
+from protocol.council.voting.consequences import MAX_TEXT_PINNING
+
+
+def list_withdrawal_consequences(
+    service: CouncilSource, council: Council, names: PeopleNames, operation: bytes, *, erased: bool = False
+) -> list[ConsequenceAnswer]:
+    """Return a warning for each undecided ballot that depends on a proposal or an invitation about to be withdrawn.
+
+    The warning says whether the ballot would have no result, or would go on anyway.
+
+    operation: the id of the proposal or the invitation, or of the text to erase.
+    erased: True if a text is to be erased, and not withdrawn.
+    """
+    before = council.pending()
+    after = (
+        replace(before, own_erased=before.own_erased | {(operation, 0)})
+        if erased
+        else _mark_withdrawn(before, operation)
+    )
+    warnings = []
+    for ballot in council.box.ballots.values():
+        if ballot.id in council.head.decided:
+            continue
+        effect = read_effect(ballot.body.effect)
+        if not isinstance(effect, Adopt | Admit) or find_standing(service, council, ballot).phase in (
+            "waiting",
+            "failed",
+        ):
+            continue
+        if predict_lapse(before, effect) is not None or predict_lapse(after, effect) is None:
+            continue
+        title, language = capitalize(describe_ballot(service, council, ballot), names.language), names.language
+        # Under newer rules the vote continues anyway, unless its text is erased and it runs for months.
+        if council.charter.behaviour.ballots_protect_texts and not (erased and ballot.lasts > MAX_TEXT_PINNING):
+            text = language.gettext("%(title)s is about this, and will go on anyway.", title=title)
+            warnings.append(ConsequenceAnswer(kind="goes-on", words=text))
+        else:
+            text = language.gettext(
+                "%(title)s is about this. If you go ahead, that vote will have no result.", title=title
+            )
+            warnings.append(ConsequenceAnswer(kind="vote", words=text))
+    return warnings
+
+
+def _mark_withdrawn(state: EpochState, operation: bytes) -> EpochState:
+    """Return a copy of the council's state in which the proposal or invitation with the id `operation` is withdrawn."""
+    invitation = state.invitations.get(operation)
+    rest = {id: other for id, other in state.invitations.items() if id != operation}
+    return replace(
+        state,
+        withdrawn=state.withdrawn | {operation},
+        invitations=rest if invitation is None else {**rest, operation: replace(invitation, withdrawn=True)},
+    )

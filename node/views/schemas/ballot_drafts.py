@@ -1,0 +1,115 @@
+"""The API's request and answer for planning a new ballot."""
+
+from typing import Annotated, Any, Final, Literal
+
+import msgspec
+
+from node.views.schemas import Answer
+
+SHORT_NOTICE: Final = "Too few of the counting computers are connected."
+"""The first sentence of the warning about a deadline that is close to the charter's minimum."""
+
+
+class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True):
+    """A ballot that a member wants to open. It needs `endorses`, or a `title` with `lasts` or `deadline`."""
+
+    membership: str
+    """The member who will sign."""
+    title: str = ""
+    """The question."""
+    text: str | None = None
+    """An explanation below the title."""
+    lasts: Annotated[int, msgspec.Meta(ge=0, le=1 << 40)] | None = None
+    """The time to vote, in seconds. Near the charter's minimum, up to five minutes are added to reach the tellers."""
+    deadline: Annotated[int, msgspec.Meta(ge=-(1 << 53), le=1 << 53)] | None = None
+    """The end, in ms since 1970, instead of `lasts`."""
+    options: tuple[str, ...] = ()
+    """The answers to choose from; empty for yes or no."""
+    rule: str | None = None
+    """The counting rule; by default a simple majority, or approval if there are options."""
+    seats: Annotated[int, msgspec.Meta(ge=1, le=500)] = 1
+    """The number of options that win."""
+    settings: dict[str, str | int] = msgspec.field(default_factory=dict)
+    """The settings of the counting rule, such as `{"best": 5}` or `{"threshold": "at_least:2/3"}`."""
+    adopts: str | None = None
+    """The id of the exact version of a text that a yes adopts."""
+    secret: bool = False
+    """True for a secret ballot."""
+    terms: bytes | None = None
+    """Further fields of `ballot.open`, as a CBOR map. A `question` there replaces the options and the rule."""
+    needs: tuple[str, ...] = ()
+    """The operations to which an effect in `terms` refers."""
+    endorses: str | None = None
+    """The `subject` of a decision that the member councils are to endorse. The node then words the question."""
+    parent: str | None = None
+    """The parent council whose question is passed on. `endorses` is then the id of its ballot."""
+    committee: str | None = None
+    """The name of one of the member's committees, which then votes alone."""
+    elect: str | None = None
+    """An office that the winners get. Each option is then a member's exact name, `did:key` or membership."""
+
+
+class BallotDraft(Answer, frozen=True):
+    """The `ballot.open` to sign, checked against the rules and against what tellers decline."""
+
+    body: bytes
+    """The operation's body, in CBOR. Replace its `epoch` with the `epoch_digest` of the operation's own draft."""
+    texts: list[str]
+    """Its attachments, in order."""
+    needs: list[str]
+    """The operations on which it has to build."""
+    ready: bool
+    """False while a change of the voters is pending, or a teller is about to ask the same. Wait, and ask again."""
+    running: str | None = None
+    """The ballot in which the member councils are being asked already. There is nothing to sign then."""
+    warnings: list[str] = msgspec.field(default_factory=list)
+    """What to tell the member before signing: that the ballot may not reach enough tellers in time."""
+
+
+class AnswerVotesAsked(Answer, frozen=True, forbid_unknown_fields=True):
+    """A member's answer to a parent council that asks for an endorsement."""
+
+    membership: str
+    """The member who will sign."""
+    answer: Literal["yes", "no", "abstain"]
+    """The answer, which is also the choice in each vote."""
+    skipped: tuple[str, ...] = ()
+    """Ballots in which the member does not want to vote. The plan ignores them."""
+
+
+class AnswerVotes(Answer, frozen=True):
+    """The votes that go with an answer to a parent council. There are none unless the quorum is below half."""
+
+    opening: BallotDraft | None
+    """The ballot to open and to vote in; null if none is needed or possible."""
+    ballots: list[str]
+    """The open ballots for a yes in which the member's vote is missing, or differs from the answer."""
+
+
+class TierAnswerAsked(Answer, frozen=True, forbid_unknown_fields=True):
+    """An answer to an ordinary vote above a middle tier, from one of its delegates or from a commune's member."""
+
+    membership: str
+    """The member or seat that will sign."""
+    choice: Any
+    """The answer, as it would be cast in that vote."""
+
+
+class VotedBallotsAnswer(Answer, frozen=True):
+    """The result of a delegate's answer to a vote one tier further up."""
+
+    ballots: list[str]
+    """The ids of the ballots in which she voted."""
+
+
+class TierVotes(Answer, frozen=True):
+    """The votes that stand for such an answer in the middle tier's ballots, of which each answer has its own."""
+
+    votes: dict[str, str]
+    """The id of an open ballot -> `yes` or `no`. A delegate casts these, and a member moves them as instructions."""
+    openings: list[tuple[Any, BallotDraft]]
+    """The answers for which a delegate opens a ballot. She votes yes for her own answer, and no for the others."""
+    offered: bool
+    """False if this answer has no ballot and gets none, so that it only counts against the others."""
+    binds: str | None = None
+    """As in `AskedItem`, but for this answer."""

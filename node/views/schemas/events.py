@@ -1,0 +1,84 @@
+"""The types of the events in the API's live stream, `GET /v1/events`.
+
+Those for new operations, epochs and ballots are defined in the modules `councils` and `ballots`.
+"""
+
+from collections.abc import Mapping
+from typing import Final
+
+import msgspec
+
+from node.views.schemas.ballots import BallotEvent
+from node.views.schemas.base import Answer
+from node.views.schemas.councils import EpochEvent, OperationEvent
+from node.views.schemas.joining import JoinAnswer
+
+
+class MomentEvent(Answer, frozen=True, omit_defaults=True):
+    """Events `ready` (the stream has started), `alive` (a keep-alive) and `changed` (the node's data has changed)."""
+
+    moment: str = ""
+    """An identifier of the node's present state. A client that has seen this state need not read it again.
+
+    Empty unless the stream was requested with `brief`, and in the event `alive`.
+    """
+
+
+class AttachmentEvent(Answer, frozen=True):
+    """Event `attachment`: missing attachments of an operation have arrived."""
+
+    council: str
+    operation: str
+    attachments: list[int]
+    """The indexes of the attachments among the operation's contents."""
+
+
+class ErasedEvent(Answer, frozen=True):
+    """Event `erased`: texts or files attached to an operation were erased, by their author or by the council."""
+
+    council: str
+    operation: str
+    attachments: list[int]
+    """The indexes of the attachments among the operation's contents."""
+
+
+class ForgottenEvent(Answer, frozen=True):
+    """Event `forgotten`: the listed operations are valid, but nodes no longer exchange them.
+
+    This happens if no current member's operations refer to them.
+    """
+
+    council: str
+    operations: list[str]
+
+
+class JoiningEvent(Answer, frozen=True):
+    """Event `joining`: this node's own request to join a council was delivered, refused or granted."""
+
+    joining: list[JoinAnswer] = msgspec.field(default_factory=list)
+    """All requests to join that were made on this node, with their present state."""
+
+
+class MissedEvent(Answer, frozen=True):
+    """Event `missed`: this client may have missed events, because it read too slowly or the log was replaced.
+
+    It has to request the data that it shows again.
+    """
+
+    count: int
+
+
+EVENTS: Final[Mapping[str, type[Answer]]] = {
+    "ready": MomentEvent,
+    "alive": MomentEvent,
+    "changed": MomentEvent,
+    "operation": OperationEvent,
+    "ballot": BallotEvent,
+    "epoch": EpochEvent,
+    "attachment": AttachmentEvent,
+    "erased": ErasedEvent,
+    "forgotten": ForgottenEvent,
+    "joining": JoiningEvent,
+    "missed": MissedEvent,
+}
+"""Name of an event -> the type of its data."""

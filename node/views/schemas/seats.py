@@ -1,0 +1,251 @@
+"""The API's descriptions of a council's member councils, its parent councils, and councils that apply to join it."""
+
+from typing import Literal
+
+import msgspec
+
+from node.views.schemas.base import Answer
+from node.views.schemas.people import PersonAnswer
+
+
+class SeatRival(Answer, frozen=True):
+    """Proof that a council's tellers contradicted themselves: they signed two states (epochs) with the same number."""
+
+    number: int
+    digests: list[str]
+
+
+class CarriageRefused(Answer, frozen=True):
+    """A rejected attempt to copy a member council's signed decisions into its parent council's log.
+
+    It says who tried, when, and which rule the copy broke.
+    """
+
+    operation: str
+    by: PersonAnswer
+    time: int
+    rule: str
+    """The rule that was broken, such as `seat-signatures` if the member council's tellers did not sign the decisions.
+
+    docs/protocol.md lists all rules in 15.1 and 15.2.
+    """
+    why: str
+
+
+class SeatAnswer(Answer, frozen=True):
+    """A member council, according to its latest signed state (epoch) that the parent council has accepted.
+
+    It has the council's name, size and delegates, and says whether they can vote for it now.
+    """
+
+    seat: str
+    """The id of the council's membership, which is that of its application."""
+    council: str
+    name: str
+    people: int | None
+    """The number of people that the council claims to have, which no one here has checked.
+
+    Null if it did not say.
+    """
+    epoch: int
+    since: int
+    """The number of this council's signed state (epoch) in which it admitted the member council."""
+    suspended: bool
+    reviews: bool
+    """True if the charter names the council to review what is adopted here. It then never votes."""
+    delegates: list[str]
+    """The names of the council's delegates. The first one votes until recalled."""
+    until: int | None
+    """The time at which the delegates' term ends; null if there is none."""
+    speaks: bool
+    """True if a delegate can vote for the council here now."""
+    sole: bool
+    """True if the council has only one teller, which could claim anything in its name."""
+    here: bool
+    """True if this node has the council's log."""
+    behind: int | None
+    """The number of the member council's signed states (epochs) that were not copied into this council's log yet.
+
+    Null if this node does not have the council's log.
+    """
+    rivals: list[SeatRival]
+    refused: list[CarriageRefused]
+    replaced: list[str]
+    """Signed states (epochs) in which the member council's members replaced its tellers without these signing.
+
+    Only those that are not accepted here yet.
+    """
+    split: bool = False
+    """True if this council follows decisions that contradict the member council's own, which then do not count here."""
+
+
+class ApplicationAnswer(Answer, frozen=True):
+    """Another council's application to join this one: its name, size and letter, and the motions to admit it."""
+
+    application: str
+    council: str
+    name: str
+    people: int | None
+    """The number of people that the council claims to have; null if it did not say."""
+    epoch: int
+    belongs: bool
+    """True if the council decided to join this one. Without that decision it cannot be admitted."""
+    letter: str | None
+    by: PersonAnswer
+    """The member who handed in the application."""
+    time: int
+    motions: list[str]
+    """The open motions to admit the council."""
+    replaced: list[str]
+    """Signed states (epochs) in which the applying council's members replaced its tellers without these signing.
+
+    Only those that are not accepted here yet.
+    """
+    lacks: list[str] | None = None
+    """The rule versions in this council's charter that the applicant's nodes do not support.
+
+    Null if this node has not been connected to any of them.
+    """
+    waits: str | None = None
+    """The subject under which the member councils have to endorse its seat; null until the delegates have agreed."""
+    had_seat: bool = False
+    """True if the council had a seat here before."""
+    ended_at: str | None = None
+    """The digest of the epoch at which its earlier seat ended, if the application does not get beyond that epoch.
+
+    `belongs` is then false until the council has resumed that epoch, and any new tellers are accepted here.
+    """
+
+
+class ApplicationReceipt(Answer, frozen=True):
+    """What this node has found in another council's application."""
+
+    council: str
+    name: str
+    state: Literal["applicant", "seated", "rescued", "split"]
+    """`applicant`: the council has no seat. `seated`: it has one, and there is nothing to decide. `rescued`: its members
+    have replaced its tellers, which the delegates have to accept. `split`: it first has to resume a lost epoch.
+    """
+
+
+class ArrivedAnswer(Answer, frozen=True):
+    """A council whose application to join this council has reached this node, but is not in the log yet.
+
+    No member has presented the application to the others so far.
+    """
+
+    council: str
+    name: str
+    people: int | None
+    """The number of people that the council claims to have; null if it did not say."""
+    time: int
+    """The time at which the application arrived."""
+    lacks: list[str] | None
+    """The rule versions that the applicant's nodes do not support, as in `ApplicationAnswer`."""
+
+
+class ParentAnswer(Answer, frozen=True):
+    """The status of this council's membership in a parent council, such as whether it was suspended or removed."""
+
+    council: str
+    name: str
+    here: bool
+    """True if this node has the parent council's log, and receives new operations."""
+    way: bool
+    """True if a member has published the parent council's address for this council's nodes."""
+    seat: str | None
+    """This council's membership in the parent council.
+
+    Null if it has none, or if the parent council's log is not on this node.
+    """
+    behind: int | None
+    """The number of this council's signed states (epochs) that were not copied into the parent council's log yet.
+
+    Null if that log is not on this node.
+    """
+    lost: bool
+    """True if the parent council has removed this council, which has not decided to leave."""
+    unbelieved: bool
+    """True if this council's members replaced its tellers, and the parent has not accepted that yet.
+
+    Decisions since then do not count there.
+    """
+    suspended: bool
+    reviews: bool
+    """True if the parent's charter names this council to review what is adopted there. It then never votes."""
+    split: bool = False
+    """True if the parent follows decisions that this council has lost, and so ignores its new ones."""
+    codes: list[str] | None = None
+    """If `unbelieved`, the codes by which the parent's members can tell this council's new tellers from impostors."""
+    unreported: bool = False
+    """True if `unbelieved`, and this node has not been able to tell any of the parent's nodes since it started."""
+    code: str | None = None
+    """Until this council has a seat, the code by which the parent's founder tells its application from an impostor's."""
+
+
+class RepairStep(Answer, frozen=True):
+    """One of the decisions by which a council repairs its seat in a parent council."""
+
+    words: str
+    effect: str
+    """The change to propose, as canonical CBOR in hex."""
+    motion: str | None
+    """The motion that proposes it; null if there is none yet."""
+    agree: int
+    needed: int | None
+    """The number of members who have to agree; null without a motion."""
+    to_sign: bool
+    """True if the member who was named can agree now."""
+
+
+class RepairAnswer(Answer, frozen=True):
+    """What a council has lost, and what it has to decide so that its decisions count in its parent councils again."""
+
+    splits: list[str]
+    """A sentence for each parent council in which its decisions do not count."""
+    lost: list[str]
+    """The lost decisions in words, as far as this node can read them."""
+    steps: list[RepairStep]
+    """The decisions that are still missing. A member has to sign them in this order."""
+    obstacle: str | None
+    """The reason why no repair is possible now."""
+    needs_rules: str | None
+    """The council that first has to adopt newer rules, if that is the reason."""
+
+
+class SeatsAnswer(Answer, frozen=True):
+    """A council's member councils, the councils that apply to join it, and its parent councils."""
+
+    council: str
+    seats: list[SeatAnswer]
+    applications: list[ApplicationAnswer]
+    parents: list[ParentAnswer]
+    people: int
+    """The number of members who are people and not councils.
+
+    In a council of councils, these are its founders, until they leave it to the member councils.
+    """
+    arrived: list[ArrivedAnswer] = msgspec.field(default_factory=list)
+    """Councils that apply to become members, and whose applications are not in the log yet."""
+
+
+class BranchLine(Answer, frozen=True):
+    """A council in the tree of councils that this node knows: its name, size and delegates, and its member councils."""
+
+    council: str
+    name: str
+    people: int | None
+    """The number of people that the council claims to represent; null if it did not say."""
+    epoch: int
+    here: bool
+    """True if this node has the council's log."""
+    suspended: bool
+    """True if the council cannot vote in its parent council for now, because it is suspended."""
+    reviews: bool
+    """True if the council reviews what the parent council adopts, and never votes there."""
+    delegates: list[str]
+    """The names of the council's delegates in the parent council."""
+    members: int
+    """The number of the council's members who are people; 0 if its log is not on this node."""
+    seats: "list[BranchLine]"
+    """The council's member councils."""

@@ -1,0 +1,19 @@
+"""The API's answer for listing the ballots of parent councils in which this node's councils took part."""
+
+from node.views.schemas.base import Answer
+
+
+class AboveLine(Answer, frozen=True):
+    """A summary of a parent (or higher) council's ballot in which a council of this node took part.
+
+    It has the ballot's title and deadline, the council that held it, and the result in words.
+    """
+
+    ballot: str
+    title: str | None
+    council: str
+    name: str
+    """The name with which the council that opened the ballot was founded."""
+    words: str | None
+    """The result of the ballot in words."""
+    deadline: int

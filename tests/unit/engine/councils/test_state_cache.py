@@ -1,0 +1,177 @@
+"""Tests of the cache from which a node restores councils at startup, and of when it reads their logs instead."""
+
+import pickle
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from node.engine.councils import state_cache
+from node.engine.councils.council_service import CouncilService
+from node.engine.storage.store import Store
+from protocol.council.core_fold import CoreFold
+from protocol.council.council import Council
+from tests.support.councils.small_councils import World, wire
+from tests.unit.engine.councils.test_replay_cache import BEN, Home, has_same_state, home, store_council, write_comments
+
+pytestmark = pytest.mark.trio
+
+__all__ = ["home"]
+
+
+@pytest.fixture(autouse=True)
+def early(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(state_cache, "_MIN_OPERATIONS", 10)
+
+
+def cache_path(home: Home) -> Path:
+    return home.path.parent / "states" / "1"
+
+
+async def test_a_start_reads_only_new_operations(home: Home) -> None:
+    world = await store_council(home)
+    assert has_same_state(home.start(), world)
+    again = home.start()
+    assert has_same_state(again, world)
+    assert home.heard == 0
+    before = cache_path(home).read_bytes()
+    more = len(world.said)
+    write_comments(world, world.said[-1].operation.id, 3)
+    await again.submit([wire(envelope) for envelope in world.said[more:]])
+    assert has_same_state(home.start(), world)
+    assert home.heard == 3
+    assert cache_path(home).read_bytes() == before  # so few new operations are not worth saving the cache again
+    assert [one.operation for one in home.start().list_envelopes(world.council.id)] == [
+        one.operation for one in sorted(world.said, key=lambda one: (one.operation.depth, one.operation.id))
+    ]
+
+
+async def test_each_council_has_its_own_cache(home: Home) -> None:
+    one, other = World(), World(founder=BEN)
+    for world in (one, other):
+        write_comments(world, world.council.id, 20)
+    await home.start().submit([wire(each) for pair in zip(one.said, other.said, strict=True) for each in pair])
+    home.start()
+    cache_path(home).unlink()
+    again = home.start()
+    assert 0 < home.heard <= 20
+    assert has_same_state(again, one)
+    assert has_same_state(again, other)
+
+
+async def test_progress_counts_only_the_operations_that_no_cache_covers(home: Home) -> None:
+    world = await store_council(home)
+    service, cached = home.start(), len(world.said)
+    write_comments(world, world.said[-1].operation.id, 15)
+    await service.submit([wire(envelope) for envelope in world.said[cached:]])
+    reports = []
+    CouncilService(Store(home.path), lambda: 0, bytes(32)).load(lambda *numbers: reports.append(numbers))
+    assert reports == [(10, 15), (15, 15)]
+
+
+async def test_the_cache_depends_on_pythons_version_but_not_on_its_build(monkeypatch: pytest.MonkeyPatch) -> None:
+    hash_rules = state_cache._hash_rules.__wrapped__
+    before, (major, minor, micro, *_) = hash_rules(), sys.version_info
+    with monkeypatch.context() as patch:
+        patch.setattr(sys, "version", f"{major}.{minor}.{micro + 1} (main, Jan  1 2027, 00:00:00) [GCC 12.2.0]")
+        patch.setattr(sys, "version_info", (major, minor, micro + 1, "final", 0))
+        assert hash_rules() == before
+        patch.setattr(sys, "version_info", (major, minor + 1, 0, "final", 0))
+        assert hash_rules() != before
+
+
+async def test_the_cache_of_another_version_is_not_used(
+    home: Home, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    world = await store_council(home)
+    home.start()
+    caplog.set_level("INFO")
+    monkeypatch.setattr(state_cache, "_hash_rules", lambda: b"newer")
+    monkeypatch.setattr(state_cache, "_StateUnpickler", None)
+    assert has_same_state(home.start(), world)
+    assert "another version of this program" in caplog.text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("change", "words"),
+    [
+        (lambda data: data[:-9] + bytes([data[-9] ^ 1]) + data[-8:], "damaged"),
+        (lambda data: bytes([data[0] ^ 1]) + data[1:], "damaged"),
+        (lambda data: data + b"\0", "damaged"),
+        (lambda data: data[:-1], "damaged"),
+        (lambda data: data[:200], "damaged"),
+        (lambda data: data[:70], "damaged"),
+        (lambda data: b"", "another version"),
+    ],
+)
+async def test_damaged_cache_is_ignored_and_rewritten(
+    home: Home, caplog: pytest.LogCaptureFixture, change: Callable[[bytes], bytes], words: str
+) -> None:
+    world = await store_council(home)
+    home.start()
+    caplog.set_level("INFO")
+    cache_path(home).write_bytes(change(cache_path(home).read_bytes()))
+    assert has_same_state(home.start(), world)
+    assert words in caplog.text
+    caplog.clear()
+    assert has_same_state(home.start(), world)  # the cache was written again
+    assert words not in caplog.text
+
+
+async def test_the_cache_of_another_log_is_not_used(home: Home, caplog: pytest.LogCaptureFixture) -> None:
+    world = await store_council(home)
+    home.start()
+    home.change(f"delete from operations where row = {len(world.said)}")
+    assert len(home.start().councils[world.council.id]) == len(world.council) - 1
+    assert "belongs to another log" in caplog.text
+
+
+async def test_a_full_disk_does_not_prevent_reading(home: Home, caplog: pytest.LogCaptureFixture) -> None:
+    (home.path.parent / "states").write_text("in the way")
+    world = await store_council(home)
+    assert has_same_state(home.start(), world)
+    assert "could not be saved for the next start" in caplog.text
+
+
+async def test_reload_after_an_internal_error_restores_the_state(home: Home) -> None:
+    world = await store_council(home)
+    home.start()
+    service = CouncilService(Store(home.path), lambda: 0, bytes(32))
+    service.load()
+    home.heard = 0
+    service._reload_councils({world.council.id})
+    assert has_same_state(service, world)
+
+
+async def test_a_bug_in_the_cache_does_not_prevent_reading(
+    home: Home, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    world = await store_council(home)
+    with monkeypatch.context() as wrong:
+        wrong.setattr(state_cache, "pack_state", lambda council, rows: pickle.dumps(lambda: council))
+        assert has_same_state(home.start(), world)
+    assert "Because of an error in this program" in caplog.text
+    home.start()
+    monkeypatch.setattr(state_cache, "_ALLOWED_TYPES", frozenset())
+    assert has_same_state(home.start(), world)
+    assert "has an error at" in caplog.text
+
+
+class UnknownClass:
+    """A class that occurs in no council, so that the cache must refuse it."""
+
+
+@pytest.mark.parametrize("thing", [UnknownClass(), [].append, print])
+async def test_cached_state_cannot_load_foreign_types(thing: object) -> None:
+    with pytest.raises(pickle.UnpicklingError):
+        state_cache.unpack_state(pickle.dumps(thing))
+
+
+async def test_the_cache_of_other_subjects_is_not_used(home: Home, monkeypatch: pytest.MonkeyPatch) -> None:
+    world = await store_council(home)
+    with monkeypatch.context() as fewer:
+        fewer.setattr(Council, "_fold_type", CoreFold)
+        home.start()
+    assert home.start().councils[world.council.id].book.entries() == world.council.book.entries()

@@ -1,0 +1,42 @@
+"""Tests: when a node checks again whether it has to deliver a council's signed states to another council."""
+
+from pathlib import Path
+
+import pytest
+import trio
+import trio.testing
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.federation.epoch_delivery import EpochCarrier
+from node.engine.storage.store import Store
+from tests.support.councils.small_councils import Teller, seed, wire
+from tests.support.federations.federation_ballots import YES, FederationBallot
+from tests.support.federations.federations import decide
+from tests.vectors.council_histories import run_tellers
+
+pytestmark = pytest.mark.trio
+
+VALLEY = Teller("valley 0")
+
+
+async def test_extended_ballot_receives_instructions_decided_after_its_first_deadline(tmp_path: Path) -> None:
+    scene = FederationBallot()
+    parent, deadline = scene.parent, scene.parent.council.box.ballots[scene.ballot].body.deadline
+    parent.clock = deadline + 100_000
+    effect = {"kind": "instruct", "parent": parent.council.id, "ballot": scene.ballot, "split": YES}
+    decide(scene.child, scene.people, effect)
+    scene.bring()
+    service = CouncilService(Store(tmp_path / "valley.db"), lambda: parent.clock, VALLEY.node, VALLEY.key)
+    begun = len(parent.said)
+    await service.submit([wire(envelope) for envelope in parent.said])
+    ballot = service.get_council(parent.council.id).box.ballots[scene.ballot]
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(EpochCarrier(service, seed("node", VALLEY.name), VALLEY.seed, 0.0).run)
+        await trio.testing.wait_all_tasks_blocked()
+        assert not ballot.standpoints.told
+        run_tellers(parent, scene.tellers, 120)
+        await service.submit([wire(envelope) for envelope in parent.said[begun:]])
+        assert len(ballot.instances) == 2
+        await trio.testing.wait_all_tasks_blocked()
+        nursery.cancel_scope.cancel()
+    assert ballot.standpoints.told

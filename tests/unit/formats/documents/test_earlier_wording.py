@@ -1,0 +1,80 @@
+"""Tests that certificates (proofs of a ballot's result) are still accepted with the wording of earlier releases."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from node.formats.documents.certificate_file import describe_certificate, read_certificate_file, to_json
+from node.formats.documents.earlier_wording import say_the_same
+from node.formats.documents.result_explanation import describe_outcome, describe_ties, explain_rounds, format_result
+from node.formats.parsing.ballot_question import describe_terms
+from node.formats.parsing.pledges import PledgeRound
+from protocol.council.voting.certificate import Certificate, read_certificate
+from protocol.tellers.ballot_question import BallotQuestion
+
+# The release at commit 7c2aa63 wrote these sentences. Each line of the file holds one result.
+EARLIER = [
+    json.loads(line) for line in Path(__file__).with_name("earlier_sentences.jsonl").read_text("utf-8").splitlines()
+]
+
+
+def read_vector(vector: dict[str, Any]) -> Certificate:
+    return read_certificate(bytes.fromhex(vector["file"]))
+
+
+def describe_example(example: dict[str, Any]) -> dict[str, Any]:
+    question = (PledgeRound if example["pledges"] else BallotQuestion)(*example["question"])
+    result = example["result"]
+    return {
+        "terms": describe_terms(question),
+        "words": describe_outcome(question, result),
+        "figures": format_result(question, result),
+        "explanation": explain_rounds(question, result),
+        "ties": [describe_ties(question, result, f) for f in (0, 1, 3)],
+    }
+
+
+@pytest.mark.parametrize("earlier", EARLIER, ids=lambda one: one["question"][0])
+def test_sentences_of_an_earlier_release_are_recognised(earlier: dict[str, Any]) -> None:
+    current = describe_example(earlier)
+    assert say_the_same({name: earlier[name] for name in current}, current)
+
+
+def test_a_certificate_file_with_earlier_sentences_is_read() -> None:
+    vectors = json.loads(Path("tests/vectors/certificates.json").read_text("utf-8"))["certificates"]
+    certificate = next(one for one in map(read_vector, vectors) if describe_certificate(one)["weights"])
+    file = to_json(certificate)
+    file["reads"]["weights"] = [file["reads"]["weights"][0].partition(", as ")[0] + ", by the opener's word"]
+    assert read_certificate_file(json.dumps(file).encode()) == certificate
+
+
+def test_earlier_sentences_about_weights_and_absent_tellers_are_recognised() -> None:
+    assert say_the_same(
+        ["1 vote weighs 5; all others weigh 1, by the opener's word", "It lapsed: too few tellers were there."],
+        [
+            "1 vote weighs 5; all others weigh 1, as the person who opened the vote says",
+            "There is no result: too few tellers were on.",
+        ],
+    )
+
+
+@pytest.mark.parametrize(
+    ("written", "derived"),
+    [
+        ("Adopted.", "Rejected."),
+        (
+            "Oil and Wood were equal; by lot Oil was bought first.",
+            "Oil and Wood were tied. Wood was bought first, by lot.",
+        ),
+        ("yes 3, no 1, abstain 1: 5 of 10.", "yes 1, no 3, abstain 1; 5 of 10 votes cast."),
+        (None, "Adopted."),
+    ],
+)
+def test_a_sentence_with_another_meaning_is_not_recognised(written: Any, derived: str) -> None:
+    assert not say_the_same({"words": written}, {"words": derived})
+
+
+def test_members_text_that_resembles_old_wording_matches_itself() -> None:
+    assert say_the_same({"title": "Nobody leaves, and nobody stays"}, {"title": "Nobody leaves, and nobody stays"})

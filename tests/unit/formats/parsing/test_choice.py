@@ -1,0 +1,121 @@
+"""Tests of votes as people type them."""
+
+from typing import Any
+
+import pytest
+
+from node.errors import Refused
+from node.formats.parsing.choice import format_choice, parse_choice
+from protocol.tellers.ballot_question import BallotQuestion
+from tests.support.harness.table_tests import for_each_row
+
+OPTIONS = ["Oil stove", "Wood stove", "Nothing"]
+ASKED = {
+    "yes or no": BallotQuestion("majority-simple/1"),
+    "consent": BallotQuestion("consent/1"),
+    "irv": BallotQuestion("irv/1", OPTIONS),
+    "stv": BallotQuestion("stv-scottish/1", OPTIONS, seats=2),
+    "schulze": BallotQuestion("schulze-winning/1", OPTIONS),
+    "approval": BallotQuestion("approval/1", OPTIONS),
+    "score": BallotQuestion("score/1", OPTIONS, settings={"best": 5}),
+    "budget": BallotQuestion("equal-shares-cost/1", OPTIONS, settings={"budget": 10, "costs": [5, 6, 7]}),
+    "points": BallotQuestion("equal-shares-points/1", OPTIONS, settings={"budget": 10, "costs": [5, 6, 7]}),
+}
+
+
+@for_each_row(
+    ("asked", "text", "choice", "words"),
+    [
+        ("yes or no", " YES ", "yes", "yes"),
+        ("yes or no", "n", "no", "no"),
+        ("consent", "bl", "block", "block"),
+        ("irv", "Wood stove > oil", [[1], [0]], "Wood stove > Oil stove"),
+        ("irv", "2>1 = 3", [[1], [0, 2]], "Wood stove > Oil stove = Nothing"),
+        ("irv", "none", [], "nobody"),
+        ("stv", "wood > oil", [[1], [0]], "Wood stove > Oil stove"),
+        ("schulze", "#2", [[1], [0, 2]], "Wood stove > Oil stove = Nothing"),
+        ("schulze", "nothing", [[2], [0, 1]], "Nothing > Oil stove = Wood stove"),
+        ("schulze", "oil > wood > nothing", [[0], [1], [2]], "Oil stove > Wood stove > Nothing"),
+        ("approval", "nothing, wood", [1, 2], "Wood stove, Nothing"),
+        ("approval", "none", [], "none"),
+        ("approval", "Nothing", [2], "Nothing"),
+        ("budget", "nothing", [[2, 1]], "Nothing"),
+        ("budget", "", [], "none"),
+        ("score", "oil=5, wood = 0", [5, 0, None], "Oil stove=5, Wood stove=0"),
+        ("budget", "wood, oil", [[0, 1], [1, 1]], "Oil stove, Wood stove"),
+        ("points", "wood=3, nothing=1", [[1, 3], [2, 1]], "Wood stove=3, Nothing=1"),
+    ],
+)
+def test_a_choice_is_parsed_and_formatted(asked: str, text: str, choice: Any, words: str) -> None:
+    question = ASKED[asked]
+    assert parse_choice(question, text) == choice
+    assert format_choice(question, choice) == words
+    assert parse_choice(question, words) == choice
+
+
+@for_each_row(
+    ("asked", "text", "reason"),
+    [
+        ("yes or no", "maybe", "Answer one of yes, no, abstain"),
+        ("yes or no", "", "Answer one of"),
+        ("consent", "a", "Answer one of agree, abstain"),
+        ("irv", "Gas", "is not an option. Choose from: 1. Oil stove, 2. Wood stove, 3. Nothing"),
+        ("irv", "wood, oil", 'For example: "Oil stove > Wood stove" (best first'),
+        ("stv", "wood > oil = nothing", "two options cannot share a place. Put one after the other. Write: "),
+        ("irv", "4", "is not an option"),
+        ("irv", "wood > wood", "twice"),
+        ("approval", "wood, wood", "at most once"),
+        ("score", "wood", "has no grade"),
+        ("score", "wood=9", "on the scale from 0 to 5"),
+        ("score", "wood=-1", "not a whole number"),
+        ("points", "wood=3, wood=1", "named twice"),
+        ("budget", "wood=x", "not a whole number"),
+    ],
+)
+def test_an_invalid_choice_is_refused(asked: str, text: str, reason: str) -> None:
+    with pytest.raises(Refused) as refused:
+        parse_choice(ASKED[asked], text)
+    assert reason in str(refused.value)
+
+
+def test_a_vote_for_an_option_called_nobody_counts_for_that_option() -> None:
+    question = BallotQuestion("schulze-winning/1", ["ana", "cleo", "Nobody"], settings={"status_quo": 2})
+    assert parse_choice(question, "Nobody") == [[2], [0, 1]]
+    assert format_choice(question, []) == "none"
+    assert parse_choice(question, "none") == []
+    every = BallotQuestion("approval/1", ["None of them", "Nobody", "Nothing"])
+    assert parse_choice(every, format_choice(every, [])) == []
+
+
+def test_option_name_may_contain_separators() -> None:
+    options = ["Rent = 2", "Beans, peas", "Both > none"]
+    assert parse_choice(BallotQuestion("approval/1", options), "Beans, peas") == [1]
+    ranked = BallotQuestion("irv/1", options)
+    assert parse_choice(ranked, "rent = 2") == [[0]]
+    assert parse_choice(ranked, "Both > none") == [[2]]
+    assert parse_choice(ranked, "beans, peas > Rent = 2") == [[1], [0]]
+
+
+def test_ambiguous_prefix_is_refused() -> None:
+    with pytest.raises(Refused, match="matches several options"):
+        parse_choice(BallotQuestion("approval/1", ["Stove", "Stool"]), "sto")
+
+
+def test_an_options_name_takes_precedence_over_its_number() -> None:
+    question = BallotQuestion("approval/1", ["2", "1"])
+    assert parse_choice(question, "1") == [1]
+    assert parse_choice(question, "#1") == [0]
+
+
+def test_option_named_like_a_list_of_others_is_refused_as_ambiguous() -> None:
+    question = BallotQuestion("approval/1", ["Keep", "Sell", "Keep, Sell", "Rent, let"])
+    with pytest.raises(Refused, match="also a list of others"):
+        parse_choice(question, "keep, sell")
+    assert parse_choice(question, "#1, #2") == [0, 1]
+    assert parse_choice(question, "#3") == [2]
+    assert parse_choice(question, "rent, let") == [3]
+
+
+def test_option_name_cannot_inject_a_line_into_a_refusal() -> None:
+    with pytest.raises(Refused, match=r"is not an option. Choose from: 1\. Red Adopted, 2\. Blue\."):
+        parse_choice(BallotQuestion("approval/1", ["Red\nAdopted", "Blue"]), "green")

@@ -1,0 +1,246 @@
+"""Tests of texts that a federation adopts for its communes: when they are in force, and who supported them."""
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from node.formats.i18n.languages import Language
+from node.views.messages import status
+from node.views.messages.federation.binding_decisions import describe_endorsement_figures, describe_parent_result
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.queries.ballots.ballot_results import build_result_line
+from node.views.queries.federation.endorsements import build_ballot_endorsement
+from node.views.queries.motions.decisions import list_decisions
+from node.views.schemas.news import DecidedAnswer
+from protocol.ids import format_operation_id
+from tests.support.councils.small_councils import wire
+from tests.support.federations.endorsing_federations import TieredWorld, found_federation, found_named_commune
+from tests.support.federations.federations import VALLEY
+from tests.support.nodes.homes import open_service
+from tests.support.pages.page_client import open_pages
+from tests.vectors.council_histories import cast_in_ballot, open_ballot
+
+TWO_THIRDS = {"threshold": ["at_least", 2, 3], "notice": 0}
+
+
+def build_valley() -> TieredWorld:
+    return found_federation(
+        found_named_commune("Mill", 5),
+        found_named_commune("Barn", 3),
+        found_named_commune("Quay", 3),
+        endorsement=TWO_THIRDS,
+    )
+
+
+def list_decisions_below(
+    path: Path, top: TieredWorld, *more: TieredWorld, place: int = 0
+) -> tuple[list[DecidedAnswer], list[str]]:
+    """Return the federation's decisions as the list of one of its communes shows them, and the text for each.
+
+    path: the folder for the commune's node. top: the federation. more: other councils that this node holds. place:
+    which commune.
+    """
+    child = top.below[place]
+    folder = path / str(len(list(path.iterdir())))
+    folder.mkdir()
+    with open_service(folder, child.world, top.world, *(one.world for one in more)) as service:
+        council = service.councils[child.id]
+        decisions = [one for one in list_decisions(service, council, above=True) if one.above is not None]
+        assert decisions == [
+            one for one in list_decisions(service, council, since=1, above=True) if one.above is not None
+        ]
+        return decisions, [str(status.describe_decision(one, Reader(top.world.clock))) for one in decisions]
+
+
+@pytest.mark.slow
+def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: Path) -> None:
+    top = build_valley()
+    _, version = top.adopt()
+    ballot = top.ask(version)
+    top.answer(1, ballot, "yes")
+    top.answer(2, ballot, "yes")
+    with open_service(tmp_path, top.world) as service:
+        council = service.councils[top.id]
+        text = build_ballot_endorsement(service, council, council.box.ballots[ballot])
+        assert describe_endorsement_figures(text, Language()) == (
+            "Councils that agree: 2 of 3. It takes 2.",
+            "People they represent: 6 of 11. It takes 8.",
+        )
+    assert list_decisions_below(tmp_path, top) == ([], [])
+    top.answer(0, ballot, "no", why="It wakes my children.")
+    top.count(ballot)
+    for place in range(3):
+        (decision,), (words,) = list_decisions_below(tmp_path, top, place=place)
+        assert (decision.title, decision.kind) == ("Heat the hall", "returned")
+        assert words == (
+            "The valley: This did not come into force. Against: Mill (“It wakes my children.”). For: Barn and Quay. "
+            "Councils that agree: 2 of 3. It takes 2. People they represent: 6 of 11. It takes 8."
+        )
+
+
+@pytest.mark.slow
+def test_a_text_in_force_binds_communes_that_refused_or_did_not_answer(tmp_path: Path) -> None:
+    top = build_valley()
+    proposal, version = top.adopt()
+    ballot = top.ask(version)
+    top.answer(0, ballot, "yes")
+    top.answer(1, ballot, "no")
+    top.answer(2, ballot, "yes")
+    top.count(ballot)
+    for place in range(3):
+        (decision,), (words,) = list_decisions_below(tmp_path, top, place=place)
+        assert decision.kind == "in-force"
+        assert words.startswith("The valley: This has been in force since ")
+        assert words.endswith(", here too. For: Mill and Quay. Against: Barn.")
+    # Another text replaces it, and one commune does not answer.
+    _, version = top.adopt(proposal)
+    again = top.ask(version)
+    top.answer(0, again, "yes")
+    top.answer(1, again, "yes")
+    top.count(again)
+    _, (later, earlier) = list_decisions_below(tmp_path, top)
+    assert later.endswith("For: Barn and Mill. No answer was counted from: Quay.")
+    assert earlier.startswith("The valley: This was in force here too, until another text replaced it.")
+
+
+@pytest.mark.slow
+def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: Path) -> None:
+    """A region asks its members to endorse a text, and one of them, a federation, asks its communes in turn.
+
+    A commune then reads that the federation has answered, and that the outcome is not known.
+    """
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3), endorsement=TWO_THIRDS)
+    region = found_federation(top, found_named_commune("Port", 2), name="The region", endorsement=TWO_THIRDS)
+    _, version = region.adopt()
+    above = region.ask(version)
+    effect: dict[str, Any] = {"kind": "instruct", "parent": region.id, "ballot": above}
+    passed = top.ask(version, effect=effect)
+    for place in (0, 1):
+        top.answer(place, passed, "yes")
+    top.count(passed)
+    _, (words, joined) = list_decisions_below(tmp_path, top)
+    assert joined.startswith("The valley: Enough councils agreed, and this took effect")
+    assert words.startswith("The valley has its answer. The outcome further up is not known here.")
+    region.bring(0)
+    region.tells(0, above)
+    region.answer(1, above, "yes")
+    region.count(above)
+    decisions, texts = list_decisions_below(tmp_path, top, region)
+    by_title = {one.title: words for one, words in zip(decisions, texts, strict=True)}
+    assert by_title.keys() == {"Heat the hall", "Let The valley join The region"}
+    assert by_title["Heat the hall"].endswith("here too. For: Port and The valley.")
+
+
+def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3), endorsement=TWO_THIRDS)
+    proposal = top.world.proposal(VALLEY[0])
+    terms = {
+        "proposal": proposal,
+        "pins": [proposal],
+        "effect": {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None},
+    }
+    vote = open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, needs=(proposal,), **terms)
+    for who in VALLEY:
+        cast_in_ballot(top.world, vote, who, "yes")
+    top.count(vote)
+
+    def describe_results() -> tuple[str, str | None]:
+        folder = tmp_path / str(len(top.world.said))
+        folder.mkdir()
+        with open_service(folder, top.world) as service:
+            council = service.councils[top.id]
+            result = build_result_line(council, PeopleNames(service, council), council.box.ballots[vote])
+            assert result is not None
+            return status.describe_result(result, Language()).words, describe_parent_result(
+                "The valley", result, Language()
+            )
+
+    above, below = describe_results()
+    assert above == "This is decided here, and comes into force once enough of our communes agree."
+    assert below == "The valley decided this. If enough councils agree, it comes into force everywhere, including here."
+    asked = top.ask(proposal)
+    top.answer(0, asked, "no")
+    top.count(asked)
+    above, below = describe_results()
+    assert above == "We decided this, but it is not in force: too few of our communes agreed."
+    assert below == "This did not come into force."
+
+
+@pytest.mark.trio
+async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Path) -> None:
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3), endorsement=TWO_THIRDS)
+    _, version = top.adopt()
+    asked = top.ask(version)
+    top.answer(0, asked, "yes")
+    top.count(asked)
+    async with open_pages(tmp_path / "hall", top.world) as hall:
+        listed = await hall.page(VALLEY[0], "/decided")
+        assert "did not come into force: too few of our communes agreed" in listed
+        assert "Not approved" not in listed
+        assert "but it is not in force" in await hall.page(VALLEY[0], "/proposals")
+        again = top.ask(version)
+        for place in (0, 1):
+            top.answer(place, again, "yes")
+        top.count(again)
+        await hall.hears()
+        assert "Enough councils agreed, and this took effect" in await hall.page(VALLEY[0], "/decided")
+        assert "but it is not in force" not in await hall.page(VALLEY[0], "/proposals")
+
+
+@pytest.mark.trio
+async def test_page_of_the_parent_council_shows_whether_a_text_is_in_force(tmp_path: Path) -> None:
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3))
+    _, version = top.adopt()
+    asked = top.ask(version)
+    for place in (0, 1):
+        top.answer(place, asked, "yes")
+    top.count(asked)
+    below = top.below[0]
+    async with open_pages(tmp_path / "hall", below.world) as hall:
+        await hall.node.service.submit([wire(one) for one in top.world.said])
+        page = await hall.page(below.people[0], f"/federation/{format_operation_id(top.id)}")
+    assert f'/question/{format_operation_id(asked)}"><div><strong><bdi>Heat the hall<' in page
+    assert ">In force" in page
+    assert "enough of our communes" not in page, "in their words 'we' are the others"
+
+
+def test_decisions_include_results_of_the_parent_councils_ballots(tmp_path: Path) -> None:
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3))
+    vote = open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, title="Shall a bus run?")
+    for who in VALLEY:
+        cast_in_ballot(top.world, vote, who, "yes")
+    top.count(vote)
+    with open_service(tmp_path, top.below[0].world, top.world) as service:
+        council = service.councils[top.below[0].id]
+        (decision,) = (one for one in list_decisions(service, council, above=True) if one.sort == "ballot")
+        assert decision.title == "Shall a bus run?"
+        assert status.describe_decision(decision, Reader(top.world.clock)).words == "The valley: Approved, 4 to 0."
+        assert not [one for one in list_decisions(service, council) if one.sort == "ballot"]
+
+
+def test_a_commune_that_also_sits_in_the_region_lists_its_vote_once(tmp_path: Path) -> None:
+    mill = found_named_commune("Mill", 3)
+    valley = found_federation(mill)
+    region = found_federation(valley, mill, name="The region")
+    vote = open_ballot(region.world, region.tellers, {"rule": "majority-simple/1"}, title="Shall a bus run?")
+    region.count(vote)
+    with open_service(tmp_path, mill.world, valley.world, region.world) as service:
+        decisions = list_decisions(service, service.councils[mill.id], above=True)
+    assert [one.by for one in decisions if one.title == "Shall a bus run?"] == ["The region"]
+
+
+@pytest.mark.trio
+@pytest.mark.slow
+async def test_a_commune_that_joined_later_finds_the_texts_in_force(tmp_path: Path) -> None:
+    top, late = found_federation(found_named_commune("Mill", 3)), found_named_commune("Barn", 3)
+    _, version = top.adopt()
+    top.endorse(version)
+    top.seat(late)
+    async with open_pages(tmp_path, late.world) as hall:
+        await hall.node.service.submit([wire(one) for one in top.world.said])
+        texts = (await hall.page(late.people[0], "/decided")).partition("In force from The valley")[2]
+        path = f"/question/{format_operation_id(version)}"
+        assert path in texts
+        assert "Heat the hall" in await hall.page(late.people[0], path)

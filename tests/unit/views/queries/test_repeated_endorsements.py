@@ -1,0 +1,73 @@
+"""Members learn why an endorsement is repeated, and are not asked by duplicates."""
+
+import pytest
+
+from node.views.messages.audience_language import audience_language
+from node.views.messages.federation.repeated_endorsements import describe_repetition
+from node.views.pending.inbox import list_inbox_items
+from node.views.queries.federation.endorsements import build_endorsements, get_endorsement
+from node.views.queries.motions.decisions import list_decisions
+from protocol.ids import format_operation_id
+from tests.support.councils.small_councils import Person, wire
+from tests.support.federations.endorsing_federations import found_commune, found_federation
+from tests.support.pages.page_client import open_pages
+from tests.vectors.council_histories import run_tellers
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+WEEK = 7 * 86_400_000
+
+
+def decide(valley, kind):
+    if kind == "text":
+        return valley.adopt()[1]
+    request = valley.world.request(valley.world.invite(valley.world.founder), Person("Zoe"))
+    return valley.decide({"kind": "admit", "request": request}, request)["subject"]
+
+
+async def load(service, valley):
+    await service.submit([wire(one) for one in valley.world.said])
+    return service.get_council(valley.id), service.get_council(valley.below[0].id)
+
+
+@pytest.mark.parametrize("kind", ["text", "effect"])
+async def test_a_result_that_a_new_seat_outdates_is_explained_and_never_promised(tmp_path, kind):
+    communes = [found_commune(name, 1) for name in ("alder", "birch", "cedar", "dale")]
+    valley = found_federation(*communes, endorsement={"threshold": ["at_least", 2, 3], "notice": 0})
+    valley.endorse(valley.adopt()[1])
+    subject = decide(valley, kind)
+    ballot = valley.ask(subject, deadline=valley.world.clock + WEEK)
+    valley.seat(found_commune("elm", 1))
+    assert valley.hear(ballot, {0: "yes", 1: "yes", 2: "abstain", 3: "yes"})["kind"] == "lapse"
+    valley.ask(subject, deadline=valley.world.clock + WEEK)
+    communes[0].world.clock = valley.world.clock
+    async with open_pages(tmp_path, communes[0].world) as pages:
+        service = pages.node.service
+        parent, home = await load(service, valley)
+        told = {one.id: one.above.state for one in list_decisions(service, home, above=True) if one.above}
+        assert told[format_operation_id(ballot)] == "lapsed"
+        assert "how many must agree has changed" in get_endorsement(service, parent, ballot).words
+        (asked,) = build_endorsements(service, home).asked
+        assert sorted(one.earlier or "" for one in asked.endorsement.councils) == ["", "abstain", "yes", "yes", "yes"]
+        words = describe_repetition(asked.endorsement, asked.answer, audience_language(service))
+        assert "has changed. Last time, we said yes." in words
+        assert "has to ask again" in str(list_inbox_items(service, home, home.id, 0))
+
+
+@pytest.mark.parametrize("kind", ["text", "effect"])
+@pytest.mark.parametrize("is_counted", [False, True])
+async def test_a_duplicate_neither_asks_nor_reports_a_refusal_once_the_councils_agreed(tmp_path, kind, is_counted):
+    valley = found_federation(mill := found_commune("mill", 1))
+    subject = decide(valley, kind)
+    ballot, duplicate = valley.ask(subject), valley.ask(subject, deadline=valley.world.clock + WEEK)
+    valley.hear(ballot)
+    run_tellers(valley.world, valley.tellers, WEEK // 1000 if is_counted else 1)
+    mill.world.clock = valley.world.clock
+    async with open_pages(tmp_path, mill.world) as pages:
+        service = pages.node.service
+        parent, home = await load(service, valley)
+        assert parent.box.ballots[duplicate].accepted()
+        assert bool(parent.box.ballots[duplicate].certified) is is_counted
+        assert build_endorsements(service, home).asked == []
+        assert get_endorsement(service, parent, subject).ballot == format_operation_id(ballot)
+        assert [one.above.state for one in list_decisions(service, home, above=True) if one.above] == ["holds"]
