@@ -21,6 +21,7 @@ from protocol.council.operations.annotations import SayInApp
 from protocol.council.operations.orders import OpenOrder
 from protocol.council.units import MINUTES
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_SECONDS
 from tests.support.pages.page_client import PageClient
 
 __all__ = ["MeasuredRequest", "find_revised_proposal", "list_requests", "send_get"]
@@ -163,7 +164,7 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
     values["word"] = format_operation_id(list(council.talk.remarks)[-1])
     secret = hall.hall.calendar_links.create_link(council.id, me, "en")
     digits = hall.hall.invitation_codes.add_key_renewal(council.id, me, me)
-    days = {"today": time.strftime("%Y-%m-%d"), "year": time.strftime("%Y"), "week": int(now - 7 * 86_400) * 1000}
+    days = {"today": time.strftime("%Y-%m-%d"), "year": time.strftime("%Y"), "week": int(now - 7 * DAY_SECONDS) * 1000}
     return {
         **values,
         **days,

@@ -11,6 +11,7 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import OPERATION_KINDS, Effect, node_message
 from protocol.council.operations.members import program_message, revocation_message
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
+from protocol.time_units import DAY_MS
 from tests.support.assemblies.assembly_evenings import RULES
 from tests.support.councils.small_councils import Person, Teller, seed
 from tests.support.federations.federations import make_delegate
@@ -19,7 +20,7 @@ _Body = Callable[[Repeater], Fields]
 _ID: Final = bytes(32)
 _SIGNATURE: Final = bytes(64)
 _DAY: Final = "2026-09-21"
-_LATER: Final = 1_790_000_000_000 + 20 * 86_400_000
+_LATER: Final = 1_790_000_000_000 + 20 * DAY_MS
 _TITLE: Final = {"title": "The hall"}
 _TEXT: Final = {"text": "Buy a stove."}
 _EUROS: Final = {"day": _DAY, "unit": "EUR"}

@@ -46,10 +46,10 @@ from protocol.keys import (
 from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
 from protocol.secret_ballots.threshold_encryption import seal_vote
 from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
+from protocol.time_units import DAY_MS
 
-__all__ = ["DAY", "HALL", "Commune", "device_seed", "store_commune"]
+__all__ = ["HALL", "Commune", "device_seed", "store_commune"]
 
-DAY: Final = 86_400_000
 _HOUR: Final = 3_600_000
 _COMMENT_TEXT: Final = "Larch lasts as long as oak if we oil it once a year, and I can do that on a Saturday. "
 _TITLE: Final = "House rules"
@@ -108,7 +108,7 @@ class Commune:
 
     def __init__(self, years: int, part: float = 1.0, members: int = 45) -> None:
         self._part, self._rng = part, Random("Mill Lane")
-        self._now = time.time_ns() // 1_000_000 - years * 365 * DAY
+        self._now = time.time_ns() // 1_000_000 - years * 365 * DAY_MS
         self._public_keys: dict[bytes, bytes] = {}
         nonce = _seed("nonce")
         charter = create_charter(
@@ -348,7 +348,7 @@ class Commune:
 
     def _plan_shifts(self) -> None:
         proposal, numbers, people = self._propose(), list(self._memberships), list(self._memberships.values())
-        day, count = _format_day(self._now + 4 * DAY), 33
+        day, count = _format_day(self._now + 4 * DAY_MS), 33
         body: dict[str, Any] = {
             "on": proposal,
             "day": day,
@@ -385,18 +385,18 @@ class Commune:
     def _order(self) -> None:
         opener = device_seed(self._pick_member())
         articles = [[f"Article {n}", "kg", 500 + n, 5, 5] for n in range(12)]
-        body: dict[str, Any] = {"title": 0, "until": self._now + 3 * DAY, "money": "EUR", "articles": articles}
+        body: dict[str, Any] = {"title": 0, "until": self._now + 3 * DAY_MS, "money": "EUR", "articles": articles}
         order = self._say(opener, "order.open", body, (), "Flour")
         wants = [{"order": order, "wants": [[n % 12, 2, 4]]} for n in range(20)]
         buyers = list(self._memberships)[:20]
         wishes = [self._say(device_seed(n), "order.say", want, (order,)) for n, want in zip(buyers, wants, strict=True)]
-        self._now += 3 * DAY
+        self._now += 3 * DAY_MS
         self._say(opener, "order.sent", {"order": order, "says": sorted(wishes), "besides": 0}, (order, *wishes))
 
     def _ask(self) -> None:
         """Ask a quick question, which twelve people answer, and end it."""
         asker = device_seed(self._pick_member())
-        ask = self._say(asker, "quick.ask", {"title": 0, "until": self._now + DAY}, (), "Who eats with us today?")
+        ask = self._say(asker, "quick.ask", {"title": 0, "until": self._now + DAY_MS}, (), "Who eats with us today?")
         for n in self._rng.sample(list(self._memberships), 12):
             self._say(device_seed(n), "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
         self._say(asker, "quick.end", {"ask": ask}, (ask,))
@@ -417,7 +417,7 @@ class Commune:
 
     def _hold_meeting(self) -> None:
         """Hold a meeting, with notes by several people, and three who confirm the minutes."""
-        caller, start = device_seed(self._pick_member()), self._now + DAY
+        caller, start = device_seed(self._pick_member()), self._now + DAY_MS
         call = self._say(caller, "meet.call", {"at": start, "title": 0}, (), "In the hall")
         self._now = start
         for number in range(6):
@@ -493,7 +493,7 @@ class Commune:
         """Create the events of a year, week by week."""
         begin = self._now
         for week in range(_WEEKS):
-            self._now = max(self._now, begin + week * 7 * DAY)
+            self._now = max(self._now, begin + week * 7 * DAY_MS)
 
             def times(per_year: int, week: int = week) -> range:
                 part = max(1, per_year * self._part) / _WEEKS

@@ -26,10 +26,11 @@ from bench._village import BenchCouncil, seed
 from node.engine.p2p.neighbours import NEIGHBOURS
 from node.engine.p2p.sync import Syncer
 from node.runtime.demo.village import free_ports
+from protocol.time_units import DAY_SECONDS
 
 __all__ = ["run", "table"]
 
-_MONTH_SECONDS: Final = 30 * 86_400
+_MONTH_SECONDS: Final = 30 * DAY_SECONDS
 _PING_BYTES: Final = 2 * (52 + 30) + 52  # a ping, its answer, and TCP's acknowledgement of that
 _SYNC_PERIOD: Final = 480  # the seconds in which each idle node syncs once, on average
 _PATIENCE: Final = 60

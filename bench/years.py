@@ -24,7 +24,7 @@ from typing import Any, Final, cast
 import trio
 
 from bench._asked import MeasuredRequest, find_revised_proposal, list_requests, send_get
-from bench._years import DAY, HALL, Commune, device_seed, store_commune
+from bench._years import HALL, Commune, device_seed, store_commune
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.submission_result import Accepted
 from node.engine.storage.store import Store
@@ -40,6 +40,7 @@ from protocol.errors import Refusal
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft
+from protocol.time_units import DAY_MS
 from tests.support.pages.page_client import PageClient, open_pages
 
 __all__ = ["ONLY_BY_NAME", "run", "table"]
@@ -127,7 +128,7 @@ async def _measure(home: Path, part: float, repeats: int) -> dict[str, Any]:
     raw = _time_raw_read(home)
     first_start, _, _ = _time_start(home)
     start, megabytes, operations = _time_start(home)
-    world = SimpleNamespace(said=(), council=SimpleNamespace(id=bytes(32)), clock=time.time_ns() // 1_000_000 + DAY)
+    world = SimpleNamespace(said=(), council=SimpleNamespace(id=bytes(32)), clock=time.time_ns() // 1_000_000 + DAY_MS)
     async with open_pages(home, cast(Any, world)) as hall:
         gc.freeze()
         hall.hall.sign_in_links.outside = hall.hall.address.origin  # the address at which programs find the pages
@@ -344,7 +345,7 @@ async def _vote(
     submit: signs and submits an operation.
     """
     question = {"rule": "majority-simple/1"}
-    body = {"epoch": council.head.digest, "question": question, "title": 0, "deadline": service.clock() + 3 * DAY}
+    body = {"epoch": council.head.digest, "question": question, "title": 0, "deadline": service.clock() + 3 * DAY_MS}
     ballot = await submit(people[0], "ballot.open", body, (), "Shall we?")
     for n in people:
         await time_page(n, "")

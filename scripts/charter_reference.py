@@ -18,6 +18,7 @@ from node.views.messages.motions.charter_sentences import format_amount, format_
 from node.web.pages.found_parent_council import ENDORSEMENT_THRESHOLD, NewParentCouncil
 from protocol.council.charter import MATTERS, NEWEST_RULES, TELLER_PROFILES, Charter, Size, Threshold, parse_charter
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_SECONDS
 from scripts.links import ROOT
 from tests.support.councils import played_decisions as play
 from tests.support.councils.real_charters import Street
@@ -25,14 +26,13 @@ from tests.support.councils.real_charters import Street
 __all__ = ["CHARTER", "charter_reference", "example_table"]
 
 CHARTER: Final = ROOT / "docs" / "reference" / "charter.md"
-_DAY: Final = 86_400
 _ENGLISH: Final = Language()
 _MILL: Final = 30
 _SIZES: Final = (3, 4, 7, 12, _MILL)
 _SIZE_HEADINGS: Final = [f"of {size}" for size in _SIZES]
 _USUAL: Final = build_new_charter("commune", "Mill", "", {"size": {"min": 1, "reason": "an example"}})
 _LOWERED: Final = parse_charter(let_voters_decide(_USUAL.data()))
-_ENDORSEMENT: Final = {"threshold": ENDORSEMENT_THRESHOLD, "notice": NewParentCouncil("Valley").days * _DAY}
+_ENDORSEMENT: Final = {"threshold": ENDORSEMENT_THRESHOLD, "notice": NewParentCouncil("Valley").days * DAY_SECONDS}
 _FEDERATION: Final = build_new_charter("federation", "Valley", "", {"endorsement": _ENDORSEMENT})
 _DECISIONS: Final = {
     "adopt": ("pass a proposal", "adoption"),

@@ -8,10 +8,11 @@ import msgspec
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from protocol.keys import verify
+from protocol.time_units import DAY_MS
 
 PASS_DOMAIN: Final = b"folkmoot reading 1\n"
 MAX_PASS_BYTES: Final = 192
-MAX_LIFETIME_MS: Final = 400 * 86_400_000
+MAX_LIFETIME_MS: Final = 400 * DAY_MS
 PASSES_PER_FRAME: Final = 32
 MAX_FRAME_BYTES: Final = 64 + PASSES_PER_FRAME * MAX_PASS_BYTES
 

@@ -10,11 +10,12 @@ from litestar.datastructures import Cookie
 from node.web.opened_pages import format_opened_pages, get_page_key, parse_opened_pages
 from node.web.read_marks import ReadMarks, format_read_marks, parse_read_marks
 from node.web.server.address import HallAddress
+from protocol.time_units import DAY_SECONDS
 
 BrowserRequest = Request[Any, Any, Any]
 
 _VISIT_TIMEOUT_MS: Final = 30 * 60_000
-_YEAR_SECONDS: Final = 365 * 86_400
+_YEAR_SECONDS: Final = 365 * DAY_SECONDS
 _MAX_MUTED: Final = 100
 """The maximum number of people whom a browser can mute.
 

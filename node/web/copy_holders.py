@@ -6,8 +6,8 @@ from typing import Final
 from node.web.json_file import JsonFile
 from protocol.council.council import Council
 from protocol.ids import Membership
+from protocol.time_units import DAY_MS
 
-_DAY_MS: Final = 86_400_000
 _RECENT_DAYS: Final = 7
 
 
@@ -20,9 +20,9 @@ class CopyHolders:
     def record(self, council: bytes, device: bytes, now: int) -> None:
         """Note that a phone has a complete copy at the time `now` (ms)."""
         name = _get_name(council, device)
-        if self._days.get(name) != now // _DAY_MS:
+        if self._days.get(name) != now // DAY_MS:
             self._days.drop(*(other for other, day in self._days.items() if not _is_recent(day, now)))
-            self._days.put(name, now // _DAY_MS)
+            self._days.put(name, now // DAY_MS)
 
     def list_members(self, council: Council, now: int) -> set[Membership]:
         """Return the members of a council who have a recent copy on a phone that is still theirs."""
@@ -38,4 +38,4 @@ def _get_name(council: bytes, device: bytes) -> str:
 
 
 def _is_recent(day: int | None, now: int) -> bool:
-    return day is not None and 0 <= now // _DAY_MS - day < _RECENT_DAYS
+    return day is not None and 0 <= now // DAY_MS - day < _RECENT_DAYS

@@ -27,8 +27,9 @@ from protocol.errors import Refusal
 from protocol.ids import digest
 from protocol.keys import REPLACEMENT_DOMAIN, verify
 from protocol.log.operation import Envelope
+from protocol.time_units import DAY_MS
 
-RESCUE_MS: Final = 7 * 86_400_000
+RESCUE_MS: Final = 7 * DAY_MS
 """The time after which an unfinished rescue is deleted."""
 _STATE: Final = "rescue"
 _FACT_PREFIX: Final = "rescued "

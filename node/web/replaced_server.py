@@ -13,9 +13,10 @@ from protocol.council.council import Council
 from protocol.council.epoch.branch import read_epoch_claim
 from protocol.council.epoch.signatures import is_signed_by_members, unpack_signatures
 from protocol.log.operation import MAX_PARTS, Envelope
+from protocol.time_units import DAY_MS
 
 _FACT_PREFIX: Final = "replaced "
-_NOTICE_MS: Final = 30 * 86_400_000
+_NOTICE_MS: Final = 30 * DAY_MS
 
 
 class Replacement(NamedTuple):

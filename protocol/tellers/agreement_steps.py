@@ -19,6 +19,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Final
 
+from ..time_units import DAY_MS
 from .agreement import NIL_VALUE, Agreement, MessageType
 
 __all__ = ["AgreementProgress", "IntendedMessage", "Timeouts"]
@@ -39,7 +40,7 @@ class Timeouts:
     propose: int = 3_000
     prevote: int = 1_500
     precommit: int = 1_500
-    cap: int = 86_400_000
+    cap: int = DAY_MS
 
     def of(self, step: int, round: int) -> int:
         """Return how long a teller waits for the others' messages in one step of a consensus round, in ms.

@@ -14,8 +14,7 @@ from node.engine.home.keystore import FIRST_KEY_ADVICE, Person
 from node.errors import Refused
 from node.support.system import refuse_on_windows
 from node.support.text_width import measure_width, pad_text, terminal_width
-
-_DAY_SECONDS = 86_400
+from protocol.time_units import DAY_SECONDS
 
 _Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
 
@@ -155,7 +154,7 @@ def unlock(caller: CommandContext, name: str | None, span: str) -> None:
 
     refuse_on_windows("keep a key unlocked", "type your passphrase each time")
     seconds = parse_duration(span)
-    if not 0 < seconds <= _DAY_SECONDS:
+    if not 0 < seconds <= DAY_SECONDS:
         raise Refused("unlock-span", "A key can stay unlocked for at most one day. Choose a time such as --for 2h.")
     keystore = caller.keystore()
     name = keystore.pick_name(name or caller.name)

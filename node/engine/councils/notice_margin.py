@@ -4,8 +4,9 @@ Tellers measure the charter's notice from when a ballot reaches them, since its 
 """
 
 from protocol.council.charter import Charter
+from protocol.time_units import DAY_SECONDS
 
 
 def get_notice_margin(charter: Charter) -> int:
     """Return the seconds to add to a notice period: a day if there are several tellers, since some may be off."""
-    return 86_400 if charter.profile().n > 1 else 0
+    return DAY_SECONDS if charter.profile().n > 1 else 0

@@ -9,8 +9,9 @@ from node.engine.councils.reading_passes import CONFIRMATION_MS, SittingSeat
 from node.support.reading_pass import PASSES_PER_FRAME, ReadingPass, Verdict, create_pass
 from protocol.council.council import Council
 from protocol.keys import sign
+from protocol.time_units import DAY_MS
 
-_RENEWAL_MS: Final = 86_400_000
+_RENEWAL_MS: Final = DAY_MS
 
 
 class PassWitness:

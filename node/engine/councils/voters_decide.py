@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from protocol.council.charter import Charter
+from protocol.time_units import DAY_SECONDS
 
 OFFERED_FROM: Final = 12
 """The number of members from which the choice is offered."""
@@ -17,7 +18,7 @@ def build_voters_terms() -> dict[str, Any]:
     """Return what the choice sets, as section of a charter -> field -> value."""
     return {
         "ballots": {"quorum": ["at_least", 1, 5]},
-        "durations": {"notice": 4 * 86_400},
+        "durations": {"notice": 4 * DAY_SECONDS},
         "thresholds": {"charter": ["more_than", 1, 2], "removal": ["more_than", 1, 2]},
     }
 

@@ -44,6 +44,7 @@ from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.endorsement import build_endorsement_question, judge_endorsement
 from protocol.errors import Refusal
 from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
+from protocol.time_units import DAY_SECONDS
 
 log = logging.getLogger("folkmoot.asking")
 
@@ -57,7 +58,7 @@ _RETRY_INTERVAL: Final = 3600.0
 
 That happens if the tellers did not agree to count the ballot, or the votes could not be counted.
 """
-_DEFAULT_NOTICE: Final = 7 * 86_400
+_DEFAULT_NOTICE: Final = 7 * DAY_SECONDS
 """How long the member councils have to answer if the charter does not say, seconds."""
 _TIME_TO_CHOOSE: Final = 600.0
 """In that case, how long people can ask about a text with a deadline of their own before a teller does, seconds."""

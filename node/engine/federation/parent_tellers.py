@@ -21,12 +21,13 @@ from node.engine.serialization.key_offers import CouncilAddress
 from node.support.isolated_tasks import FaultCounter
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import EpochEntered
+from protocol.time_units import DAY_SECONDS
 
 log = logging.getLogger("folkmoot.following")
 
 _CHECK_INTERVAL: Final = 600.0
 """Seconds between checks, since no event reports that a node has another address."""
-_MOVE_INTERVAL: Final = 86_400.0
+_MOVE_INTERVAL: Final = float(DAY_SECONDS)
 """Seconds between records of the same tellers, so that one whose address keeps changing cannot fill the log."""
 
 

@@ -7,8 +7,9 @@ from typing import Final
 from node.engine.home.config import Config
 from node.errors import Refused
 from node.support import private_files
+from protocol.time_units import DAY_MS
 
-RECENT_BACKUP_MS: Final = 30 * 86_400_000
+RECENT_BACKUP_MS: Final = 30 * DAY_MS
 """The age up to which a backup counts as recent, in ms."""
 _COPY_FILE: Final = "copied"
 _BACKUP_FILE: Final = "backed-up"

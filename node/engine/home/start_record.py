@@ -15,6 +15,7 @@ from node.errors import Refused
 from node.support import private_files
 from node.support.system import read_change_stamp
 from protocol.keys import derive_public_key
+from protocol.time_units import DAY_MS
 
 log = logging.getLogger("folkmoot")
 
@@ -31,7 +32,7 @@ RESTORE_FACT: Final = "came back"
 
 The value has two times in ms since 1970, separated by a space: when the backup was made, and when it was restored.
 """
-_RECENT_RESTORE: Final = 7 * 86_400_000  # ms
+_RECENT_RESTORE: Final = 7 * DAY_MS
 
 
 class ShutdownKind(Enum):

@@ -26,6 +26,7 @@ from node.support.isolated_tasks import IsolatedNursery
 from protocol.errors import Malformed
 from protocol.ids import format_node_key, format_operation_id
 from protocol.log.operation import decode_envelope
+from protocol.time_units import DAY_MS
 
 log = logging.getLogger("folkmoot.sync")
 
@@ -41,7 +42,7 @@ _UNCERTAIN_RULES: Final = ("ticket-used", "ticket-withdrawn", "member", "device-
 A node that is behind, or on another branch, may answer differently later. All other refusals follow from the request
 and the invitation alone, which no one changes.
 """
-_MAX_RETRY_TIME: Final = 7 * 86_400_000
+_MAX_RETRY_TIME: Final = 7 * DAY_MS
 """The time, in ms, for which a refused request is sent again, if it was refused under a rule in `_UNCERTAIN_RULES`."""
 _UNLISTED_MESSAGE: Final = "one of its nodes was reached, but no member has added this node yet"
 _UNKNOWN_TICKET_MESSAGE: Final = "one of its nodes was reached, but does not know the invitation yet: the person who made it has to connect once, or make a new one"

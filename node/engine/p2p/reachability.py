@@ -26,10 +26,11 @@ from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from node.support.peer_addresses import Address, is_public_address, is_public_ip, parse_address
 from protocol.errors import Malformed
 from protocol.ids import format_node_key
+from protocol.time_units import DAY_MS
 
 log = logging.getLogger("folkmoot.reach")
 
-PROOF_MS: Final = 86_400_000
+PROOF_MS: Final = DAY_MS
 """How long a finding is reported."""
 _RECHECK_MS: Final = 22 * 3_600_000
 _MAX_ASKED: Final = 4  # Some peers decline, or are too old.

@@ -25,13 +25,13 @@ from protocol.council.teller_tasks.ballots import ATTENDANCE_PERIOD
 from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed
 from protocol.ids import format_node_key
+from protocol.time_units import DAY_MS
 
 log = logging.getLogger("folkmoot.peers")
 
 _FACT_NAME: Final = "steady peers"
 _STEADY_SHARE: Final = 0.75
 _DAYS: Final = 30
-_DAY_MS: Final = 86_400_000
 _SAVE_SECONDS: Final = 600.0
 _SHORT_VOTE_MS: Final = 3_600_000
 """The length up to which a ballot is taken to be held among people who are present, as at an assembly."""
@@ -65,7 +65,7 @@ class ConnectionTimes:
         watched: the peers whose times are needed.
         connected: the peers that were connected throughout that time.
         """
-        today = now // _DAY_MS
+        today = now // DAY_MS
         for peer in watched:
             if peer in connected or peer.hex() in self._peers:
                 days = self._peers.setdefault(peer.hex(), {})
@@ -89,7 +89,7 @@ class ConnectionTimes:
         ran = present = 0
         for day, times in sorted(self._peers.get(peer.hex(), {}).items()):
             ran, present = ran + times[0], present + times[1]
-            if day >= since // _DAY_MS and present >= max(_DAY_MS, _STEADY_SHARE * ran):
+            if day >= since // DAY_MS and present >= max(DAY_MS, _STEADY_SHARE * ran):
                 return True
         return 0 < _STEADY_SHARE * ran <= present
 

@@ -19,6 +19,7 @@ from node.engine.storage.store import Store
 from node.formats.parsing.durations import format_duration
 from node.support.system import IS_WINDOWS, read_steady_clock, read_wall_clock
 from node.support.system.shell import SET_CLOCK
+from protocol.time_units import DAY_MS
 
 log = logging.getLogger("folkmoot.clock")
 
@@ -33,7 +34,6 @@ _LEAP_FACT: Final = "clock-leap"
 
 The value has two times in ms since 1970: the latest one before that start, and the one that the clock showed then.
 """
-_DAY: Final = 86_400_000
 _MIN_JUMP_MS: Final = 2_000  # Time servers move a clock by far less between two checks.
 _UNSYNCED_ERROR_US: Final = 16_000_000
 """The error of the clock, in microseconds, that the kernel assumes after hours without a time server (NTP_PHASE_LIMIT).
@@ -84,7 +84,7 @@ class Clock:
         """The time for which the node was off before this start, in ms. Negative if the clock has gone back since."""
         before, since = (int(time) for time in (store.load_fact(_LEAP_FACT) or b"0 0").split())
         self._leap = (before, since) if since else None
-        if self._latest and self.downtime > _DAY:
+        if self._latest and self.downtime > DAY_MS:
             self._save_leap((self._latest, now()))
         self._offset = self._last_offset = self._first_offset = now() - steady()
         if (doubt := self.find_doubt()) is not None:
@@ -138,7 +138,7 @@ class Clock:
         if self._leap is None:
             return
         now, (before, since) = self._now(), self._leap
-        if now >= since + _DAY:
+        if now >= since + DAY_MS:
             self._save_leap(None)
         elif before - _MAX_BACKWARD_MS <= now < since - _MAX_BACKWARD_MS:
             self._save_leap(None)

@@ -35,6 +35,7 @@ from protocol.ids import format_node_key, format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, decode_envelope
 from protocol.tellers.deferred_work import DeferredWork
+from protocol.time_units import DAY_MS
 
 log = logging.getLogger("folkmoot.teller")
 
@@ -46,7 +47,7 @@ _CHECK_INTERVAL: Final = 20.0
 
 This is well below `ATTENDANCE`, so that a teller that wakes before a deadline is there in time.
 """
-_DAY_MS: Final = 86_400_000  # A teller that is off for longer may have been replaced.
+_LONG_DOWNTIME_MS: Final = DAY_MS  # A teller that is off for longer may have been replaced.
 
 
 class Teller(OperationObserver):
@@ -101,7 +102,7 @@ class Teller(OperationObserver):
         service.earliest_clock = self._get_earliest_time
         if restored:
             store.save_fact(_RESTORED_FACT, b"%d" % service.clock())
-        was_away = clock is not None and clock.downtime > _DAY_MS
+        was_away = clock is not None and clock.downtime > _LONG_DOWNTIME_MS
         self.recovery.begin_all(self.list_councils(), restored=restored, cut_off=cut_off, away=was_away)
 
     @property

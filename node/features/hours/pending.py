@@ -26,9 +26,10 @@ from node.views.pending.feature import (
 from node.views.queries.federation.mandates import list_delegate_seats
 from protocol.council.units import MINUTES
 from protocol.ids import Membership
+from protocol.time_units import DAY_MS
 
 _HELP_ANNOUNCED: Final = gettext_noop("%(name)s recorded help that you received. You can object %(words)s.")
-_WEEK: Final = 7 * 86_400_000
+_WEEK: Final = 7 * DAY_MS
 """The time during which only a few members are asked to confirm hours worked for everyone, in ms.
 
 After that, everyone is asked.

@@ -13,8 +13,7 @@ from node.views.messages.discussion.attachments import title_text
 from node.views.pending import hooks
 from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import format_operation_id
-
-_DAY: Final = 86_400_000  # ms
+from protocol.time_units import DAY_MS
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -44,7 +43,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             can={**can, "topic.end": snapshot.members & {question.by}},
             undoable=undoable,
             answered=state.answered - waiting,
-            urgent_asker=question.by if waiting and question.until <= question.time + _DAY else None,
+            urgent_asker=question.by if waiting and question.until <= question.time + DAY_MS else None,
             is_optional=not waiting,  # Everyone can still add ideas.
         )
 

@@ -18,8 +18,9 @@ from node.views.queries.discussion.proposal_status import ProposalStatuses
 from protocol.council.council import Council
 from protocol.council.operations.meetings import Point
 from protocol.ids import format_operation_id, parse_operation_id
+from protocol.time_units import DAY_MS
 
-_INACTIVE_AFTER: Final = 90 * 86_400_000
+_INACTIVE_AFTER: Final = 90 * DAY_MS
 """The time in ms after which a text that no one has agreed with is left out of the agenda."""
 _MAX_PROPOSALS: Final = 40
 """The maximum number of proposals on an agenda."""

@@ -12,11 +12,11 @@ from protocol.codec import encode
 from protocol.council.operations.base import Body, Bytes32, Signature
 from protocol.errors import Malformed
 from protocol.keys import ROOM_DOMAIN, verify
+from protocol.time_units import DAY_MS
 
 GestureKind = Literal["hand", "down", "come", "lead", "next", "point", "screen"]
 MAX_WORDS_LENGTH: Final = 280
 """The longest text that someone at home can send in order to speak, in characters."""
-_DAY: Final = 86_400_000  # ms
 
 
 class Gesture(Body, frozen=True):
@@ -54,7 +54,7 @@ class RelayedGesture(Body, frozen=True):
     device: Bytes32
     signature: Signature
     count: Annotated[int, msgspec.Meta(ge=1, lt=1 << 32)]
-    age: Annotated[int, msgspec.Meta(ge=0, le=_DAY)]
+    age: Annotated[int, msgspec.Meta(ge=0, le=DAY_MS)]
 
 
 def decode_relayed_gesture(data: Any) -> RelayedGesture:

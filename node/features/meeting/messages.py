@@ -9,8 +9,9 @@ from node.views.messages import hooks
 from node.views.messages.failure_reasons import PAGE_OUTDATED
 from node.views.messages.hooks import OperationTexts
 from node.views.messages.reader_context import Reader, join_names
+from protocol.time_units import DAY_MS
 
-_YEAR: Final = 366 * 86_400_000  # ms
+_YEAR: Final = 366 * DAY_MS
 REPLY_TEXTS: Final = {
     "yes": gettext_noop("I’m coming"),
     "from home": gettext_noop("From home"),

@@ -27,6 +27,7 @@ from protocol.council.council import Council
 from protocol.council.operations.base import Bytes32
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_node_key
+from protocol.time_units import DAY_MS
 
 if TYPE_CHECKING:
     from trio_typing import TaskStatus
@@ -49,7 +50,7 @@ _AUTHOR_WAIT_SECONDS: Final = 10.0
 An example is the operation that starts the meeting.
 """
 
-Milliseconds = Annotated[int, msgspec.Meta(ge=0, le=86_400_000)]
+Milliseconds = Annotated[int, msgspec.Meta(ge=0, le=DAY_MS)]
 
 
 class _RoomFrame(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fields=True):

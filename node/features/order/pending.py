@@ -19,12 +19,12 @@ from node.views.pending.feature import (
 )
 from protocol.council.household.orders import Order
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 
-_DAY: Final = 86_400_000  # ms
-_WEEK: Final = 7 * _DAY
-_SHOWN_AFTER_END: Final = 14 * _DAY
+_WEEK: Final = 7 * DAY_MS
+_SHOWN_AFTER_END: Final = 14 * DAY_MS
 """The time during which participants are informed that the person who would have placed the order has left, in ms."""
-_YEAR: Final = 365 * _DAY
+_YEAR: Final = 365 * DAY_MS
 """The time during which someone is reminded to record who pays what, in ms.
 
 Members who leave within this time are reminded that this record is missing.

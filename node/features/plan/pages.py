@@ -14,7 +14,7 @@ from node.features.plan.postings_queries import index_plans
 from node.features.plan.proposals_queries import has_totals, list_source_plans
 from node.features.plan.queries import Plan, build_plan_answer, get_plan, list_plans, list_threads
 from node.features.plan.schemas import PlanStepAsked, PlanStepDraft
-from node.features.plan.steps_queries import DAY, draft_step
+from node.features.plan.steps_queries import draft_step
 from node.views.messages.discussion.attachments import attachment_text
 from node.web import hooks
 from node.web.delegate_roles import find_represented_council
@@ -22,6 +22,7 @@ from node.web.hooks import FormDefaults, SharedItem
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import format_operation_id, parse_operation_id
+from protocol.time_units import DAY_MS
 
 
 @hooks.list_shared_items.implement
@@ -42,7 +43,7 @@ def show_plans(visit: VisitDependency) -> Response[str]:
 @get("/c/{council:str}/plans/new", sync_to_thread=False)
 def show_plan_form(visit: VisitDependency) -> Response[str]:
     """Show the form for a new plan."""
-    ends = {days: get_reader(visit).now + days * DAY for days in (7, 14, 28)}
+    ends = {days: get_reader(visit).now + days * DAY_MS for days in (7, 14, 28)}
     return render_page(visit, "new_plan.html", "us", ends=ends)
 
 

@@ -15,8 +15,9 @@ from node.views.pending.feature import (
     PendingItem,
     Responsibility,
 )
+from protocol.time_units import DAY_MS
 
-_FOLLOW_UP_MS: Final = 90 * 86_400_000
+_FOLLOW_UP_MS: Final = 90 * DAY_MS
 """How long after the last round delegates are still asked. Endorsement through five tiers takes weeks."""
 _AGAIN: Final = gettext_noop("You are asked again. Can you change your figures?")
 _CROSSED: Final = gettext_noop("Your devices sent different figures. Check them, and send them again.")

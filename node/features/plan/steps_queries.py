@@ -1,6 +1,6 @@
 """Draft the operation for each step of a plan. Pages and programs sign what this returns."""
 
-from typing import Any, Final
+from typing import Any
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
@@ -13,8 +13,7 @@ from node.views.messages.audience_language import audience_language
 from node.views.queries.last_answers import MAX_NAMED_ANSWERS
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id
-
-DAY: Final = 86_400_000
+from protocol.time_units import DAY_MS
 
 
 def draft_step(service: CouncilSource, council: Council, me: Membership, asked: PlanStepAsked) -> PlanStepDraft:
@@ -22,7 +21,7 @@ def draft_step(service: CouncilSource, council: Council, me: Membership, asked: 
 
     council: for `send`, the council whose totals are sent if `asked.parent` is given, and otherwise its parent.
     """
-    language, until = audience_language(service), service.clock() + asked.days * DAY
+    language, until = audience_language(service), service.clock() + asked.days * DAY_MS
     if asked.step == "start":
         if (words := clean_words(asked.title, asked.items)) is None:
             problem = language.gettext(

@@ -9,8 +9,8 @@ from typing import Final
 
 from node.runtime.demo import hooks
 from node.runtime.demo.hosted_phone import HostedPhone
-from node.runtime.demo.people import HOUR_MS
 from protocol.ids import parse_operation_id
+from protocol.time_units import DAY_MS
 
 _EVENINGS: Final = (2, 3, 5)
 """The evenings on which the group could meet, in days from now."""
@@ -21,7 +21,7 @@ _DAY_ANSWERS: Final = ("yes", "yes", "if need be", "no")
 def act_in_demo_group(phones: Sequence[HostedPhone]) -> str:
     """Ask when to meet, and let everyone answer."""
     days = [f"{datetime.now().astimezone() + timedelta(days=days):%Y-%m-%d} 19:00" for days in _EVENINGS]
-    until = time.time_ns() // 1_000_000 + 24 * HOUR_MS
+    until = time.time_ns() // 1_000_000 + DAY_MS
     question = {"title": 0, "until": until, "answers": days, "days": True}
     question_id = phones[0].say("quick.ask", question, "When do we meet?")
     for index, phone in enumerate(phones):

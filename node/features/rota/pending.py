@@ -29,8 +29,9 @@ from protocol.council.household.rota import RotaOperation, Shift
 from protocol.council.household.rota_lists import get_shift_list_period, list_shifts
 from protocol.council.operations.rota import ShiftList
 from protocol.ids import Membership, format_operation_id
+from protocol.time_units import DAY_MS
 
-_WEEK: Final = 7 * 86_400_000
+_WEEK: Final = 7 * DAY_MS
 """The time for which a change of the person who does a shift is announced, in ms."""
 _MAX_NAMED: Final = 3
 """The maximum number of shifts that are named in a request to take over shifts. The earliest ones are named."""

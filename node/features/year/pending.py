@@ -27,8 +27,9 @@ from node.views.pending.feature import (
 )
 from node.views.queries.ballots.ballot_states import find_standing
 from protocol.ids import format_operation_id, parse_operation_id
+from protocol.time_units import DAY_MS
 
-_ASK_DURATION_MS: Final = 30 * 86_400_000
+_ASK_DURATION_MS: Final = 30 * DAY_MS
 """The time during which treasurers are asked to request the contributions that members pledged in a ballot, in ms.
 
 It begins when the ballot ends. Later, only the page offers it.

@@ -26,8 +26,9 @@ from protocol.council.council import Council
 from protocol.council.units import get_decimal_places
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
+from protocol.time_units import DAY_MS
 
-_OFFERED_FOR: Final = 400 * 86_400_000
+_OFFERED_FOR: Final = 400 * DAY_MS
 """The time after the end of a pledge round in which its result can be turned into contributions, in ms."""
 
 

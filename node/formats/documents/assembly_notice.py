@@ -2,16 +2,17 @@
 
 from typing import Final
 
-_DAY: Final = 86_400
+from protocol.time_units import DAY_SECONDS
+
 _CLOCK_CHANGE: Final = 3_600
 """The seconds that a period of calendar days lacks if summer time begins in it."""
 
 
 def compute_notice_seconds(days: int) -> int:
     """Return the charter's notice that allows this many calendar days at any time of the year."""
-    return max(0, days * _DAY - _CLOCK_CHANGE)
+    return max(0, days * DAY_SECONDS - _CLOCK_CHANGE)
 
 
 def add_clock_change(seconds: int, notice: int) -> int:
     """Return a length of time with the hour added that the charter's `notice` leaves for summer time, if it does."""
-    return seconds + _CLOCK_CHANGE if notice % _DAY == _DAY - _CLOCK_CHANGE else seconds
+    return seconds + _CLOCK_CHANGE if notice % DAY_SECONDS == DAY_SECONDS - _CLOCK_CHANGE else seconds

@@ -1,7 +1,7 @@
 """Describe the votes in the proof of an assembly in English, as the page `/check` does."""
 
 from collections.abc import Iterator, Sequence
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from node.formats.documents.assembly_notice import add_clock_change
 from node.formats.documents.minutes import format_long_time
@@ -14,8 +14,7 @@ from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.certificate import Certificate
 from protocol.log.operation import decode_envelope
 from protocol.tellers.secret_votes import MIN_VOTES
-
-_DAY: Final = 86_400_000  # ms
+from protocol.time_units import DAY_MS
 
 
 class NeededTurnout(NamedTuple):
@@ -73,7 +72,7 @@ def describe_invitation(certificate: Certificate) -> Iterator[str]:
     begins = decode_envelope(certificate.assembly.call).operation.body["begins"]
     known = max(decode_envelope(data).operation.time for data in certificate.assembly.noticed)
     notice = _read_terms(certificate)[1].notice
-    given, required = 1000 * add_clock_change((begins - known) // 1000, notice) // _DAY, -(-1000 * notice // _DAY)
+    given, required = 1000 * add_clock_change((begins - known) // 1000, notice) // DAY_MS, -(-1000 * notice // DAY_MS)
     yield f"Assembly on {format_long_time(begins)}"
     yield f"  Days of notice: {given}. Required under the council's rules: {required}."
 

@@ -2,8 +2,10 @@
 
 from typing import Any, Final
 
+from protocol.time_units import DAY_SECONDS
+
 DEFAULT_PARTS: Final[dict[str, dict[str, Any]]] = {
-    "mandates": {"term": 365 * 86_400, "terms": 2, "notice": 3_600, "petition": ["at_least", 1, 5]},
-    "endorsement": {"threshold": ["more_than", 1, 2], "notice": 7 * 86_400},
-    "check": {"questions": 5, "stay": 14 * 86_400},
+    "mandates": {"term": 365 * DAY_SECONDS, "terms": 2, "notice": 3_600, "petition": ["at_least", 1, 5]},
+    "endorsement": {"threshold": ["more_than", 1, 2], "notice": 7 * DAY_SECONDS},
+    "check": {"questions": 5, "stay": 14 * DAY_SECONDS},
 }

@@ -7,14 +7,15 @@ from typing import Final
 from node.errors import Refused
 from node.formats.parsing.natural_dates import EVENING, parse_time, parse_worded_duration
 from node.support.calendar_time import LAST_CALENDAR_TIME
+from protocol.time_units import DAY_SECONDS
 
 __all__ = ["EVENING", "ZONED_TIME_FORMAT", "format_duration", "format_local_time", "parse_deadline", "parse_duration"]
 
-_UNITS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 604_800}
-_UNIT_NAMES: Final = (("day", 86_400), ("hour", 3_600), ("minute", 60), ("second", 1))
+_UNITS: Final = {"s": 1, "m": 60, "h": 3_600, "d": DAY_SECONDS, "w": 7 * DAY_SECONDS}
+_UNIT_NAMES: Final = (("day", DAY_SECONDS), ("hour", 3_600), ("minute", 60), ("second", 1))
 _TIME_FORMATS: Final = ("%Y-%m-%d %H:%M", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S")
 
-DEFAULT_TERM_SECONDS = 365 * 86_400
+DEFAULT_TERM_SECONDS = 365 * DAY_SECONDS
 """How long a mandate lasts if neither the members nor the charter say so."""
 ZONED_TIME_FORMAT: Final = "%Y-%m-%d %H:%M %Z"
 """The format of times that people rely on.

@@ -12,6 +12,7 @@ from functools import cache
 from typing import Final
 
 from node.errors import Refused
+from protocol.time_units import DAY_SECONDS
 
 EVENING: Final = 20
 """The hour that "evening" means, and at which a vote ends if only its day was given."""
@@ -36,8 +37,8 @@ _ONE_WORDS: Final = "a|an|one|ein|eine|einen|einem|einer|un|une|una|bir"
 _UNITS: Final = {
     60: "minutes|minute|min|minuten|minutos|minuto|dakika|دقائق|دقيقة",
     3_600: "hours|hour|stunden|stunde|std|heures|heure|horas|hora|saat|ساعات|ساعة",
-    86_400: "days|day|tagen|tage|tag|jours|jour|días|día|gün|أيام|يوما|يوم",
-    604_800: "weeks|week|wochen|woche|semaines|semaine|semanas|semana|hafta|أسابيع|أسبوع",
+    DAY_SECONDS: "days|day|tagen|tage|tag|jours|jour|días|día|gün|أيام|يوما|يوم",
+    7 * DAY_SECONDS: "weeks|week|wochen|woche|semaines|semaine|semanas|semana|hafta|أسابيع|أسبوع",
 }
 """Seconds -> the names of that unit."""
 _DUAL_FORMS: Final = {
@@ -54,7 +55,6 @@ _FILLER_WORDS: Final = (
     "hasta|günü|kadar|sonra|tarihinde|حتى|يوم|من|و|في|@coming|@at|@in"
 )
 """Words in a date that do not change its meaning, such as `on` and `the`."""
-_DAY_SECONDS: Final = 86_400
 _NOON: Final = 12
 _MIDNIGHT: Final = 24
 _MONTHS: Final = 12
@@ -80,7 +80,7 @@ def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59)) ->
         raise _build_time_error(text, now)
     try:
         if duration is not None:
-            days, seconds = divmod(duration, _DAY_SECONDS)
+            days, seconds = divmod(duration, DAY_SECONDS)
             # Adding a timedelta drops `fold`, which tells the repeated hour in autumn from the first.
             result = now + timedelta(days=days) if days else now
             if time_of_day is None:

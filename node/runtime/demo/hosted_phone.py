@@ -20,6 +20,7 @@ from protocol.council.operations.kinds import Admit
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from protocol.keys import SESSION_DOMAIN, derive_public_key, sign
 from protocol.log.operation import MAX_ENVELOPE, Content, Draft
+from protocol.time_units import DAY_MS
 
 _CBOR: Final = "application/cbor"
 _MAX_REPLY_BYTES: Final = 1 << 25
@@ -134,7 +135,7 @@ class HostedPhone:
     def invite(self, people: int) -> str:
         """Create an invitation for this number of people, and return its code, which they type to join."""
         seed = secrets.token_bytes(32)
-        body = {"key": derive_public_key(seed), "uses": people, "expires": _read_clock() + 86_400_000}
+        body = {"key": derive_public_key(seed), "uses": people, "expires": _read_clock() + DAY_MS}
         invitation = self.say("council.invite", body)
         payload = {"invitation": format_operation_id(invitation), "seed": seed.hex()}
         return str(self.send(f"{self.path}/letters", payload)["digits"])

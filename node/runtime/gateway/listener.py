@@ -14,13 +14,13 @@ from node.runtime.gateway.client_tokens import ClientTokens
 from node.support.forks import withhold_socket
 from node.support.isolated_tasks import IsolatedNursery
 from node.support.system import reserve_address
+from protocol.time_units import DAY_SECONDS
 
 _MAX_SILENT: Final = 1024
 """The maximum number of phones connected to the gateway that have not yet sent which hall they want.
 
 A gateway is a public server through which phones reach halls, the web servers of groups.
 """
-_DAY: Final = 86_400
 
 
 class PhoneAcceptor:
@@ -83,7 +83,7 @@ class PhoneAcceptor:
         Old tokens can then no longer be linked to an address.
         """
         while True:
-            await trio.sleep(_DAY)
+            await trio.sleep(DAY_SECONDS)
             self._tokens.renew()
 
 

@@ -21,6 +21,7 @@ from node.runtime.gateway.circles import Circles, apply_vote, replace_keeper
 from node.runtime.gateway.database_backed_file import DatabaseBackedFile
 from protocol.codec import encode
 from protocol.errors import Malformed
+from protocol.time_units import DAY_SECONDS
 
 INVITATION_DAYS: Final = 7
 """Days for which an invitation is valid."""
@@ -153,7 +154,7 @@ class NameRegistry:
                 "gate-lent",
                 f"{label} already belongs to a hall, whose phones store their keys under that name. Choose another name for another hall. If the same hall has a new computer: moot gate invite {label} --move",
             )
-        secret, until = secrets.token_bytes(16), int(self._now()) + INVITATION_DAYS * 86_400
+        secret, until = secrets.token_bytes(16), int(self._now()) + INVITATION_DAYS * DAY_SECONDS
         self._save_name(
             label,
             msgspec.structs.replace(record, invited=sha256(secret).digest(), until=until, move=move or not record.hall),
@@ -246,7 +247,7 @@ class NameRegistry:
         record = self.by_label.get(label)
         if record is None or (record.ended and sender == record.hall):
             return False
-        day = int(self._now()) // 86_400
+        day = int(self._now()) // DAY_SECONDS
         circles = apply_vote(record.circles, circle.hex(), sender, keepers, day, is_holder=sender == record.hall)
         if circles != record.circles:
             self._save_name(label, msgspec.structs.replace(record, circles=circles))

@@ -22,10 +22,11 @@ from cryptography import x509
 
 from node.support import private_files
 from node.support.tls import create_verifying_context
+from protocol.time_units import DAY_SECONDS
 
 log: Final = logging.getLogger("folkmoot.gate")
 _RENEWAL_FILE: Final = "renewal.json"
-_DAY: Final = 24 * 3600.0
+_ASK_INTERVAL: Final = float(DAY_SECONDS)
 _TIMEOUT_SECONDS: Final = 30.0
 
 
@@ -63,7 +64,7 @@ def update_renewal_time(folder: Path, directory: str, now: float | None = None) 
         return
     certificate_id, previous = get_certificate_id(certificate), _load_renewal_info(folder)
     if not certificate_id or (
-        previous is not None and previous.certificate == certificate_id and abs(now - previous.asked) < _DAY
+        previous is not None and previous.certificate == certificate_id and abs(now - previous.asked) < _ASK_INTERVAL
     ):
         return
     info = _RenewalInfo(

@@ -27,6 +27,7 @@ from node.runtime.gateway.name_offers import Offer, OfferExchange, may_dial
 from node.support.isolated_tasks import IsolatedNursery
 from protocol.council.operation_outcomes import EpochEntered
 from protocol.errors import Malformed
+from protocol.time_units import DAY_MS, DAY_SECONDS
 
 log: Final = logging.getLogger("folkmoot.gate")
 
@@ -34,7 +35,6 @@ _FACT_NAME: Final = "shared names"
 _NAMES_PER_MEMBER: Final = 2
 _NAMES_PER_GATE: Final = 2  # in one council
 _NAMES_PER_COUNCIL: Final = 8
-_DAY_SECONDS: Final = 86_400
 _FIRST_RETRY: Final = 0.5
 _LAST_RETRY: Final = 3600.0
 _NEW_NAME_SECONDS: Final = 600.0  # After its first four, a member can make this node try one new name in this time.
@@ -303,7 +303,7 @@ class SharedNames:
                 share.worked_at = 0
             self.update_soon()
             await trio.sleep(_FIRST_RETRY)
-            with trio.move_on_after(_DAY_SECONDS if share.works else delay):
+            with trio.move_on_after(DAY_SECONDS if share.works else delay):
                 await share.woken.wait()
             if share.woken.is_set() or share.works:
                 delay = _FIRST_RETRY
@@ -312,7 +312,7 @@ class SharedNames:
 
     def _is_dead(self, share: _Share, roll: _Roll) -> bool:
         """Return whether a name has been silent for too long, although this node reaches the council another way."""
-        is_overdue = self._service.clock() - share.worked_at > SILENT_DAYS * _DAY_SECONDS * 1000
+        is_overdue = self._service.clock() - share.worked_at > SILENT_DAYS * DAY_MS
         return is_overdue and not self._host.list_connected_peers().isdisjoint(roll.owners)
 
     async def _renew(self, offer: Offer, share: _Share, keepers: list[bytes]) -> _Outcome:

@@ -27,13 +27,14 @@ from node.runtime.gateway.acme_client import AcmeClient, CertificateKey
 from node.runtime.gateway.renewal_info import get_certificate_id, get_requested_renewal, load_certificate
 from node.runtime.gateway.tls_client_hello import ACME_PROTOCOL
 from node.support import private_files
+from protocol.time_units import DAY_SECONDS
 
 _CAA_RECORD_FILE: Final = "certificate.caa"
 _ACME_EXTENSION_ID: Final = x509.ObjectIdentifier("1.3.6.1.5.5.7.1.31")
 _HOUR: Final = 3600.0
 _RENEWAL_PAUSE_SECONDS: Final = 48 * _HOUR
 """The pause after each new certificate, in seconds, while the current one can still be used."""
-_WEEK: Final = 7 * 24 * _HOUR
+_WEEK: Final = 7 * float(DAY_SECONDS)
 _MAX_CERTIFICATES_PER_WEEK: Final = 4
 """The maximum number of certificates to request in a week if the current one cannot be used."""
 _MAX_REQUESTS_PER_HOUR: Final = 4

@@ -16,14 +16,15 @@ from node.runtime.hosting.room_registry import RoomRegistry
 from node.runtime.hosting.rooms import Rooms
 from node.runtime.hosting.start_link import StartLink
 from node.runtime.run import Node
+from protocol.time_units import DAY_SECONDS
 
 CERTIFICATE_FOLDER: Final = "gate/wildcard"
 """The folder, in the host's data folder, with the TLS certificate for its domain and all names below it."""
-_CLOSED_SECONDS: Final = 30 * 86_400
+_CLOSED_SECONDS: Final = 30 * DAY_SECONDS
 """The time, in seconds, for which members of a closed council can still download everything."""
-_MOVED_SECONDS: Final = 30 * 86_400
+_MOVED_SECONDS: Final = 30 * DAY_SECONDS
 """The time, in seconds, for which this server keeps its copy of a council that has moved to another computer."""
-_BLOCKED_SECONDS: Final = 180 * 86_400
+_BLOCKED_SECONDS: Final = 180 * DAY_SECONDS
 """The time, in seconds, for which the files of a blocked council are kept, in case the authorities ask for them."""
 _CLOCK_ANSWER_MS: Final = 600_000
 """The longest time, in ms, between showing the clock to an administrator and the confirmation that it is right."""

@@ -10,8 +10,8 @@ from node.engine.home.backup_reminder import find_last_copy_time
 from node.engine.home.config import Config
 from node.runtime.hosting.room_registry import RoomRegistry
 from node.support.disk_space import measure_disk_use
+from protocol.time_units import DAY_SECONDS
 
-_DAY: Final = 86_400
 RENEWAL_DIVISOR: Final = 4
 """The divisor of a certificate's lifetime. If less than a quarter of it is left, the certificate is a problem.
 
@@ -41,7 +41,7 @@ def find_certificate_problem(folder: Path, now: float) -> str:
     if (certificate := load_certificate(folder)) is None:
         return "There is no certificate, so no one can open a page."
     start, end = certificate.not_valid_before_utc.timestamp(), certificate.not_valid_after_utc.timestamp()
-    days = int((end - now) // _DAY)
+    days = int((end - now) // DAY_SECONDS)
     if days < 0:
         return "The certificate has expired, so no one can open a page."
     if end - now < (end - start) / RENEWAL_DIVISOR:
@@ -58,7 +58,7 @@ def find_backup_problem(config: Config, registry: RoomRegistry, now: float) -> s
     """
     backup_time = find_last_copy_time(config)
     oldest = min((room.since for room in registry.by_label.values() if room.people), default=now)
-    days = int((now - (oldest if backup_time is None else backup_time / 1000)) // _DAY)
+    days = int((now - (oldest if backup_time is None else backup_time / 1000)) // DAY_SECONDS)
     if days < _MAX_BACKUP_DAYS:
         return ""
     return "There is no backup." if backup_time is None else f"The last backup is {days} days old."

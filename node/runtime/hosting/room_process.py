@@ -45,6 +45,7 @@ from node.runtime.hosting.wake_record import WakeRecord, save_wake_record
 from node.runtime.hosting.wake_schedule import MAX_LEAD_SECONDS
 from node.runtime.run import Node, open_node
 from node.support.isolated_tasks import IsolatedNursery
+from protocol.time_units import DAY_SECONDS
 
 log: Final = logging.getLogger("folkmoot.hosting")
 _VISITED_SECONDS: Final = 600.0
@@ -330,7 +331,7 @@ async def _wait_until_unneeded(
     started, state, has_asked = trio.current_time(), None, False
     while not phones.is_ended:
         tasks.used = max(tasks.used, pages.used)
-        people, day, moved = tasks.count_people(), tasks.used // 86_400, await duty.has_moved()
+        people, day, moved = tasks.count_people(), tasks.used // DAY_SECONDS, await duty.has_moved()
         if (people, day, moved) != state:
             state = people, day, moved
             await phones.report(RoomState(people, tasks.used, moved, tasks.name_council()))

@@ -15,6 +15,7 @@ import msgspec
 from node.engine.storage.metadata import NodeMetadata
 from node.errors import Refused
 from node.runtime.gateway.database_backed_file import DatabaseBackedFile
+from protocol.time_units import DAY_SECONDS
 
 _LETTERS: Final = "abcdefghjkmnpqrstuvwxyz23456789"
 """The characters of a hosted council's label, without those that look alike.
@@ -212,4 +213,4 @@ def _get_day(timestamp: int) -> int:
 
     The registry stores only days, since a host need not know at which time people meet.
     """
-    return timestamp - timestamp % 86_400
+    return timestamp - timestamp % DAY_SECONDS

@@ -19,6 +19,7 @@ from node.web.notifications.push_messages import find_next_message_time
 from node.web.open_rescue import RESCUE_MS, RescueLimits
 from node.web.visits import Hall
 from protocol.council.voting.lost_keys import lacks_keys
+from protocol.time_units import DAY_SECONDS
 
 _RETRY_MS: Final = 600_000
 """The time after which a hosted council tries again what has failed, such as reaching a push service, in ms."""
@@ -27,7 +28,7 @@ _RESCUE_MEGABYTES: Final = 64
 """A rescue gets this much processor time for a log of up to this size, and more if the host allows a larger one."""
 FOUNDING_SECONDS: Final = 3600
 """The time, in seconds, in which a council has to be founded after its data folder was created on the server."""
-UNUSED_SECONDS: Final = 13 * 30 * 86_400
+UNUSED_SECONDS: Final = 13 * 30 * DAY_SECONDS
 """The time, in seconds, after which an unused council is deleted. Some groups meet once a year."""
 
 

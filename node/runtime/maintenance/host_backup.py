@@ -18,11 +18,12 @@ from node.engine.home.config import Config, load_config
 from node.errors import Refused
 from node.runtime.hosting.room_registry import is_room_label
 from node.runtime.maintenance.backup import create_backup, restore_backup
+from protocol.time_units import DAY_SECONDS
 
 _HOST: Final = "host"
 _SUFFIX: Final = ".backup"
 _DELETED_SUFFIX: Final = ".deleted"
-_KEEP_DELETED_SECONDS: Final = 30 * 86_400
+_KEEP_DELETED_SECONDS: Final = 30 * DAY_SECONDS
 
 
 @dataclass(frozen=True, slots=True)

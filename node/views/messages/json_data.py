@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from node.support.name_matching import normalized_name
 from protocol.ids import format_did_key, format_node_key, format_operation_id
+from protocol.time_units import DAY_MS
 
 if TYPE_CHECKING:
     from protocol.council.council import Council
@@ -20,7 +21,6 @@ _SPELLED_FIELDS: Final = {
     "ask": "text",
     "seat": "application",
 }
-_DAY: Final = 86_400_000
 KEY_FORMATS = {"device": format_did_key, "person": format_did_key, "node": format_node_key}
 
 
@@ -96,7 +96,7 @@ def _is_same_mandate(first: Mapping[str, Any], second: Mapping[str, Any]) -> boo
     lengths = [int(effect["until"]) - int(effect["since"]) for effect in (first, second)]
     distance = abs(int(first["until"]) - int(second["until"]))
     has_same_parties = all(first[name] == second[name] for name in ("parent", "delegates"))
-    return has_same_parties and (lengths[0] == lengths[1] or distance < (_DAY if min(lengths) >= 7 * _DAY else 1))
+    return has_same_parties and (lengths[0] == lengths[1] or distance < (DAY_MS if min(lengths) >= 7 * DAY_MS else 1))
 
 
 def _normalize_effect(effect: Mapping[str, Any]) -> dict[str, Any]:

@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING, Final
 
 from node.formats.i18n.languages import Language, gettext_noop
 from node.formats.parsing.durations import format_duration
+from protocol.time_units import DAY_SECONDS
 
 if TYPE_CHECKING:
     from node.views.messages.people import PeopleNames
@@ -22,8 +23,7 @@ EARLIER_TASK_NAMES: Final = {
     ]
 }
 """Office -> its names on the pages of earlier releases, which people still type."""
-_DAY: Final = 86_400
-_MAX_TERM: Final = 100 * 365 * _DAY  # seconds
+_MAX_TERM: Final = 100 * 365 * DAY_SECONDS  # seconds
 
 
 def format_one_line(text: str) -> str:
@@ -51,7 +51,7 @@ def format_term(since: int, until: int, language: Language) -> str:
         return language.gettext("with no end date")
     if language.is_precise:
         return language.gettext("for %(time)s", time=format_duration(seconds))
-    days = max(1, round(seconds / _DAY))
+    days = max(1, round(seconds / DAY_SECONDS))
     return language.gettext("for %(time)s", time=language.ngettext("%(days)s day", "%(days)s days", days, days=days))
 
 

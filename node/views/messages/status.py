@@ -41,6 +41,7 @@ from node.views.schemas import (
 )
 from node.views.schemas.decisions import Reservation, Twin
 from protocol.council import lapse_reasons
+from protocol.time_units import DAY_MS
 
 if TYPE_CHECKING:
     from protocol.council.epoch.motions import MotionCount
@@ -77,7 +78,6 @@ __all__ = [
     "list_reasons",
     "list_signed_reasons",
 ]
-_DAY_MS: Final = 86_400_000
 
 SHARES_NOTE: Final = gettext_noop("Those who agree also need more than half of all shares.")
 
@@ -140,7 +140,7 @@ def describe_reservation(
     text = language.gettext("The assembly on %(date)s decides on this text.", date=date)
     if reservation.why == "cancelled":
         text = language.gettext("This text was on the agenda for %(date)s. That assembly is cancelled.", date=date)
-    elif reader.now >= reservation.until - _DAY_MS:  # Its chairs can open no more votes.
+    elif reader.now >= reservation.until - DAY_MS:  # Its chairs can open no more votes.
         text = language.gettext("The assembly on %(date)s did not decide on this text.", date=date)
     if for_guests:
         return StatusText("voting", text)

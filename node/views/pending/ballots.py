@@ -37,8 +37,9 @@ from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.lost_keys import LOST_KEY_RULE, lacks_keys
 from protocol.ids import Membership, format_operation_id
 from protocol.tellers.ballot_close import CastVote
+from protocol.time_units import DAY_MS
 
-_UNOPENED_NOTICE_MS: Final = 7 * 86_400_000
+_UNOPENED_NOTICE_MS: Final = 7 * DAY_MS
 """The time for which the member who asked for a vote sees that it was not opened, in ms."""
 _DELEGATE_KEY_CHANGED: Final = gettext_noop(
     "You now represent your council with another key, so your earlier vote no longer counts. You can vote %(until)s."

@@ -10,8 +10,9 @@ from node.views.queries.members.early_decisions import describe_early_decisions,
 from node.views.queries.members.signed_operations import find_first_signature
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 
-_WARNING_MS: Final = 30 * 86_400_000
+_WARNING_MS: Final = 30 * DAY_MS
 _MAX_NAMED: Final = 3
 _SENTENCE: Final = gettext_noop("Its records say: %(words)s.")
 

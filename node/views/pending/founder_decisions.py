@@ -9,8 +9,9 @@ from node.views.queries.federation.founder_decisions import describe_lone_decisi
 from node.views.queries.federation.seats import find_seat
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id
+from protocol.time_units import DAY_MS
 
-_WARNING_MS: Final = 30 * 86_400_000
+_WARNING_MS: Final = 30 * DAY_MS
 _MAX_NAMED: Final = 3
 
 

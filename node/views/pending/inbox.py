@@ -16,8 +16,9 @@ from node.views.schemas import PersonAnswer
 from node.views.schemas.pending import TurnAnswer
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id, parse_operation_id
+from protocol.time_units import DAY_MS
 
-_URGENT_PERIOD_MS: Final = 86_400_000
+_URGENT_PERIOD_MS: Final = DAY_MS
 """The time before the end of a vote at which it moves up the list, in ms."""
 
 

@@ -8,12 +8,13 @@ from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, 
 from node.views.queries.members.own_nodes import list_members_with_orphans, list_own_nodes
 from protocol.council.operations.kinds import Rekey
 from protocol.ids import digest, format_operation_id
+from protocol.time_units import DAY_MS
 
 _OWN_NEW_PHONE: Final = gettext_noop("There is a new phone in your name. Is it yours?")
 _NEW_PHONE: Final = gettext_noop("%(name)s has a new phone.")
 _OWN_NEW_COMPUTER: Final = gettext_noop("There is a new computer in your name. Is it yours?")
 _NEW_COMPUTER: Final = gettext_noop("%(name)s has a new computer.")
-_REMINDER_MS: Final = 30 * 86_400_000
+_REMINDER_MS: Final = 30 * DAY_MS
 
 
 def _list_orphaned_nodes(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:

@@ -9,8 +9,9 @@ from typing import Final
 
 from node.views.pending.feature import CouncilSnapshot
 from node.views.queries.motions.assent_history import LONGEST_NOTICE_MS
+from protocol.time_units import DAY_MS
 
-_READING_MS: Final = 3 * 86_400_000
+_READING_MS: Final = 3 * DAY_MS
 """For how long a notice stays after its reader was here."""
 _SEARCHED_ROWS: Final = 3000
 """How many of the newest operations are searched for her signature, so that a long log costs no more."""

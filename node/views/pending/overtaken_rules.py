@@ -10,9 +10,10 @@ from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, 
 from node.views.queries.motions.overtaken_rules import list_overtaken_changes, list_supporters
 from protocol.council.operations.kinds import CharterChange
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 
 STILL_AGREE: Final = gettext_noop("Another change was decided first. Do you still agree to the change by %(name)s?")
-_OVERLAP_MS: Final = 30 * 86_400_000
+_OVERLAP_MS: Final = 30 * DAY_MS
 """For how long supporters are told of a change that cannot be carried over, since no answer ends that notice."""
 
 

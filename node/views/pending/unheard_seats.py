@@ -20,8 +20,9 @@ from node.views.queries.federation.unheard_seats import (
 )
 from protocol.council.operations.seats import Believe
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 
-_RECHECK_MS: Final = 86_400_000
+_RECHECK_MS: Final = DAY_MS
 """Seats also become quiet while nothing happens."""
 
 

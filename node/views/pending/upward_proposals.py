@@ -8,8 +8,9 @@ from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, 
 from node.views.queries.federation.mandates import list_delegate_seats
 from node.views.queries.federation.upward_proposals import list_upward_proposals
 from protocol.ids import parse_operation_id
+from protocol.time_units import DAY_MS
 
-_ASKING_PERIOD: Final = 30 * 86_400_000
+_ASKING_PERIOD: Final = 30 * DAY_MS
 """After this time (ms), a delegate who has read a text is left alone. Members still see that it is not taken up."""
 
 

@@ -16,8 +16,9 @@ from node.views.queries.ballots.ballot_states import is_undecided
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
+from protocol.time_units import DAY_MS
 
-_ANSWER_MS: Final = 7 * 86_400_000
+_ANSWER_MS: Final = 7 * DAY_MS
 """The longest time for which a council's move waits for its groups, in ms."""
 _FACT_NAME: Final = "groups move to"
 

@@ -16,6 +16,7 @@ from typing import Final
 import msgspec
 
 from node.web.json_file import JsonFile
+from protocol.time_units import DAY_SECONDS
 
 VALID_DAYS: Final = 14
 
@@ -94,7 +95,7 @@ class InvitationCodes:
         return self._add(InvitationCode(council, b"", b"", self._get_expiry(), membership, by=by))
 
     def _get_expiry(self) -> float:
-        return self._now() + VALID_DAYS * 86_400
+        return self._now() + VALID_DAYS * DAY_SECONDS
 
     def _add(self, code: InvitationCode) -> str:
         self._store.drop(*(digits for digits, stored in self._store.items() if stored.until <= self._now()))

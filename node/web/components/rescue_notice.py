@@ -8,8 +8,9 @@ from node.web.open_rescue import RESCUE_MS, find_past_rescue
 from node.web.rescue_exchange import list_lapsing
 from node.web.visits import Visit
 from protocol.council.voting.ballot import Ballot
+from protocol.time_units import DAY_MS
 
-_NOTICE_MS: Final = RESCUE_MS + 14 * 86_400_000
+_NOTICE_MS: Final = RESCUE_MS + 14 * DAY_MS
 """For how long after the beginning of a rescue the notice is shown."""
 
 

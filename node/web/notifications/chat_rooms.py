@@ -12,15 +12,15 @@ from msgspec import structs
 from node.errors import Refused
 from node.web.json_file import JsonFile
 from node.web.notifications.chat_services import ChatAddress
+from protocol.time_units import DAY_SECONDS
 
 FILE_NAME: Final = "chat.json"
 """The file with the rooms, in the folder with the web server's data."""
-_DAY: Final = 86_400
 _MAX_ATTEMPTS: Final = 20
 """How many times a day the members of a council can try to connect a chat. Each attempt sends requests elsewhere."""
 _FIRST_PAUSE: Final = 1800
 """The time after a failure in which nothing is posted, in seconds. It doubles with each further failure, up to a day."""
-_WEEK: Final = 7 * _DAY
+_WEEK: Final = 7 * DAY_SECONDS
 
 
 class ChatRoom(msgspec.Struct, frozen=True):
@@ -91,7 +91,7 @@ class ChatRooms:
     def record_attempt(self, council: bytes, now: float) -> None:
         """Record an attempt to connect a chat. Raise `Refused` if there were too many today."""
         self._attempts[council] = recent = [
-            attempted_at for attempted_at in self._attempts[council] if abs(now - attempted_at) < _DAY
+            attempted_at for attempted_at in self._attempts[council] if abs(now - attempted_at) < DAY_SECONDS
         ]
         if len(recent) >= _MAX_ATTEMPTS:
             raise Refused("chat-often", "You have tried to connect a chat too often today. Try again tomorrow.")
@@ -129,7 +129,7 @@ class ChatRooms:
             an hour and at most a day.
         is_lasting: whether the failure will not go away by itself.
         """
-        delay = pause or min(max(2 * room.pause, _FIRST_PAUSE), _DAY)
+        delay = pause or min(max(2 * room.pause, _FIRST_PAUSE), DAY_SECONDS)
         self.update(
             council,
             room,

@@ -21,12 +21,13 @@ import msgspec
 from node.errors import Refused
 from node.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse, parse_origin
 from node.web.notifications.feeds import plain_line
+from protocol.time_units import DAY_SECONDS
 
 Service = Literal["matrix", "telegram", "webhook"]
 _SLACK_ORIGIN: Final = "https://hooks.slack.com"
 MATRIX_API: Final = "/_matrix/client/v3"
 _MAX_TITLE: Final = 150
-_MAX_PAUSE: Final = 86_400
+_MAX_PAUSE: Final = DAY_SECONDS
 _TEMPORARY_STATUSES: Final = (408, 425, 429)
 """The HTTP statuses below 500 after which the same request may succeed later."""
 _WEBHOOK_PATH: Final = re.compile(r"[\x21-\x7e]{2,1000}")

@@ -27,9 +27,9 @@ from node.support.host_names import encode_host
 from node.support.tls import create_verifying_context
 from node.web.json_file import JsonFile
 from node.web.notifications.alert_state import AlertProgress, AlertSettings
+from protocol.time_units import DAY_SECONDS
 
 log: Final = logging.getLogger("folkmoot.hall")
-_DAY: Final = 86_400
 _MAX_ADDRESSES_A_DAY: Final = 3
 """The maximum number of addresses that a member can try in a day. Each of them gets an email."""
 _MAX_WRONG_DIGITS: Final = 5
@@ -101,7 +101,9 @@ class Mailboxes:
         if len(address) > 254 or not _ADDRESS.fullmatch(address):
             raise Refused("mail-address", "That is not an email address.")
         previous, now = self.find_mailbox(member), self._now()
-        attempts = tuple(asked_at for asked_at in (previous.asked if previous else ()) if abs(now - asked_at) < _DAY)
+        attempts = tuple(
+            asked_at for asked_at in (previous.asked if previous else ()) if abs(now - asked_at) < DAY_SECONDS
+        )
         if len(attempts) >= _MAX_ADDRESSES_A_DAY:
             raise Refused("mail-often", "Three addresses were tried today. Try again tomorrow.")
         box = Mailbox(
@@ -143,7 +145,7 @@ class Mailboxes:
             (entry for entry in mailboxes if secrets.compare_digest(entry[1].secret.encode(), secret.encode())), None
         )
 
-    def list_due(self, pause: float = _DAY) -> list[tuple[bytes, Mailbox]]:
+    def list_due(self, pause: float = DAY_SECONDS) -> list[tuple[bytes, Mailbox]]:
         """List the members who can be sent an email now, as (membership id, mailbox).
 
         Their address is verified, and not disabled or paused after failed deliveries.
@@ -178,7 +180,7 @@ class Mailboxes:
         dead: whether the mailbox does not exist. After three such refusals, no more emails are sent.
         """
         if (box := self.find_mailbox(member)) is not None and box.address == address:
-            pause = _DAY if for_good else _RETRY_SECONDS
+            pause = DAY_SECONDS if for_good else _RETRY_SECONDS
             self._store.put(member.hex(), structs.replace(box, tried=self._now(), pause=pause, dead=box.dead + dead))
 
     def record_sent(self, member: bytes, address: str, keys: tuple[str, ...]) -> None:
@@ -256,7 +258,7 @@ class MailServer:
                 is_unknown = isinstance(error, smtplib.SMTPRecipientsRefused) and not reason.startswith(b"5.7.")
                 raise UndeliveredMail(code >= 500, code >= 500 and is_unknown) from error
             except (OSError, smtplib.SMTPException) as error:
-                self._pause_seconds = min(max(_PAUSE_SECONDS, 2 * self._pause_seconds), _DAY)
+                self._pause_seconds = min(max(_PAUSE_SECONDS, 2 * self._pause_seconds), DAY_SECONDS)
                 self._paused_until = self._steady() + self._pause_seconds
                 self.error = _describe_smtp_error(error)
                 log.warning(

@@ -17,6 +17,7 @@ from msgspec import structs
 from node.errors import Refused
 from node.web.json_file import JsonFile
 from node.web.notifications.alert_state import AlertProgress, AlertSettings
+from protocol.time_units import DAY_SECONDS
 
 FILE_NAME: Final = "bells.json"
 
@@ -34,7 +35,6 @@ _PUSH_SERVICE_URL: Final = re.compile(
 The web server connects to no others; otherwise members could make it send requests to any computer near it.
 """
 _SECRET_BYTES: Final = 16
-_DAY: Final = 86_400
 _MIN_INTERVAL_SECONDS: Final = 900
 """The shortest time between two messages about pending items, and after a failure, in seconds."""
 
@@ -130,7 +130,7 @@ class PushSubscriptions:
         """
         pauses = [(subscription.tried, max(_MIN_INTERVAL_SECONDS, subscription.pause))]
         if today is not None:
-            pauses.append((subscription.sent, _MIN_INTERVAL_SECONDS if today else _DAY))
+            pauses.append((subscription.sent, _MIN_INTERVAL_SECONDS if today else DAY_SECONDS))
         # Use absolute differences, since a message may have been sent while the clock was years ahead.
         return max((last + pause for last, pause in pauses if abs(self._now() - last) < pause), default=0.0)
 

@@ -1,15 +1,12 @@
 """Remind members of changes that need most of the roll to sign: after three days, after ten, and then monthly."""
 
-from typing import Final
-
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.members.margin import list_quiet_members
 from node.views.schemas.pending import TurnAnswer
 from protocol.council.epoch.door import changes_who_decides
 from protocol.council.operations.kinds import Remove
 from protocol.ids import parse_operation_id
-
-_DAY_MS: Final = 86_400_000
+from protocol.time_units import DAY_MS
 
 
 def format_reminder(service: CouncilSource, item: TurnAnswer) -> str:
@@ -17,7 +14,7 @@ def format_reminder(service: CouncilSource, item: TurnAnswer) -> str:
 
     It is empty before the first one, for other kinds of items, and for the removal of someone who takes part.
     """
-    days = (service.clock() - item.time) // _DAY_MS
+    days = (service.clock() - item.time) // DAY_MS
     if item.kind not in ("join", "motion") or days < 3:
         return ""
     if item.kind == "motion":

@@ -30,6 +30,7 @@ from node.web.components.motions.decision_rows import DecisionRow, add_changes, 
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 
 _FIRST_ROWS: Final = 8
 """The number of decisions on the first page, where a phone shows tasks and roles below them."""
@@ -37,7 +38,7 @@ _PAGE_ROWS: Final = 50
 _MAX_RULES: Final = 7
 _MAX_TASKS: Final = 5
 _MAX_EXCERPTS: Final = 3
-_FIRST_SPAN_MS: Final = 30 * 86_400_000
+_FIRST_SPAN_MS: Final = 30 * DAY_MS
 """How far back a list first looks for answered questions, in ms."""
 
 

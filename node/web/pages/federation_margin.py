@@ -26,6 +26,7 @@ from protocol.council.council import Council
 from protocol.council.operations.kinds import CharterChange, Remove
 from protocol.council.operations.seats import Suspend
 from protocol.ids import Membership, format_operation_id, parse_operation_id
+from protocol.time_units import DAY_SECONDS
 
 
 class _Seat(NamedTuple):
@@ -97,8 +98,8 @@ def _list_answer_times(visit: Visit, margin: FederationMargin | None) -> Iterato
     """Yield the other numbers of days for endorsements that the reader can propose."""
     charter, data = visit.council.charter, visit.council.charter.data()
     for days in ANSWER_DAYS:
-        if charter.endorsement is not None and charter.endorsement.notice != days * 86_400:
-            changed = {**data, "endorsement": {**data["endorsement"], "notice": days * 86_400}}
+        if charter.endorsement is not None and charter.endorsement.notice != days * DAY_SECONDS:
+            changed = {**data, "endorsement": {**data["endorsement"], "notice": days * DAY_SECONDS}}
             if proposal := plan_seat_proposal(visit, margin, CharterChange(changed, charter.digest())):
                 yield days, proposal
 

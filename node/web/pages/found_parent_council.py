@@ -25,6 +25,7 @@ from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_charter, parse_charter
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ENVELOPE, decode_envelope
+from protocol.time_units import DAY_SECONDS
 
 ENDORSEMENT_THRESHOLD: Final = ["at_least", 2, 3]
 """The share of the communes that has to approve a decision of a parent council that is founded on the pages."""
@@ -74,7 +75,7 @@ def draft_founding(visit: VisitDependency, data: JSONBody[NewParentCouncil]) -> 
         " ".join(data.purpose.split()),
         rules=[NEWEST_RULES],
         durations={"notice": FEDERATION_NOTICE},
-        endorsement={"threshold": ENDORSEMENT_THRESHOLD, "notice": data.days * 86_400},
+        endorsement={"threshold": ENDORSEMENT_THRESHOLD, "notice": data.days * DAY_SECONDS},
     )
     return build_founding_draft(visit.hall.local, charter)
 

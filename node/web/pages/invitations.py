@@ -18,9 +18,9 @@ from node.web.components.qr_codes import render_qr_code
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_SECONDS
 
 _MAX_SHOWN: Final = 10
-_DAY: Final = 86_400
 
 
 class _PrintedInvitation(NamedTuple):
@@ -154,7 +154,7 @@ def _build_sheet(visit: Visit, digits: str, code: InvitationCode) -> _PrintedInv
         digits,
         None if author is None else author.own_name or author.name,
         visit.names.person(code.membership).name if code.membership else None,
-        round((code.until - _DAY) * 1000),  # valid until the evening of that day
+        round((code.until - DAY_SECONDS) * 1000),  # valid until the evening of that day
         render_qr_code(address, "q"),
         1 if invitation is None else invitation.uses,
         address,

@@ -41,6 +41,7 @@ from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.codec import encode
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id, parse_operation_id
+from protocol.time_units import DAY_MS
 
 
 class _PaperBallot(NamedTuple):
@@ -82,7 +83,7 @@ class _PaperAssent(NamedTuple):
     consequences: Sequence[str] = ()
 
 
-_RECENT_MS: Final = 30 * 86_400_000
+_RECENT_MS: Final = 30 * DAY_MS
 """The age in ms up to which a proposal that few members support is printed for someone who has not answered it."""
 _MAX_QUESTIONS: Final = 20
 """The highest number of questions, apart from votes and motions, that are printed for someone at a time."""

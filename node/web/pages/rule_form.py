@@ -16,6 +16,7 @@ from node.web.components.motions.rule_proposal import render_rule_form
 from node.web.components.motions.rule_rows import find_change_page, list_rules
 from node.web.visits import Visit, VisitDependency
 from protocol.council.charter import NEWEST_RULES, VERSIONS, parse_charter
+from protocol.time_units import DAY_SECONDS
 
 _REMARKS: Final = {
     "thresholds.adoption": gettext_noop("In a vote, a majority of those who take part can be enough."),
@@ -30,7 +31,6 @@ _SHARE_PARAMETERS: Final = {
 }
 LINKED_CHANGES: Final = {*_SHARE_PARAMETERS, "supporters", "discussion", "notice", "visibility", "smallest", "voters"}
 """The query parameters with which a link to `/rules` names a ready-made change."""
-_DAY: Final = 86_400
 
 
 @get("/c/{council:str}/rules/change", sync_to_thread=False)
@@ -79,9 +79,10 @@ def _read_linked_change(visit: Visit) -> dict[str, Any]:
         elif key == "supporters":
             data["ballots"][key] = read_number(text, language)
         elif (
-            key in ("discussion", "notice") and (days := read_number(text, language)) != data["durations"][key] // _DAY
+            key in ("discussion", "notice")
+            and (days := read_number(text, language)) != data["durations"][key] // DAY_SECONDS
         ):
-            data["durations"][key] = days * _DAY
+            data["durations"][key] = days * DAY_SECONDS
         elif key == "visibility":
             data[key] = text
         elif key == "smallest":

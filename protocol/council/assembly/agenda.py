@@ -10,6 +10,7 @@ from ...ids import Membership
 from ...log.operation import ContentRef
 from ...tellers.ballot_question import BallotQuestion
 from ...text import is_blank, quote
+from ...time_units import DAY_MS
 from ..epoch.state import ProposedEffect
 from ..operations.assemblies import CallAssembly, ConveneAssembly, OpenItem
 from ..operations.kinds import Adopt, Elect
@@ -40,7 +41,6 @@ CHOICE_RULES: Final = frozenset(
 """The counting rules by which an item can let members choose among options."""
 TOO_MANY_SEATS: Final = Refusal("item-seats", "the vote would fill more seats than are free.")
 _MAX_TITLE_BYTES: Final = 1000
-_DAY: Final = 86_400_000
 _FORBIDDEN_TERMS: Final = Refusal("item-terms", "the vote on an item cannot set who is asked or how votes are weighed.")
 
 
@@ -188,7 +188,7 @@ def check_item_terms(
     if item.seats and body.question.seats > item.seats:
         return TOO_MANY_SEATS
     delay = 0 if body.again is None or rules.second is None else rules.second.after
-    if not 0 <= body.deadline - (begins + 1000 * (rules.vote + delay)) <= _DAY:
+    if not 0 <= body.deadline - (begins + 1000 * (rules.vote + delay)) <= DAY_MS:
         return Refusal("item-deadline", "the vote does not end at the assembly, or ends before people could take part.")
     return None
 

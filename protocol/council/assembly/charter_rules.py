@@ -6,6 +6,7 @@ import msgspec
 
 from ...errors import Malformed
 from ...text import is_blank, quote
+from ...time_units import DAY_SECONDS
 from ..charter_thresholds import Threshold
 
 __all__ = ["AssemblyRules", "Counted", "Majority", "MajoritySettings", "SecondCall", "check_assembly_rules"]
@@ -58,7 +59,7 @@ class AssemblyRules(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omi
     """
 
     notice: Annotated[int, msgspec.Meta(ge=0, le=31_536_000)]
-    vote: Annotated[int, msgspec.Meta(ge=60, le=86_400)]
+    vote: Annotated[int, msgspec.Meta(ge=60, le=DAY_SECONDS)]
     quorum: Threshold
     majorities: Annotated[list[Majority], msgspec.Meta(min_length=1, max_length=12)]
     proxies: Annotated[int, msgspec.Meta(ge=0, le=20)]

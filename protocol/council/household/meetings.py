@@ -10,6 +10,7 @@ from typing import Final
 
 from ...errors import Refusal
 from ...ids import Digest, Membership, digest
+from ...time_units import DAY_MS
 from ..discussion.threads import Threads
 from ..operations.meetings import MEETING_BODIES, Attest, Call, Hold, Note, Point, Reply
 
@@ -17,7 +18,7 @@ __all__ = ["Meeting", "MeetingBody", "MeetingOperation", "Meetings", "compute_mi
 
 MeetingBody = Call | Reply | Point | Note | Hold | Attest
 
-_MAX_DURATION_MS: Final = 86_400_000
+_MAX_DURATION_MS: Final = DAY_MS
 """The longest time from the beginning of a meeting to its end, ms.
 
 Its beginning can also differ by this much from a time for which it was called.

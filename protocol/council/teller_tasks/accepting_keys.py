@@ -4,12 +4,13 @@ from math import comb
 from typing import Final
 
 from ...tellers.secret_votes import MAX_QUORUMS
+from ...time_units import DAY_MS
 from ..core import CoreCouncil
 from ..voting.ballot import Ballot
 
 __all__ = ["KEY_SHARING_PERIOD", "can_share_key", "is_teller_left_out"]
 
-KEY_SHARING_PERIOD: Final = 7 * 86_400_000
+KEY_SHARING_PERIOD: Final = 7 * DAY_MS
 """How far apart the deadlines of ballots with the same key may be, ms. The key is kept until the last one is over."""
 
 

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from typing import Final
 
 from ...ids import Membership
+from ...time_units import DAY_MS
 from ..core import CoreCouncil
 from ..membership.offices import can_fill_by_lot, is_same_office
 from ..operations.ballot_effects import read_effect
@@ -13,7 +14,7 @@ from ..voting.ballot import Ballot
 
 __all__ = ["find_lot_fault"]
 
-_LOT_PERIOD: Final = 30 * 86_400_000
+_LOT_PERIOD: Final = 30 * DAY_MS
 """The period for which a member's lots are limited, ms. A lot that ends even later does not hold up another."""
 
 

@@ -7,11 +7,12 @@ which a computer is on.
 from typing import Final
 
 from ...tellers.agreement_steps import AgreementProgress
+from ...time_units import DAY_MS
 from .base import TellerEnvironment
 
 __all__ = ["wait_for_slow_proposal"]
 
-_PATIENCE: Final = 4 * 86_400_000
+_PATIENCE: Final = 4 * DAY_MS
 _CONTACT_POLL_INTERVAL: Final = 600_000
 
 

@@ -8,6 +8,7 @@ from node.client import Client
 from node.client.federation_margins import fetch_federation_margins
 from node.formats.parsing.answer_days import suggest_answer_days
 from node.views.schemas import CouncilLine
+from protocol.time_units import DAY_SECONDS
 
 
 def ask_answer_time(client: Client) -> int | None:
@@ -24,4 +25,4 @@ def ask_answer_time(client: Client) -> int | None:
         ]
     )
     days: int = ask("Days for the communes to answer", suggested, type=click.IntRange(1, 365))
-    return days * 86_400
+    return days * DAY_SECONDS

@@ -8,6 +8,7 @@ from node.cli.terminal.selection import pick_council
 from node.client import Client
 from node.views.schemas import CouncilLine
 from node.views.schemas.mandates import DelegateAssentAnswer
+from protocol.time_units import DAY_MS
 
 _OUTCOMES: Final = {
     "delegates": "It is still with the delegates.",
@@ -28,7 +29,7 @@ def list_delegate_assents(client: Client, council: str | None, everything: bool)
     everything: whether to include closed questions in which nothing has happened for a month.
     """
     lines = client.get("/v1/councils", list[CouncilLine]) if council is None else [pick_council(client, council)]
-    oldest = now_ms() - 31 * 86_400_000
+    oldest = now_ms() - 31 * DAY_MS
     return [
         one
         for line in lines

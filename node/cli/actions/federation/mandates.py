@@ -38,6 +38,7 @@ from node.support.name_matching import find_by_name
 from node.views.schemas import CouncilLine, MemberAnswer, MotionAnswer
 from node.views.schemas.ballots import BallotLine
 from node.views.schemas.mandates import DelegateAnswer, MandateAnswer, StandAnswer
+from protocol.time_units import DAY_MS
 
 
 def find_own_council(
@@ -219,7 +220,7 @@ def list_delegate_votes(client: Client, council: str | None, everything: bool) -
     votes = [vote for line in lines for vote in client.get(f"/v1/councils/{line.council}/stands", list[StandAnswer])]
     # Several member councils may lead to the same ballot; list it once.
     unique = {(vote.council, vote.ballot.ballot): vote for vote in votes}
-    oldest = now_ms() - 31 * 86_400_000
+    oldest = now_ms() - 31 * DAY_MS
     return [vote for vote in unique.values() if everything or vote.ballot.deadline > oldest]
 
 

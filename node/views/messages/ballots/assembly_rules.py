@@ -7,6 +7,7 @@ from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.status import SHARES_NOTE
 from protocol.council.assembly.charter_rules import AssemblyRules, MajoritySettings
 from protocol.council.council import Council
+from protocol.time_units import DAY_SECONDS
 
 _MORE_THAN_HALF: Final = {
     "decided": gettext_noop("more than half of the votes"),
@@ -31,7 +32,6 @@ _ALL: Final = {
 """What a majority refers to -> the phrase for it."""
 _MINUTE: Final = 60  # s
 _HOUR: Final = 60 * _MINUTE
-_DAY: Final = 24 * _HOUR
 
 
 def describe_majority(settings: MajoritySettings, language: Language) -> str:
@@ -56,8 +56,8 @@ def _describe_threshold(settings: MajoritySettings, language: Language) -> str:
 
 def format_span(seconds: int, language: Language) -> str:
     """Format a length of time as whole days, hours or minutes, rounded up: `14 days`."""
-    if seconds >= _DAY and not seconds % _DAY:
-        days = seconds // _DAY
+    if seconds >= DAY_SECONDS and not seconds % DAY_SECONDS:
+        days = seconds // DAY_SECONDS
         return language.ngettext("%(days)s day", "%(days)s days", days, days=days)
     if seconds >= _HOUR and not seconds % _HOUR:
         hours = seconds // _HOUR

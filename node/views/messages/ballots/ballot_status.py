@@ -18,9 +18,10 @@ from node.views.schemas.ballots import BallotAnswer, BallotLine, ResultLine, Vot
 from node.views.schemas.fates import LastAnswer
 from node.views.schemas.votes import CastAnswer
 from protocol.council import lapse_reasons
+from protocol.time_units import DAY_MS
 
 _HOUR: Final = 3_600_000
-_WEEK: Final = 7 * 24 * _HOUR
+_WEEK: Final = 7 * DAY_MS
 _RESULT_DELAY_MS: Final = 300_000
 """The time after the end of a ballot during which its result is still expected at any moment, in ms."""
 _APPROVED_ELSEWHERE: Final = gettext_noop(

@@ -14,8 +14,9 @@ from node.views.messages.motions.effect_sentences import TABLE, EffectWording, w
 from node.views.messages.phrases import TASKS, format_epoch_code
 from protocol.council.charter import Charter, UnknownRules, parse_charter
 from protocol.errors import Malformed
+from protocol.time_units import DAY_MS
 
-_ENDLESS: Final = 36_500 * 86_400_000  # ms
+_ENDLESS: Final = 36_500 * DAY_MS
 _DOUBLE_QUOTES: Final = re.compile('["“”„«»]')
 _ISOLATES: Final = re.compile("[\u2068\u2069]")
 _ODD_NAME: Final = re.compile('[,،;:\x00-\x1f\x7f-\x9f"“”„«»⟨\u2028-\u202e\u2066\u2067]')

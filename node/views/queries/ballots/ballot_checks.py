@@ -20,12 +20,13 @@ from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.ballot_terms import SECRET_SEATS
 from protocol.errors import Refusal
 from protocol.ids import Membership
+from protocol.time_units import DAY_SECONDS
 
 SIGNING_SECONDS: Final = 300
 """Added to the shortest time to vote, to allow for slow connections and differences between clocks."""
 _ARRIVAL_SECONDS: Final = 5
 """The least time that an opening is given to reach the tellers."""
-_MAX_SECONDS: Final = 366 * 86_400
+_MAX_SECONDS: Final = 366 * DAY_SECONDS
 """The longest time beyond the notice period. It is limited, because a ballot cannot be ended before its deadline."""
 _UNSIGNED: Final = bytes(32)
 """Stands for the id and the key of an operation that does not exist yet."""

@@ -18,8 +18,9 @@ from protocol.council.operations.kinds import Elect, Office
 from protocol.council.operations.seats import ElectDelegates, Instruct, Mandated, Recall
 from protocol.council.voting.ballot import Ballot
 from protocol.light_client.mandate import Delegate
+from protocol.time_units import DAY_MS
 
-_RECENT_MS: Final = 300 * 86_400_000
+_RECENT_MS: Final = 300 * DAY_MS
 """How long an election counts as undoing a decision. Offices have no term, and a yearly election needs no warning."""
 
 

@@ -7,8 +7,9 @@ from node.views.queries.ballots.ballot_results import find_epoch_effect
 from node.views.queries.cache import cached_by_epochs
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
+from protocol.time_units import DAY_MS
 
-_ALARM_MS = 30 * 86_400_000
+_ALARM_MS = 30 * DAY_MS
 
 
 @cached_by_epochs

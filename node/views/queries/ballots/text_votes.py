@@ -20,8 +20,9 @@ from node.views.queries.discussion.text_changes import list_assents, locate_vers
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
+from protocol.time_units import DAY_MS
 
-MAX_VOTE_WAIT_MS: Final = 31 * 86_400_000
+MAX_VOTE_WAIT_MS: Final = 31 * DAY_MS
 """How long before its end a vote on a text takes the place of agreeing. One member could otherwise shelve it for years."""
 _VOTING: Final = gettext_noop("We are voting on this text. If enough of us agree here, that vote no longer counts.")
 _VOTED_DOWN: Final = gettext_noop(

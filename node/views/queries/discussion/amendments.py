@@ -23,10 +23,11 @@ from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.lapse_reasons import OTHER_VERSION_ADOPTED
 from protocol.council.operations.kinds import Adopt
 from protocol.ids import Membership
+from protocol.time_units import DAY_MS
 
 _MAX_CARRIED: Final = 12
 """The most amendments that survive one decision, since any member can write any number of them."""
-_OVERLAP_NOTICE_MS: Final = 30 * 86_400_000
+_OVERLAP_NOTICE_MS: Final = 30 * DAY_MS
 """How long further decisions do not end an overlapping amendment, so that its supporters learn of it."""
 _T = TypeVar("_T")
 

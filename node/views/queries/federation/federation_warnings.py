@@ -16,6 +16,7 @@ from node.views.schemas.federation_margin import FederationMarginAnswer, Federat
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 from protocol.tellers.teller_profiles import TELLER_PROFILES
+from protocol.time_units import DAY_SECONDS
 
 
 def list_federations(service: CouncilSource, council: Council) -> Iterator[tuple[Council, FederationMargin]]:
@@ -144,7 +145,7 @@ def list_risks(local: NodeContext, names: PeopleNames, margin: FederationMargin)
         if len(nodes) > TELLER_PROFILES[state.profile].f:
             yield describe_doubled_tellers(language, names.council(state.seats[seat].council))
     days = suggest_answer_days(count_tiers(local.service, councils[state.council]))
-    if days > ANSWER_DAYS[0] and rule is not None and rule.notice < days * 86_400:
+    if days > ANSWER_DAYS[0] and rule is not None and rule.notice < days * DAY_SECONDS:
         message = language.gettext("%(name)s leaves little time for answers.", name=name)
         advice = language.gettext("Allow %(number)s days, since questions pass through other federations.", number=days)
         yield FederationWarning(kind="time", message=message, advice=advice)

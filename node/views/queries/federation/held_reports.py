@@ -18,8 +18,9 @@ from node.views.queries.federation.result_reports import (
     decode_report,
 )
 from protocol.council.council import Council
+from protocol.time_units import DAY_MS
 
-_REFRESH_MS: Final = 86_400_000
+_REFRESH_MS: Final = DAY_MS
 """How often an unchanged report is fetched again, which shows that its teller still stands by it."""
 _OUTDATED_MS: Final = 3 * _REFRESH_MS
 """How much older than another teller's a report may be. A teller that is off must not outvote those that are on."""

@@ -1,7 +1,7 @@
 """Plan a delegate's first or further term, and find ballots that would renew or end a mandate."""
 
 from collections.abc import Sequence
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from node.engine.councils.notice_margin import get_notice_margin
 from node.engine.councils.representation import limit_mandate_end, list_dependent_mandates
@@ -26,8 +26,7 @@ from protocol.council.operations.seats import Mandated, Part, Recall
 from protocol.council.voting.ballot_terms import get_notice_period, get_petition_threshold
 from protocol.ids import format_did_key, format_operation_id
 from protocol.light_client.mandate import Delegate
-
-_DAY_MS: Final = 86_400_000
+from protocol.time_units import DAY_MS, DAY_SECONDS
 
 
 class BallotOffer(NamedTuple):
@@ -49,7 +48,7 @@ def plan_term(council: Council, people: Sequence[bytes], now: int) -> Term:
     limits = council.charter.mandates
     length = 1000 * (DEFAULT_TERM_SECONDS if limits is None else limits.term)
     # Members who propose the same on the same day are only counted together if the times are equal too.
-    since = now - now % _DAY_MS if length >= 7 * _DAY_MS else now
+    since = now - now % DAY_MS if length >= 7 * DAY_MS else now
     return Term(since, limit_mandate_end(council, people, since + length))
 
 
@@ -90,7 +89,7 @@ def find_mandate_ballot(service: CouncilSource, council: Council, effect: Mandat
         else:
             is_same = other == effect
         # Otherwise a delegate could put off her recall with a ballot that ends in a year.
-        is_soon = standing.end <= service.clock() + 1000 * get_voting_time(council, effect) + _DAY_MS
+        is_soon = standing.end <= service.clock() + 1000 * get_voting_time(council, effect) + DAY_MS
         is_plain = ballot.body.question == plain and ballot.body.committee is None
         if is_same and is_soon and is_plain:
             return ballot.id
@@ -188,4 +187,4 @@ def list_recall_warnings(service: CouncilSource, council: Council, recall: Recal
 
 def get_voting_time(council: Council, effect: Mandated | Recall) -> int:
     """Return how long members vote on a renewal or a recall, in seconds: five days, or more for a long notice."""
-    return max(5 * 86_400, get_notice_period(effect, council.charter) + get_notice_margin(council.charter))
+    return max(5 * DAY_SECONDS, get_notice_period(effect, council.charter) + get_notice_margin(council.charter))

@@ -16,8 +16,9 @@ from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.federation.term_limits import TermHistory
 from protocol.ids import Membership, format_did_key, format_operation_id
 from protocol.light_client.mandate import Delegate, Mandate
+from protocol.time_units import DAY_MS
 
-MANDATE_WARNING_MS: Final = 14 * 86_400_000
+MANDATE_WARNING_MS: Final = 14 * DAY_MS
 """The time before the end of a delegate's term at which members are reminded of it, in ms.
 
 No one can vote for the council in a ballot that ends after it.

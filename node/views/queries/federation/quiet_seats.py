@@ -13,9 +13,10 @@ from node.views.queries.members.margin import QUIET_MS, find_last_signature
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
+from protocol.time_units import DAY_MS
 
 _MISSED_QUESTIONS: Final = 3
-_IGNORED_MS: Final = 30 * 86_400_000
+_IGNORED_MS: Final = 30 * DAY_MS
 
 
 class _Answers(NamedTuple):

@@ -4,8 +4,9 @@ from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
+from protocol.time_units import DAY_MS
 
-TIER_VOTE_MS: Final = 7 * 86_400_000
+TIER_VOTE_MS: Final = 7 * DAY_MS
 """The time that a vote needs above the second tier: a middle tier's own vote takes four and a half days of it."""
 
 

@@ -23,10 +23,11 @@ from protocol.council.epoch.signatures import count_needed_signers
 from protocol.council.membership.roll import Member
 from protocol.council.operations.kinds import Remove
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 
-QUIET_MS: Final = 183 * 86_400_000
-_YEAR_MS: Final = 365 * 86_400_000
-_CLOCK_SLACK_MS: Final = 86_400_000
+QUIET_MS: Final = 183 * DAY_MS
+_YEAR_MS: Final = 365 * DAY_MS
+_CLOCK_SLACK_MS: Final = DAY_MS
 """A signature that is dated further ahead is ignored for now. Otherwise its author would never seem quiet, and could
 seem to have come back after every motion to remove her.
 """

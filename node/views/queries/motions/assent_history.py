@@ -10,8 +10,9 @@ from node.views.queries.motions.twins import group_twins
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Admit, Effect, Move
 from protocol.council.operations.seats import Instruct
+from protocol.time_units import DAY_MS
 
-LONGEST_NOTICE_MS: Final = 90 * 86_400_000
+LONGEST_NOTICE_MS: Final = 90 * DAY_MS
 """For how long after a decision a member's inbox can say that it did not use her last answer."""
 
 

@@ -19,8 +19,9 @@ from protocol.errors import Malformed
 from protocol.ids import Membership
 from protocol.light_client.epoch_record import read_record
 from protocol.log.operation import MAX_DEPS
+from protocol.time_units import DAY_MS
 
-OFFER_LIFETIME_MS: Final = 14 * 86_400_000
+OFFER_LIFETIME_MS: Final = 14 * DAY_MS
 """How long an overtaken offer, and each signature for it, counts."""
 
 

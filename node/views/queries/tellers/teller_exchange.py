@@ -33,9 +33,10 @@ from protocol.council.epoch.state import list_carriers
 from protocol.council.operations.kinds import TellerKeys, TellersChange
 from protocol.ids import Membership
 from protocol.tellers.teller_profiles import TELLER_PROFILES
+from protocol.time_units import DAY_MS
 
 Reason = Literal["departed", "founder", "replaced", "silent", "doubled"]
-_WEEK_MS: Final = 7 * 86_400_000
+_WEEK_MS: Final = 7 * DAY_MS
 _SMALLER_PROFILES: Final = ("7", "4", "3-absence")
 """The profiles to fall back on, the largest first. A sole teller is never advised in place of several."""
 _REASONS: Final = {

@@ -10,8 +10,9 @@ from node.engine.p2p.peer_contacts import CHECK_SECONDS
 from node.views.messages.discussion.attachments import signed_at
 from node.views.queries.group_moves import has_lost_its_server
 from protocol.council.council import Council
+from protocol.time_units import DAY_MS
 
-SILENCE_MS: Final = 86_400_000
+SILENCE_MS: Final = DAY_MS
 """The time in ms after which an offline teller can be replaced. A computer that is only off at night is not replaced.
 """
 _PATIENCE_SECONDS: Final = 10.0

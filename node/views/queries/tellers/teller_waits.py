@@ -19,10 +19,10 @@ from protocol.council.teller_tasks.accepting_endorsements import compute_duplica
 from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 
 _PATIENCE_MS: Final = 600_000
 """How long working tellers may take to accept a ballot, or to put a decision into effect."""
-_DAY_MS: Final = 86_400_000
 _OPENING: Final = gettext_noop("A new vote is waiting for: %(computers)s.")
 _EXTENDED: Final = gettext_noop("A vote was extended. Off or cut off at its deadline: %(computers)s.")
 _RESULT: Final = gettext_noop("The result of a vote is waiting for: %(computers)s.")
@@ -106,7 +106,7 @@ def _find_ballot_delay(
     standing, age = find_standing(local.service, council, ballot), now - council.time_of(ballot.id)
     phase, is_running = standing.phase, now < standing.end and not has_stopped(ballot)
     if phase == "waiting" and (is_cut_off or age >= _PATIENCE_MS):
-        text, is_overdue = _OPENING, age >= _DAY_MS
+        text, is_overdue = _OPENING, age >= DAY_MS
         done = {teller for teller, _ in ballot.accepts.values()} | ballot.declines.keys()
         if not done and len(council.box.running) > MAX_MEMBER_BALLOTS:
             return None  # Working tellers leave ballots beyond their opener's quota unanswered.
@@ -123,7 +123,7 @@ def _find_ballot_delay(
     elif phase == "counting" and not is_running and (is_cut_off or is_count_delayed(ballot, now)):
         if now < compute_duplicate_wait(council, ballot):
             return None
-        text, is_overdue = _RESULT, now >= ballot.body.deadline + _DAY_MS
+        text, is_overdue = _RESULT, now >= ballot.body.deadline + DAY_MS
         done = {close.teller for close in attempt.closes.values()}
     elif phase == "open" and is_cut_off and any(not ballot.seen.get(id) for id in ballot.casts):
         text, is_overdue, done = _RECEIPTS, False, set()

@@ -12,6 +12,7 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange
 from protocol.council.voting.ballot_terms import get_notice_period
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_SECONDS
 
 _EXTRA_DAYS: Final = 2
 """Added to the notice, which only begins when the tellers get the ballot."""
@@ -47,5 +48,5 @@ def plan_seat_proposal(visit: Visit, margin: FederationMargin | None, effect: Se
             return SeatProposal("open", page=f"b/{format_operation_id(ballot.id)}")
     if way == "motion" and (motions := build_motion_plan(council, effect, visit.me, visit.service.clock()).motions):
         return SeatProposal("open", page=f"m/{motions[0]}")
-    days = get_notice_period(effect, council.charter) // 86_400 + _EXTRA_DAYS
+    days = get_notice_period(effect, council.charter) // DAY_SECONDS + _EXTRA_DAYS
     return SeatProposal(way, encode(effect.data()).hex(), days)

@@ -11,8 +11,9 @@ from node.support.name_matching import normalized_name
 from node.views.queries.members.invitations import SentInvitation
 from node.web.visits import Visit
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 
-_YEAR_MS: Final = 365 * 86_400_000
+_YEAR_MS: Final = 365 * DAY_MS
 
 
 class InvitedPerson(msgspec.Struct, frozen=True):

@@ -4,9 +4,9 @@ from typing import Final
 
 from node.web.auth.invitation_codes import InvitationCode
 from node.web.visits import Visit
+from protocol.time_units import DAY_SECONDS
 
-_DAY: Final = 86_400
-_CHAT_INVITATION_SECONDS: Final = 1.5 * _DAY
+_CHAT_INVITATION_SECONDS: Final = 1.5 * DAY_SECONDS
 """The longest remaining validity, in seconds, of an invitation that may be sent in a chat.
 
 In a chat, an invitation can be copied, forwarded or found much later.

@@ -15,11 +15,11 @@ from node.web.visits import Visit
 from protocol.council.charter import MAJORITY_MATTERS, Charter, Threshold, parse_charter
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_SECONDS
 
-_DAY: Final = 86_400
 _UNITS: Final = {
     "time": {
-        _DAY: gettext_noop("days"),
+        DAY_SECONDS: gettext_noop("days"),
         3600: gettext_noop("hours"),
         60: gettext_noop("minutes"),
         1: gettext_noop("seconds"),
@@ -209,4 +209,4 @@ class RuleForm:
             )
         if amount == start:
             return int(self._start)
-        return compute_notice_seconds(amount // _DAY) if kind == "notice" and unit == _DAY else amount
+        return compute_notice_seconds(amount // DAY_SECONDS) if kind == "notice" and unit == DAY_SECONDS else amount
