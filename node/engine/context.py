@@ -462,7 +462,7 @@ class NodeContext:
     gate_client: GatewayClientInterface | None = None
     gate: GatewayInterface | None = None
     restart: Callable[[], None] = lambda: None
-    """Restarts the node after its data folder was replaced, for example with a backup (`node.engine.home.replace_home`)."""
+    """Restarts the node after its data folder was replaced, such as by a backup (`node.engine.home.replace_home`)."""
     reach: ReachInterface | None = None
     is_key_shared: Callable[[], bool] = lambda: False
     """Returns whether another computer seems to sign address records with this node's key."""

@@ -34,7 +34,10 @@ class ReceivedApplication(NamedTuple):
     epochs: CarriedEpochPool
     """Its epochs, as the log would hold them."""
     offer: TellerKeys | None = None
-    """The offer to count that came with it. `node.engine.federation.teller_offers.list_offers` decides whether it counts."""
+    """The offer to count that came with it.
+
+    `node.engine.federation.teller_offers.list_offers` decides whether it counts.
+    """
 
 
 def has_left(parent: Council, child: bytes, since: int = 0) -> bool:
@@ -61,8 +64,8 @@ def was_rescued(council: Council, parent: bytes) -> bool:
 class SeatApplications:
     """An in-memory list of applications by other councils to become members of the councils on this node.
 
-    Such a membership is called a seat. `node.engine.federation.seat_applications` saves the applications that others have
-    sent.
+    Such a membership is called a seat. `node.engine.federation.seat_applications` saves the applications that others
+    have sent.
 
     changed: called when the list changes.
     """

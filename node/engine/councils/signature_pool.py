@@ -1,9 +1,9 @@
 """Verify signatures in separate processes while the node does other work.
 
 Verification is most of the work of taking in operations, and needs nothing else from the node. So if many arrive at
-once, workers (`node.engine.councils.signature_worker`) are started, each a small process. They end after a while without
-work. Nothing depends on them: this process verifies whatever no worker has started, and repeats what one did not
-finish.
+once, workers (`node.engine.councils.signature_worker`) are started, each a small process. They end after a while
+without work. Nothing depends on them: this process verifies whatever no worker has started, and repeats what one did
+not finish.
 """
 
 import logging

@@ -1,8 +1,8 @@
 """Find the parent councils of this node's councils, and keep their logs too.
 
 A member who has the address of a parent council announces it in this council, as a comment on its founding that
-contains a `node.engine.serialization.key_offers.CouncilAddress`. The nodes of all members find it there, including those who
-join later. The council's tellers keep it up to date (`node.engine.federation.parent_tellers`).
+contains a `node.engine.serialization.key_offers.CouncilAddress`. The nodes of all members find it there, including
+those who join later. The council's tellers keep it up to date (`node.engine.federation.parent_tellers`).
 """
 
 import logging

@@ -1,7 +1,8 @@
 """Trace a decision down through the logs on this node, to one person's vote.
 
 Each council's part of the trace is built from its log. This node may not have the logs of councils further up. Their
-parts come from the traces that `node.engine.federation.decision_delivery` has written into the logs of their member councils.
+parts come from the traces that `node.engine.federation.decision_delivery` has written into the logs of their member
+councils.
 """
 
 from collections.abc import Iterator, Sequence

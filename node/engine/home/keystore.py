@@ -203,7 +203,8 @@ class Keystore:
     def create(self, name: str, passphrase: bytes, person_seed: bytes | None = None) -> Secrets:
         """Create a person's key file with a new device key, and return the secrets. They are then encrypted on disk.
 
-        person_seed: the 32-byte secret of an existing person (from `node.engine.home.recovery_words`); None for a new person.
+        person_seed: the 32-byte secret of an existing person (from `node.engine.home.recovery_words`); None for a new
+            person.
         """
         name = self.check_new(name)
         keys = Secrets(person_seed or self._entropy(32), self._entropy(32))

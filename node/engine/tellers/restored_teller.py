@@ -1,8 +1,8 @@
 """Find out what this node's teller may have signed and forgotten, by asking the council's other nodes after a start.
 
 If the database was restored from a copy, the others have what the teller signed since. A copy leaves traces (see
-`node.engine.home.start_record`), but the image of a whole disk, or of a machine, leaves none. So a teller asks after every
-start. Signs of a copy only change how long it waits if no one answers.
+`node.engine.home.start_record`), but the image of a whole disk, or of a machine, leaves none. So a teller asks after
+every start. Signs of a copy only change how long it waits if no one answers.
 """
 
 import logging

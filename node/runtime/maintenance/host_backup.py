@@ -1,8 +1,9 @@
 """Back up a server that hosts councils into one folder, and restore it from there.
 
 The folder has one file for the server's own node, and one for each council. All are ordinary backups (see
-`node.runtime.maintenance.backup`), so a group that leaves the host can take its file along. A council that has not changed
-since the last backup keeps its file. A deleted council's file is kept for a month, in case the deletion was a mistake.
+`node.runtime.maintenance.backup`), so a group that leaves the host can take its file along. A council that has not
+changed since the last backup keeps its file. A deleted council's file is kept for a month, in case the deletion was a
+mistake.
 """
 
 import contextlib

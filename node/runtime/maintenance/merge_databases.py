@@ -1,7 +1,7 @@
 """Restore what a node's database has lost from an older database of the same node.
 
-Nothing is overwritten. Missing operations are stored beside the log (see `node.engine.councils.orphaned_operations`), and the
-node checks them like everything that arrives. Names, addresses and what the teller signed are restored at once.
+Nothing is overwritten. Missing operations are stored beside the log (see `node.engine.councils.orphaned_operations`),
+and the node checks them like everything that arrives. Names, addresses and what the teller signed are restored at once.
 """
 
 from contextlib import closing

@@ -1,8 +1,8 @@
 """Unpack a backup that was uploaded in a browser into a new data folder.
 
 The pages start this as a program of its own, since a large backup would block the node: `python -m
-node.runtime.maintenance.unpack_backup HOME FILE`. It reads the passphrase of an encrypted backup from stdin, and prints JSON,
-with the rule that was broken or the time at which the backup was made.
+node.runtime.maintenance.unpack_backup HOME FILE`. It reads the passphrase of an encrypted backup from stdin, and prints
+JSON, with the rule that was broken or the time at which the backup was made.
 """
 
 import json

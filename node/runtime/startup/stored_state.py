@@ -63,8 +63,8 @@ def open_stored_state(
 ) -> Iterator[StoredState]:
     """Lock a data folder and load its councils. When the context ends, close the database and record the shutdown.
 
-    Raise `Refused` if the folder is in use, or its database or libsodium is unusable. `node.runtime.run.open_node` explains the
-    arguments.
+    Raise `Refused` if the folder is in use, or its database or libsodium is unusable. `node.runtime.run.open_node`
+    explains the arguments.
     """
     check_libsodium()
     config.prepare()

@@ -1,7 +1,7 @@
 """Explain in the reader's language how a ballot was counted: the counting rule, and what happened in each round.
 
-`node.formats.documents.result_explanation` gives the same explanation in English, with every figure. Both are based on the
-result that the tellers signed.
+`node.formats.documents.result_explanation` gives the same explanation in English, with every figure. Both are based on
+the result that the tellers signed.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence

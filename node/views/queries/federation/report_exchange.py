@@ -33,7 +33,10 @@ _REBUILD_MS: Final = 600_000
 
 
 class ReportExchange:
-    """This node's side of the reports, as `node.engine.p2p.results.Reports` describes it. Borrowed logs count as absent."""
+    """This node's side of the reports, as `node.engine.p2p.results.Reports` describes it.
+
+    Borrowed logs count as absent.
+    """
 
     def __init__(self, service: CouncilService) -> None:
         self._service, self._view = service, VisitorView(service)

@@ -5,8 +5,8 @@ const DIGITS = /^\d{1,9}$/;
 // Replace Arabic and Persian digits with ASCII digits.
 const toAsciiDigits = (text) => text.trim().replace(/[\u0660-\u0669\u06f0-\u06f9]/g, (digit) => digit.charCodeAt(0) & 15);
 
-// Parse a whole amount that is written only in digits, as the terminal does (node/formats/parsing/whole_amounts.py). Return
-// null for any other text, which could be ambiguous.
+// Parse a whole amount that is written only in digits, as the terminal does (node/formats/parsing/whole_amounts.py).
+// Return null for any other text, which could be ambiguous.
 export const whole = (text) => (DIGITS.test(toAsciiDigits(text)) ? Number(toAsciiDigits(text)) : null);
 
 // Return the error message for a field, as the page has it, or an empty string if the field can be sent.

@@ -1,6 +1,7 @@
 // @ts-check
 // Translate the sentences that scripts write. They do not come from the page, whose texts a server could
-// change: the translations are at the start of the page's script (node/formats/i18n/script_texts.py). Without them, all is English.
+// change: the translations are at the start of the page's script (node/formats/i18n/script_texts.py). Without them, all
+// is English.
 // Write each text as one double-quoted string in the call itself, so that it is found.
 /** @type {{ language: string, isRightToLeft?: boolean, texts: Record<string, string>, plurals: Record<string, [string, ...string[]]> }} */
 const WORDS = Reflect.get(globalThis, Symbol.for("words")) ?? { language: "en", texts: {}, plurals: {} };
@@ -11,7 +12,11 @@ export const language = WORDS.language;
 /** Keep a value in the other writing direction from reordering the words around it. @param {unknown} value */
 export const isolate = (value) => ((WORDS.isRightToLeft ? LEFT_TO_RIGHT : RIGHT_TO_LEFT).test(`${value}`) ? `\u2068${value}\u2069` : `${value}`);
 
-/** Turn `de Ana` into `d’Ana`, as node/formats/i18n/french.py does. @param {string} text @param {Record<string, unknown>} values */
+/**
+ * Turn `de Ana` into `d’Ana`, as node/formats/i18n/french.py does.
+ * @param {string} text
+ * @param {Record<string, unknown>} values
+ */
 const elideVowels = (text, values) => text.replace(/(^|\P{L})([Dd]|[Qq]u|[Jj]usqu)e (?=%\((\w+)\)s)/gu,
   (whole, before, word, name) => (/^[aeiouœ]/i.test(`${values[name] ?? ""}`.normalize("NFKD")) ? `${before}${word}’` : whole));
 

@@ -45,7 +45,8 @@ export async function publishTalk(context, { written }) {
 
 // Open a proposal, and agree to it or share it as a draft. Without a text, the title is used as the text.
 // sources: the ids of the operations from which the form was filled in, so that their page can link to the result.
-// talk: the id of the talk from which it is made, which then gets `link` as a comment (node/views/queries/discussion/talks.py).
+// talk: the id of the talk from which it is made, which then gets `link` as a comment
+// (node/views/queries/discussion/talks.py).
 // view: missing in the forms of features, which have no preview.
 export async function propose(context, { sources = "", talk, link, view }, formData, form, button) {
   const written = await (view ? readPreview(form) : readForm(form)), isDraft = button.value === "draft";

@@ -6,7 +6,8 @@ import { loadOwnKey, signFounding } from "../deciding/further_council.js";
 import { leaving } from "../keys/proofs.js";
 import { Away, call, checkAll } from "../sending/submit_operation.js";
 
-// A council that was rescued twice needs this decision for a new seat (`needs_resume` in node/engine/councils/continuation.py).
+// A council that was rescued twice needs this decision for a new seat (`needs_resume` in
+// node/engine/councils/continuation.py).
 export async function resumeFounding({ council, say }) {
   await say("motion.move", { effect: { kind: "resume", after: parseOperation(council) } });
 }

@@ -1,5 +1,5 @@
-// Answer a vote above a middle tier in its own terms (node/views/queries/federation/tier_ballots.py). The hall only names
-// ballots and answers. The phone reads from their signed records which vote stands for the member's answer.
+// Answer a vote above a middle tier in its own terms (node/views/queries/federation/tier_ballots.py). The hall only
+// names ballots and answers. The phone reads from their signed records which vote stands for the member's answer.
 import { castOrThrow, hasOnly, MARGIN_MS } from "./answer_votes.js";
 import { tell } from "./parent_council.js";
 import { choiceOf } from "../voting/ballot_choice.js";

@@ -1,5 +1,5 @@
-// Convert 32 bytes to 24 words (BIP 39) and back. node/engine/home/recovery_words.py reads the same texts in the same way, for
-// the terminal.
+// Convert 32 bytes to 24 words (BIP 39) and back. node/engine/home/recovery_words.py reads the same texts in the same
+// way, for the terminal.
 import { text } from "./word_lists.js";
 
 const LIST_SIZE = 2048;

@@ -1,5 +1,5 @@
-// Ask a member's own server how a checked file compares with its records (node/views/queries/comparisons.py). The request
-// has the names of the file's councils, ids and digests, but no text, result or vote.
+// Ask a member's own server how a checked file compares with its records (node/views/queries/comparisons.py). The
+// request has the names of the file's councils, ids and digests, but no text, result or vote.
 import { decode } from "../base/codec.js";
 import { hex, operationText, unhex } from "../base/ids.js";
 import { hash } from "../base/operation.js";

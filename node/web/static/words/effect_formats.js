@@ -80,8 +80,8 @@ export class EffectFormats {
     return wordSentence("moment", { date: DATE.format(time), hour: HOUR.format(time) });
   }
 
-  // As in node/engine/serialization/effect_code.py. The founder of a federation chooses its first tellers alone, so no one has
-  // a code to compare.
+  // As in node/engine/serialization/effect_code.py. The founder of a federation chooses its first tellers alone, so no
+  // one has a code to compare.
   formatCode() {
     const { kind, profile, tellers } = this.effect;
     if (kind !== "tellers") return computeCode(this.effect);
