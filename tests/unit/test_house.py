@@ -604,12 +604,9 @@ def test_the_oldest_allowed_trio_suits_anyio() -> None:
     assert oldest in needed.specifier
 
 
-def test_both_distributions_have_one_version() -> None:
-    versions = [
-        re.findall(r'(?m)^version = "(.*)"$', (ROOT / name).read_text())
-        for name in ("pyproject.toml", "protocol/pyproject.toml")
-    ]
-    assert versions[0] == versions[1]
+def test_the_changelog_begins_with_the_version_of_the_packages() -> None:
+    version = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["version"]
+    assert re.findall(r"(?m)^## (.*)", (ROOT / "CHANGELOG.md").read_text())[0] == version
 
 
 def test_a_benchmark_reports_the_median_of_several_runs() -> None:

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import venv
 import zipfile
+from importlib.metadata import version
 from pathlib import Path
 
 import pytest
@@ -39,7 +40,7 @@ def test_the_library_installs_alone_is_typed_and_works(tmp_path: Path) -> None:
         sys.executable, "-m", "pip", "wheel", "--quiet", "--no-deps", "--no-build-isolation", "--wheel-dir", tmp_path,
         ROOT / "protocol", cwd=tmp_path,
     )  # fmt: skip
-    (wheel,) = tmp_path.glob("folkmoot_protocol-*.whl")
+    (wheel,) = tmp_path.glob(f"folkmoot_protocol-{version('folkmoot')}-*.whl")
     names = set(zipfile.ZipFile(wheel).namelist())
     code = {f"folkmoot_protocol/{path.relative_to(ROOT / 'protocol')}" for path in (ROOT / "protocol").rglob("*.py")}
     assert {name for name in names if ".dist-info/" not in name} == code | {"folkmoot_protocol/py.typed"}
