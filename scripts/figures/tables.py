@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Final
 
-__all__ = ["RESULT_TABLES", "Rows", "list_loads", "list_readme_figures", "list_setup"]
+__all__ = ["RESULT_TABLES", "Rows", "list_loads", "list_readme_figures", "list_readme_waits", "list_setup"]
 
 Rows = Iterator[tuple[str, ...]]
 _Results = Mapping[str, Any]
@@ -80,6 +80,19 @@ def list_readme_figures(results: _Results) -> Rows:
         for label, task, times in _list_peer_tasks(peers):
             ours = peers["folkmoot"][task]["cpu"]
             yield label, _time(ours / times), *(_factor(peers[name][task]["cpu"] / ours) for name in _PEERS)
+
+
+def list_readme_waits(results: _Results) -> Rows:
+    """Yield the README's table of how long a voter waits while all members have the vote's page open."""
+    yield "after a press in a full room", "median wait"
+    yield from _list_room_waits(results)
+
+
+def _list_room_waits(results: _Results) -> Rows:
+    if room := results.get("phones", {}).get("room"):
+        phones = results["phones"]["phones"]
+        yield f"a vote appears on the voter's page, while {phones} are open", _time(room["shown"])
+        yield "that page says that the teller has confirmed it", _time(room["confirmed"])
 
 
 def _list_peer_tasks(peers: Mapping[str, Any]) -> Iterator[tuple[str, str, int]]:
@@ -246,13 +259,8 @@ def _list_large_votes(results: _Results) -> Rows:
 
 def _list_waits(results: _Results) -> Rows:
     yield "what someone waits for", "elapsed time", "benchmark"
-    if room := results.get("phones", {}).get("room"):
-        yield (
-            f"a voter's page shows her vote, with {results['phones']['phones']} pages open",
-            _time(room["shown"]),
-            "`phones`",
-        )
-        yield "it says that the teller has confirmed the vote", _time(room["confirmed"]), "`phones`"
+    for label, wait in _list_room_waits(results):
+        yield label, wait, "`phones`"
     if one := results.get("heard"):
         yield (
             "a comment appears on another node's page",

@@ -100,7 +100,10 @@ def write_empty_wheels(folder: Path) -> None:
 @pytest.mark.skipif(not UV.exists(), reason="needs uv")
 def test_the_documented_lines_install_the_pins_without_fastecdsa(tmp_path: Path) -> None:
     text = "\n".join(page.read_text() for page in [ROOT / "README.md", *ROOT.glob("docs/guides/*.md")])
-    library, command = sorted(set(re.findall(r"^.*\buv \w+ install .*--excludes [^`\n]*$", text, re.MULTILINE)))
+    library, from_git, command = sorted(
+        set(re.findall(r"^.*\buv \w+ install .*--excludes [^`\n]*$", text, re.MULTILINE))
+    )
+    assert from_git.replace("RAW/", "").replace("git+URL", ".") == command
     write_empty_wheels(tmp_path)
     clone = tmp_path / "folkmoot"
     (clone / "scripts").mkdir(parents=True)
