@@ -50,6 +50,7 @@ LAYERS = {
     "council": {
         "errors",
         "text",
+        "time_units",
         "ids",
         "keys",
         "codec",
@@ -60,7 +61,7 @@ LAYERS = {
         "secret_ballots",
     },
     "light_client": {"errors", "text", "ids", "keys", "codec", "log", "tellers"},
-    "tellers": {"errors", "text", "ids", "keys", "codec", "log", "counting", "secret_ballots"},
+    "tellers": {"errors", "text", "time_units", "ids", "keys", "codec", "log", "counting", "secret_ballots"},
     "secret_ballots": {"errors"},
 }
 """The packages that each package of protocol/ may import, apart from itself."""
@@ -188,6 +189,13 @@ def test_no_pattern_repeats_a_group_possessively() -> None:
     assert [bool(possessive.search(text)) for text in ("(?:a)++", "(a){2,}+", "(?>(?:a++)+)")] == [True, True, False]
     files = find_files("cli.py", "node/**/*.py", "protocol/**/*.py")
     assert [relative_path(path) for path in files if possessive.search(path.read_text())] == []
+
+
+def test_the_length_of_a_day_is_defined_once() -> None:
+    day = re.compile(r"\b86_?400(_?000)?\b|\b24 \* (3_?600|60|_?HOUR)|\b(3_?600|60)(_?000)? \* 24\b")
+    files = find_files("cli.py", "protocol/**/*.py", "node/**/*.py", "bench/**/*.py", "scripts/**/*.py")
+    found = [relative_path(path) for path in files if day.search(path.read_text())]
+    assert found == ["protocol/time_units.py"], "use DAY_SECONDS or DAY_MS"
 
 
 def test_layers_import_downwards() -> None:
