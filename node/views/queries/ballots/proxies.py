@@ -64,16 +64,6 @@ def list_proxies(council: Council, assembly: Assembly) -> Iterator[tuple[Members
             yield owner, proxy
 
 
-def find_proxy_vote(council: Council, ballot: ItemBallot, owner: Membership, proxy: Membership) -> ProxyVote | None:
-    """Return the latest vote that the member `proxy` cast on behalf of the member `owner`, or None.
-
-    Votes from revoked phones are left out.
-    """
-    owner_ids, devices = council.branch.persons.all(owner), council.head.members[proxy].devices
-    votes = [vote for vote in ballot.proxy_votes.values() if vote.device in devices and vote.owner in owner_ids]
-    return max(votes, key=lambda vote: (owner_ids.index(vote.owner), vote.revision, vote.time), default=None)
-
-
 def find_replaced_proxy_vote(ballot: ItemBallot, owner: Membership, proxy: Membership) -> ProxyVote | None:
     """Return the latest vote that the member `proxy` cast on behalf of the member `owner`. None if there is none.
 
