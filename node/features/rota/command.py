@@ -295,7 +295,7 @@ def away_(caller: CommandContext, first: str, last: str) -> None:
     "--from",
     "first",
     metavar="DAY",
-    help="The first day of the rota. By default, the new rota starts the day after the current rota ends. If there is no current rota, the new one starts tomorrow.",
+    help="The first day of the rota. By default, the new rota starts the day after the current rota ends. If there is no current rota, the new one starts today, or tomorrow if it is already afternoon.",
 )
 @signs_in_council
 def propose(caller: CommandContext, weeks: int, first: str | None) -> None:
