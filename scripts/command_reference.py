@@ -12,7 +12,7 @@ import click
 import cli
 from scripts.command_tree import walk_commands
 from scripts.links import ROOT
-from scripts.reference_pages import name_page, split_reference
+from scripts.reference_pages import Entries, name_page, split_reference
 
 __all__ = ["COMMANDS", "command_reference", "escape_markdown", "format_description"]
 
@@ -22,8 +22,7 @@ _MIN_SHARING_COMMANDS = 3
 _SIGNING_OPTIONS = ("`--council`", "`--passphrase-fd`", "`--offline`", "`--dry-run`", "`--json`")
 _HEAD = """# The command `moot`
 
-`make docs` writes this page from what `--help` says. The exit code is 0 if a command is done, 1 if it was refused (the reason is on stderr), and 2 for wrong usage.
-For scripts, see [what `--json` prints](json.md) and [the error rules](errors.md)."""
+`make docs` writes this page from what `--help` says. For scripts, see [the exit codes](../guides/scripting.md#exit-codes), [what `--json` prints](json.md) and [the error rules](errors.md)."""
 
 _Row = tuple[str, str]
 
@@ -47,13 +46,13 @@ def command_reference() -> dict[Path, str]:
         if count >= _MIN_SHARING_COMMANDS:
             common.setdefault(_name_option(row), row)
     subjects: dict[str, list[str]] = {subject: [] for subject in cli.COMMANDS}
+    entries = Entries()
     for page in pages[1:]:
-        subject = next(subject for subject, names in cli.COMMANDS.items() if page.path.split()[1] in names)
-        subjects[subject] += _format_command(page, set(common.values()))
+        subjects[_find_subject(page)] += _format_command(page, set(common.values()), entries)
     parts = [
         _HEAD,
         "\n".join(map(_list_commands, subjects)),
-        *_format_command(pages[0], set(common.values())),
+        *_format_command(pages[0], set(common.values()), entries),
         "## Common options",
         'Every command has `--help`. Each command lists the other common options that it takes after "Also".',
         f"The **signing options** are {', '.join(_SIGNING_OPTIONS)}.",
@@ -61,7 +60,7 @@ def command_reference() -> dict[Path, str]:
         "## Terms",
         _format_rows(sorted({row for page in pages for row in page.sections.get("Terms", ())}), "**"),
     ]
-    introduction = "`make docs` writes this page from what `--help` says. See also [all commands](moot.md)."
+    introduction = "`make docs` writes this page from `--help`. See also [all commands](moot.md)."
     return split_reference(COMMANDS, "\n\n".join(filter(None, parts)), "Commands", subjects, introduction)
 
 
@@ -98,14 +97,21 @@ def _parse_help(context: click.Context) -> _HelpPage:
     )
 
 
-def _format_command(page: _HelpPage, common: set[_Row]) -> list[str]:
+def _find_subject(page: _HelpPage) -> str:
+    """Return the heading under which `moot help all` lists a command, or "" for `moot` itself."""
+    return next((subject for subject, names in cli.COMMANDS.items() if set(page.path.split()[1:2]) & set(names)), "")
+
+
+def _format_command(page: _HelpPage, common: set[_Row], entries: Entries) -> list[str]:
     """Return the paragraphs about one command. They do not list its subcommands, which follow it."""
     parts = [f"{'##' if page.path.count(' ') < 2 else '###'} {page.path}"]
     if page.usage not in (page.path, f"{page.path} COMMAND [ARGS]..."):
         parts.append(f"`{page.usage}`")
     parts += format_description(page.description)
     own = [row for row in page.options if row not in common]
-    parts.append(_format_rows([*page.sections.get("Arguments", ()), *own]))
+    link = f"[`{page.path}`]({name_page(COMMANDS, _find_subject(page))}#{page.path.replace(' ', '-')})"
+    rows = [*page.sections.get("Arguments", ()), *own]
+    parts.append(entries.format(link, [(name, f": {_format_text(text)}") for name, text in rows]))
     if shared := [f"`{name}`" for row in page.options if row in common and (name := _name_option(row)) != "--help"]:
         if set(_SIGNING_OPTIONS) <= set(shared):
             shared = [*(name for name in shared if name not in _SIGNING_OPTIONS), "signing options"]
@@ -125,5 +131,10 @@ def _name_option(row: _Row) -> str:
 
 
 def _format_rows(rows: list[_Row], mark: str = "`") -> str:
-    items = "\n".join(f"- {mark}{name}{mark}: {escape_markdown(' '.join(text.split()))}" for name, text in rows)
-    return items.replace('"Output with --json" below', "[its keys](json/by-command.md)")
+    return "\n".join(f"- {mark}{name}{mark}: {_format_text(text)}" for name, text in rows)
+
+
+def _format_text(text: str) -> str:
+    return escape_markdown(" ".join(text.split())).replace(
+        '"Output with --json" below', "[its keys](json/by-command.md)"
+    )

@@ -1,18 +1,20 @@
-"""Generate docs/reference/errors.md and errors/ from the places in the source that create an error with a rule."""
+"""Generate docs/reference/errors.md from the places in the source that create an error with a rule."""
 
 import ast
 import re
-from collections import defaultdict
+import tomllib
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from functools import cache
+from itertools import groupby
 from pathlib import Path
+from statistics import fmean
 
 from node.api.app import HTTP_ERROR_TEXTS
 from scripts.command_reference import escape_markdown
 from scripts.links import ROOT
-from scripts.reference_pages import split_reference
 
-__all__ = ["ERRORS", "collect_rules", "error_reference", "find_rules"]
+__all__ = ["ERRORS", "choose_sentence", "collect_rules", "error_reference", "find_rules"]
 
 ERRORS = ROOT / "docs" / "reference" / "errors.md"
 _CREATORS = {
@@ -27,35 +29,46 @@ _CREATORS = {
     "raise_file_error": 1,
 }
 """What creates an error -> the position of the rule among its arguments. The message follows."""
-_MAX_MESSAGES = 3
-_PAGES = ("A to C", "D to H", "I to N", "O to R", "S to Z")
-"""Readers look a rule up by its name, and many rules belong to several subjects."""
+_MEANINGS = Path(__file__).with_name("error_meanings.toml")
+_MIN_WORDS = 3
+_PLACEHOLDER = re.compile(r"‹(.*?)›")
 _HEAD = """# Error rules
 
 `make docs` writes this page from the source code. An error of [the API](api.md), of the library, or of a command with [`--json-errors`](../guides/scripting.md#handle-errors-in-a-script)
-has a `rule`, which is a stable name for programs, and a `message` for people, which can change. One rule can have several causes.
+has a `rule`, which is a stable name for programs, and a `message` for people, which can change.
 
-Treat a rule that you do not know like any other refusal: later versions add rules, and a node passes on those of plug-ins, halls, gates and other nodes.
+A rule can have several causes. Its line here sums them up, or gives a typical one, with the parts that vary in *italics*. The `message` names the actual cause, and usually what to do.
 
-Look up a rule by its first letter:
-
-{contents}
-"""
+Treat a rule that you do not know like any other refusal: later versions add rules, and a node passes on those of plug-ins, halls, gates and other nodes."""
 
 
 def error_reference() -> dict[Path, str]:
-    """Return the text of the overview, and of the pages that list the rules with their messages."""
-    pages: dict[str, list[str]] = {letters: [] for letters in _PAGES}
-    rules = collect_rules()
-    for name in sorted(rules, key=str.lower):
-        messages = [text for text in rules[name] if re.search(r"\w", text)] or ["The message names the cause."]
-        page = next(letters for letters in _PAGES if name[0].upper() <= letters[-1])
-        pages[page] += [f"## `{name}`", "\n".join(f"- {escape_markdown(text)}" for text in messages[:_MAX_MESSAGES])]
-    introduction = (
-        "`make docs` writes this page from the source code. "
-        f"Each [error rule](errors.md) is shown with up to {_MAX_MESSAGES} of its messages. … stands for a part that varies."
-    )
-    return split_reference(ERRORS, _HEAD, "Errors", pages, introduction)
+    """Return the text of the list of rules. Raise `ValueError` if a rule's meaning is missing, or has no rule."""
+    rules, meanings = collect_rules(), tomllib.loads(_MEANINGS.read_text("utf-8"))
+    sentences = {rule: meanings.get(rule) or choose_sentence(rule, messages) for rule, messages in rules.items()}
+    if wrong := [rule for rule in sentences | meanings if not sentences.get(rule)]:
+        raise ValueError(f"Add or remove these rules in {_MEANINGS.name}: {', '.join(wrong)}")
+    parts = [_HEAD]
+    for letter, names in groupby(sorted(rules, key=str.lower), key=lambda name: name[0].upper()):
+        parts += [f"## {letter}", "\n".join(f"- `{name}`: {sentences[name]}" for name in names)]
+    return {ERRORS: "\n\n".join(parts) + "\n"}
+
+
+def choose_sentence(rule: str, messages: list[str]) -> str:
+    """Return the most typical first sentence of a rule's messages in Markdown, or "" if none says enough.
+
+    That is the one whose words occur most in the rule's name and in the other messages.
+    """
+    sentences = [re.split(r"[.?](?: |‹)|; |: (?=moot )", message)[0].rstrip(".") for message in messages]
+    words = {one: re.findall(r"\w+", _PLACEHOLDER.sub("", one).lower()) for one in sentences}
+    counts = Counter(word for found in words.values() for word in set(found) if len(word) > 3)
+    counts.update(re.findall(r"\w+", rule) * len(messages))
+    telling = [one for one in words if len(words[one]) >= _MIN_WORDS]
+    if not telling:
+        return ""
+    best = max(telling, key=lambda one: fmean(counts[word] for word in words[one]))
+    best = re.sub(r"^[a-z]+ ", lambda word: word[0].capitalize(), best)  # but not ssh-agent
+    return _PLACEHOLDER.sub(r"*\1*", escape_markdown(best.replace("›‹", "› ‹"))).replace("*…*", "…") + "."
 
 
 @cache
@@ -70,6 +83,7 @@ def collect_rules() -> dict[str, list[str]]:
             for rule, message in find_rules(source):
                 if message not in rules[rule]:
                     rules[rule].append(message)
+    rules.pop("string", None)  # This is the type of `rule` in the OpenAPI schema.
     return dict(rules)
 
 
@@ -149,7 +163,7 @@ def _resolve(rule: ast.expr, scope: list[ast.Assign | ast.AnnAssign]) -> list[st
 
 
 def _read_messages(message: ast.expr, scope: list[ast.Assign | ast.AnnAssign]) -> list[str]:
-    """Return the texts that an expression can stand for, with … in place of what is only known at run time."""
+    """Return the texts that an expression can stand for, with ‹a name› for what is only known at run time."""
     match message:
         case ast.Constant(str(text)):
             return [text]
@@ -161,4 +175,18 @@ def _read_messages(message: ast.expr, scope: list[ast.Assign | ast.AnnAssign]) -
             return _read_messages(first, scope) + _read_messages(second, scope)
         case ast.Name(name) if len(values := list(_list_assigned(name, scope))) == 1:
             return _read_messages(values[0], [])
-    return ["…"]
+    return [f"‹{_name_value(message)}›"]
+
+
+def _name_value(value: ast.expr) -> str:
+    """Return words for a part of a message that varies, taken from its variable."""
+    match value:
+        case ast.Attribute(attr="strerror"):
+            return "reason"
+        case ast.Name(name) | ast.Attribute(attr=name) | ast.Subscript(slice=ast.Constant(str(name))):
+            return "N" if re.match("_?(MAX|MIN)_", name) else name.strip("_").replace("_", " ").lower()
+        case ast.Call(ast.Name("len")):
+            return "N"
+        case ast.FormattedValue(part) | ast.Subscript(part) | ast.BinOp(part) | ast.Call(args=[part, *_]):
+            return _name_value(part)
+    return "…"

@@ -31,17 +31,22 @@ _HEAD = """# The Python library
 def library_reference() -> str:
     """Return the text of docs/reference/library.md. Raise `ValueError` if a public name has no docstring."""
     parts = [_HEAD]
+    anchors: dict[object, str] = {}
     for module, prefix in (folkmoot, ""), (folkmoot.testing, "testing."):
         for name in sorted(module.__all__, key=lambda name: (*_FIRST, name).index(name)):
             value = getattr(module, name)
             if value.__module__.startswith("node.views.schemas"):
                 continue
             parts.append(f"## {prefix}{name}")
-            parts += _describe_class(value) if inspect.isclass(value) else _describe_function(name, value)
+            parts += _describe_class(value, anchors) if inspect.isclass(value) else _describe_function(name, value)
     return "\n\n".join(parts) + "\n"
 
 
-def _describe_class(owner: type) -> Iterator[str]:
+def _describe_class(owner: type, anchors: dict[object, str]) -> Iterator[str]:
+    """Yield the paragraphs about a class.
+
+    anchors: where each method is described so far. A class only links to those that it shares with an earlier one.
+    """
     attributes = {name: text for name, text in read_attribute_docs(owner).items() if not name.startswith("_")}
     yield format_docstring(_get_docstring(owner), attributes, with_notes=False)
     bases = [base for base in owner.__mro__ if base.__module__.startswith("node.")]
@@ -57,9 +62,11 @@ def _describe_class(owner: type) -> Iterator[str]:
         yield "Keys:" if typing.is_typeddict(owner) else "Attributes:"
         yield "\n".join(f"- `{name}`: {text}".removesuffix(": ") for name, text in attributes.items())
     methods = {name: member for name, member in members.items() if inspect.isroutine(member)}
+    own = {name: method for name, method in methods.items() if method not in anchors}
+    anchors |= {method: f"#{owner.__name__.lower()}{name}" for name, method in own.items()}
     if methods:
-        yield "Methods: " + ", ".join(f"[`{name}`](#{owner.__name__.lower()}{name})" for name in methods) + "."
-    for name, method in methods.items():
+        yield "Methods: " + ", ".join(f"[`{name}`]({anchors[method]})" for name, method in methods.items()) + "."
+    for name, method in own.items():
         yield f"### {owner.__name__}.{name}"
         yield from _describe_function(f"{owner.__name__}.{name}" if inspect.ismethod(method) else name, method)
 

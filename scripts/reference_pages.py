@@ -1,10 +1,38 @@
-"""Split a generated reference into an overview, such as `api.md`, and one page for each subject, in `api/`."""
+"""Lay out a generated reference: an overview, such as `api.md`, a page for each subject in `api/`, and its lists."""
 
 import re
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-__all__ = ["list_outdated", "name_page", "split_reference", "write_pages"]
+__all__ = ["Entries", "list_outdated", "name_page", "split_reference", "write_pages"]
+
+_MIN_SHARED_WORDS = 20  # Less is quicker to read again than to look up.
+
+
+class Entries:
+    """Formats the lists of keys or options in one reference, and links to what an earlier list has described."""
+
+    def __init__(self) -> None:
+        self._described: dict[str, set[tuple[str, str]]] = {}
+
+    def format(self, link: str, entries: Sequence[tuple[str, str]]) -> str:
+        """Return a list in Markdown, in which names with the same description share a line.
+
+        link: leads to this list, in Markdown.
+        entries: each name, and the text that follows it.
+        """
+
+        def count_shared_words(earlier: str) -> int:
+            return sum(len(text.split()) for _, text in self._described[earlier].intersection(entries))
+
+        source = max(self._described, key=count_shared_words, default="")
+        shared = self._described[source] if source and count_shared_words(source) >= _MIN_SHARED_WORDS else set()
+        self._described[link] = set(entries) - shared
+        names = defaultdict(list)
+        for name, text in entries:
+            names[f": as in {source}." if (name, text) in shared else text].append(f"`{name}`")
+        return "\n".join(f"- {', '.join(group)}{text}" for text, group in names.items())
 
 
 def name_page(overview: Path, subject: str) -> str:

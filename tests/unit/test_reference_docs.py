@@ -10,9 +10,9 @@ from node.views.schemas.base import Answer
 from scripts import api
 from scripts.command_reference import format_description
 from scripts.docstrings import format_docstring
-from scripts.error_reference import error_reference, find_rules
+from scripts.error_reference import choose_sentence, error_reference, find_rules
 from scripts.library_reference import LIBRARY, library_reference
-from scripts.reference_pages import list_outdated, split_reference, write_pages
+from scripts.reference_pages import Entries, list_outdated, split_reference, write_pages
 
 
 def test_the_reference_of_the_api_is_up_to_date() -> None:
@@ -41,6 +41,14 @@ def test_a_list_item_keeps_its_further_lines_and_its_example() -> None:
     ]
 
 
+def test_a_list_links_to_long_descriptions_that_an_earlier_one_has() -> None:
+    entries, long, short = Entries(), ("a", ": " + "word " * 20), ("b", ": Short.")
+    entries.format("[First]", [long, short])
+    assert entries.format("[Second]", [long, short, ("c", ": New.")]) == "- `a`, `b`: as in [First].\n- `c`: New."
+    assert entries.format("[Third]", [long]) == "- `a`: as in [First]."
+    assert entries.format("[Fourth]", [short, ("d", ": Short.")]) == "- `b`, `d`: Short."
+
+
 def read_type_sections() -> list[tuple[str, str]]:
     text = "".join(page.read_text() for page in sorted(api.JSON.with_suffix("").glob("*.md")))
     return re.findall(r"(?ms)^## (\w+)\n\n(.*?)(?=^#|\Z)", text)
@@ -52,6 +60,10 @@ def test_every_answer_is_described() -> None:
     for name, section in sections:
         assert section.split("\n")[0].endswith("."), name
         assert Answer.__doc__ not in section, name
+    for name, answer in api._list_answer_types():
+        text = "\n".join(section for heading, section in sections if heading == name)
+        listed = "".join(re.findall(r"(?m)^- ((?:`\w+`(?:, )?)+)", text))
+        assert [key for key in answer.__struct_encode_fields__ if f"`{key}`" not in listed] == [], name
 
 
 def test_every_key_of_councils_ballots_motions_and_mandates_is_described() -> None:
@@ -64,7 +76,7 @@ def test_every_key_of_councils_ballots_motions_and_mandates_is_described() -> No
         names.extend(set(re.findall(r"\[(\w+)]\([\w.-]*#", sections[name])) - set(names))
     keys = [f"{name} {line}" for name in names for line in sections[name].splitlines() if line.startswith("- `")]
     assert len(keys) > 300
-    assert [key for key in keys if "): " not in key] == []
+    assert [key for key in keys if "): " not in key and "`: as in [" not in key] == []
 
 
 @pytest.mark.parametrize(
@@ -118,6 +130,18 @@ def test_the_list_of_error_rules_is_up_to_date() -> None:
 )
 def test_error_rules_are_found_in_each_form(source, rules) -> None:
     assert list(find_rules(source)) == [(rule, "No.") for rule in rules]
+
+
+@pytest.mark.parametrize(
+    ("messages", "sentence"),
+    [
+        (["‹path› is not a backup. Make one."], "*path* is not a backup."),
+        (["It is too late.", "the backup is damaged; copy it again."], "The backup is damaged."),
+        (["‹reason›. Try again."], ""),
+    ],
+)
+def test_a_rule_gets_its_most_typical_sentence(messages, sentence) -> None:
+    assert choose_sentence("backup", messages) == sentence
 
 
 def test_a_computed_error_rule_is_refused() -> None:
