@@ -44,7 +44,7 @@ async def test_a_teller_learns_that_its_clock_is_wrong(tmp_path: Path) -> None:
 
 async def test_single_peer_with_a_wrong_date_does_not_change_the_date_on_the_pages(tmp_path: Path) -> None:
     """Everyone else uses a phone, so the laptop is the only node with which the hall can compare its clock."""
-    world, (_, ben, *_) = found_with_members("Ben", "Cyd", rules=["folkmoot/4"])
+    world, (_, ben, *_) = found_with_members("Ben", "Cyd")
     id, month = world.council.id, 30 * 86_400_000
     with trio.fail_after(GUARD):
         async with (

@@ -132,6 +132,7 @@ async def _ask_as_stranger(node: NodeProcess, world: World, elsewhere: World) ->
 
 @pytest.mark.long
 def test_removed_member_gets_no_later_operations(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
+    # Under the first rules, one of two members can remove the other.
     world = World(founder=ADA, charter=small_charter(rules=["folkmoot/1"]))
     world.admit(BEN, ADA)
     with run_teller_node(tmp_path, world, warm_moot) as node:

@@ -71,9 +71,10 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     expect(bea.locator("#table")).to_contain_text("Total: €32.90")
     assert find_barriers(bea) == []
     press_button(bea, "Split the bill")
-    expect(bea.locator("#bill")).to_contain_text("Tim and Yan still have to confirm this.")
+    expect(bea.locator("#bill")).to_contain_text("The bill has been split: €32.90.")
     tim.goto(bea.url)
     expect(tim.locator("#bill")).to_contain_text("paid €32.90. Your share is")
+    expect(tim.locator("#bill").get_by_role("heading", name="Is this correct?")).to_be_visible()
     assert find_barriers(tim) == []
     press_button(tim, "Yes")
-    expect(bea.locator("#bill")).to_contain_text("Yan still has to confirm this.")
+    expect(tim.locator("#bill").get_by_role("heading", name="Is this correct?")).to_be_hidden()

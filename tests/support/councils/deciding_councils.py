@@ -1,6 +1,4 @@
-"""Test helpers for councils that decide under version 3 of the rules: motions, votes, and tellers that are offline for
-a while.
-"""
+"""Test helpers for councils that decide: motions, votes, and tellers that are offline for a while."""
 
 from typing import Any
 

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from protocol.council.rules import NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
 from tests.support.pages.page_client import open_pages
@@ -51,8 +52,12 @@ async def test_all_members_see_the_shares_and_only_the_opener_places_the_order(t
         assert ('value="24"' in page, 'value="28.00"' in page, 'value="4.90"' in page) == (True, True, True)
 
 
-async def test_duplicate_bill_from_two_phones_can_be_undone(tmp_path: Path) -> None:
-    world, _ = make_council()
+@pytest.mark.parametrize(
+    ("rules", "waiting"),
+    [(NEWEST_RULES, "It counts in three days, unless someone objects."), ("folkmoot/4", "still has to confirm this.")],
+)
+async def test_duplicate_bill_from_two_phones_can_be_undone(tmp_path: Path, rules: str, waiting: str) -> None:
+    world, _ = make_council(rules=[rules])
     body = {"title": 0, "until": world.clock + 1, "money": "EUR", "articles": [["Oil", "l", 900, 1, 0]]}
     order = world.say(ADA, "order.open", body, texts=("Oil",))
     request = world.say(BEN, "order.say", {"order": order, "wants": [[0, 2, 2]]}, (order,))
@@ -76,7 +81,7 @@ async def test_duplicate_bill_from_two_phones_can_be_undone(tmp_path: Path) -> N
         await hall.hears()
         page = await hall.page(ADA, path)
         assert "Undo the second one" not in page
-        assert "It counts in three days, unless someone objects." in plain_page_text(page)
+        assert waiting in plain_page_text(page)
         assert "Undo the split" in page
         world.say(BEN, "book.sign", {"entries": [parts[0]], "no": True}, (parts[0],))
         await hall.hears()

@@ -1,12 +1,11 @@
-"""Tests of version 5 of the rules: tellers state which accounting entries they have, so that these count after three
-days without an objection.
-"""
+"""Tests: tellers state which accounting entries they have, so that these count after three days without an objection."""
 
 from typing import Any
 
 import pytest
 
 from protocol.council.accounting import entries_seen
+from protocol.council.rules import NEWEST_RULES
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.council_replicas import Computers
 from tests.support.councils.small_councils import Person, Teller
@@ -16,7 +15,7 @@ HOUR, DAY = 3600, 86_400
 ADA, BEN, CYD, DOV = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov")]
 
 
-def start_network(rules: str = "folkmoot/5", tellers: int = 1) -> Computers:
+def start_network(rules: str = NEWEST_RULES, tellers: int = 1) -> Computers:
     halls = tuple(Teller(f"hall {number}") for number in range(tellers))
     world, _ = found_with_members(
         "Ben", "Cyd", "Dov", rules=[rules], durations={"discussion": 0, "notice": 0}, halls=halls

@@ -1,4 +1,4 @@
-"""Tests of version 5 of the council's rules: an accounting entry counts after three days unless someone objects.
+"""Tests: an accounting entry counts after three days unless someone objects.
 
 This holds whatever the clocks of the computers show.
 """
@@ -11,6 +11,7 @@ import pytest
 from protocol.council.accounting.closed_periods import compute_balances_digest
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
+from protocol.council.rules import NEWEST_RULES
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
 from tests.support.councils.account_entries import account_balances, confirm_entries, write_entry
 from tests.support.councils.small_councils import Person, Teller, World
@@ -21,7 +22,7 @@ DAY = 86_400_000
 ADA, BEN, CYD, DOV = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov")]
 
 
-def found_house(rules: str = "folkmoot/5", **more: Any) -> World:
+def found_house(rules: str = NEWEST_RULES, **more: Any) -> World:
     return found_with_members("Ben", "Cyd", "Dov", rules=[rules], durations={"discussion": 0, "notice": 0}, **more)[0]
 
 
