@@ -9,7 +9,7 @@ from node.client.program import Program
 from node.views.schemas.base import Answer
 from scripts import api
 from scripts.command_reference import format_description
-from scripts.docstrings import format_docstring
+from scripts.docstrings import format_docstring, read_attribute_docs
 from scripts.error_reference import choose_sentence, error_reference, find_rules
 from scripts.library_reference import LIBRARY, library_reference
 from scripts.reference_pages import Entries, list_outdated, split_reference, write_pages
@@ -62,21 +62,22 @@ def test_every_answer_is_described() -> None:
         assert Answer.__doc__ not in section, name
     for name, answer in api._list_answer_types():
         text = "\n".join(section for heading, section in sections if heading == name)
-        listed = "".join(re.findall(r"(?m)^- ((?:`\w+`(?:, )?)+)", text))
+        listed = "".join(re.findall(r"(?m)^- (?:`\w+`(?:, )?)+|^Keys: .*", text))
         assert [key for key in answer.__struct_encode_fields__ if f"`{key}`" not in listed] == [], name
 
 
 def test_every_key_of_councils_ballots_motions_and_mandates_is_described() -> None:
-    sections = dict(read_type_sections())
     main = re.compile(r"node\.views\.schemas\.(council|ballot|vote|motion|mandate)")
-    names = [name for name, answer in api._list_answer_types() if main.match(answer.__module__)]
-    assert {"CouncilAnswer", "BallotAnswer", "MandateAnswer"} <= set(names)
-    names += ["CouncilLine", "MemberAnswer", "MotionAnswer", "AgreeingAnswer"]
-    for name in names:  # The list grows by the types of the keys.
-        names.extend(set(re.findall(r"\[(\w+)]\([\w.-]*#", sections[name])) - set(names))
-    keys = [f"{name} {line}" for name in names for line in sections[name].splitlines() if line.startswith("- `")]
+    others = ("CouncilLine", "MemberAnswer", "MotionAnswer", "AgreeingAnswer")
+    answers = [answer for name, answer in api._list_answer_types() if main.match(answer.__module__) or name in others]
+    assert {"CouncilAnswer", "BallotAnswer", "MandateAnswer"} <= {answer.__name__ for answer in answers}
+    keys = [(answer, key) for answer in api._add_contained_types(answers) for key in answer.__struct_fields__]
     assert len(keys) > 300
-    assert [key for key in keys if "): " not in key and "`: as in [" not in key] == []
+    assert [(answer, key) for answer, key in keys if key not in read_attribute_docs(answer)] == []
+
+    sections = dict(read_type_sections())
+    for name in "CouncilAnswer", "BallotAnswer", "MandateAnswer", "MotionAnswer", "SeatVote":
+        assert "\n- `" in sections[name], "the manual itself explains what commands print about decisions"
 
 
 @pytest.mark.parametrize(
