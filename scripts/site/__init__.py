@@ -14,6 +14,7 @@ __all__ = ["build_site"]
 
 _TOOLS = ROOT / ".venv" / "site"
 _GLOSSARY = ROOT / "docs" / "glossary.md"
+_ERRORS = ROOT / "docs" / "reference" / "errors.md"
 _START_PAGE = """---
 search: false
 layout: false
@@ -31,8 +32,7 @@ def build_site(folder: Path) -> None:
     with tempfile.TemporaryDirectory(dir=_TOOLS) as name:
         source = Path(name)
         for page in list_sources():
-            text = _split_glossary(page.read_text()) if page == _GLOSSARY else page.read_text()
-            _write(source / page.relative_to(ROOT), text.encode())
+            _write(source / page.relative_to(ROOT), _read_page(page).encode())
             for file in list_linked_files(page):
                 if file.suffix in (".png", ".svg"):
                     _write(source / file.relative_to(ROOT), file.read_bytes())
@@ -54,8 +54,16 @@ def _write(path: Path, content: bytes) -> None:
     path.write_bytes(content)
 
 
+def _read_page(page: Path) -> str:
+    """Return a page with a heading for each word of the glossary and each error, since the search finds sections."""
+    text = page.read_text()
+    if page == _ERRORS:
+        return re.sub(r"(?m)^- (`[^`]+`): (.*)$", r"#### \1\n\n\2\n", text)
+    return _split_glossary(text) if page == _GLOSSARY else text
+
+
 def _split_glossary(glossary: str) -> str:
-    """Give each word in the table of the glossary a heading, since the search finds sections."""
+    """Turn each row of the glossary's table into a section."""
 
     def format_word(row: re.Match[str]) -> str:
         word, in_hall, meaning = (cell.strip() for cell in row.groups())

@@ -1,6 +1,7 @@
 // The settings of VitePress. `scripts/site/__init__.py` copies this file next to the pages, and writes sidebar.json.
+import { fileURLToPath } from "node:url";
 import sidebar from "./sidebar.json" with { type: "json" };
-import { miniSearch } from "./search.mjs";
+import { INDEX_OPTIONS } from "./search.mjs";
 
 /** Make VitePress read the pages as a code forge does, instead of as templates of Vue. */
 function readAsPlainMarkdown(markdown) {
@@ -25,6 +26,16 @@ function readAsPlainMarkdown(markdown) {
   };
 }
 
+/** Gives the search box our ranking. Its own options could not use a library, since it gets functions as text. */
+const RANKED_SEARCH = {
+  name: "ranked-search",
+  enforce: "pre",
+  resolveId: (name, importer) =>
+    name === "minisearch" && importer.includes("VPLocalSearchBox")
+      ? fileURLToPath(new URL("search.mjs", import.meta.url))
+      : null,
+};
+
 /** Wraps the long lines of example programs, except on phones, where too little of each line would fit. */
 const WRAPPED_PROGRAMS = `@media (min-width: 640px) {
   :is(.language-python, .language-js) .line { display: inline-block; white-space: pre-wrap; padding-left: 16ch; text-indent: -16ch; }
@@ -47,11 +58,11 @@ export default {
     config: readAsPlainMarkdown,
   },
   // The index of the search is one file, which is only loaded when someone searches.
-  vite: { build: { chunkSizeWarningLimit: 4000 } },
+  vite: { build: { chunkSizeWarningLimit: 4000 }, plugins: [RANKED_SEARCH] },
   themeConfig: {
     sidebar,
     outline: [2, 3],
     logoLink: `${process.env.SITE_BASE ?? "/"}docs/`,
-    search: { provider: "local", options: { detailedView: true, miniSearch } },
+    search: { provider: "local", options: { detailedView: true, miniSearch: { options: INDEX_OPTIONS } } },
   },
 };

@@ -1,60 +1,174 @@
-// The settings of the site's search (MiniSearch), for readers who type whole questions.
-// VitePress sends each function to the browser as text, so it cannot use anything outside itself.
+// Ranks the manual's sections for readers who type whole questions in their own words.
+// In the browser, config.mjs puts this module in the place of MiniSearch, which then only looks up single terms.
+import MiniSearch from "minisearch";
+import { listOtherHeadings } from "./search_headings.mjs";
+import { SYNONYMS } from "./search_synonyms.mjs";
+import { isCompound, listTerms, normalize, splitWords } from "./search_terms.mjs";
 
-/** Split a text into words. A name such as `dry-run` or `state_digest` counts both whole and in parts. */
-function tokenize(text) {
-  const words = text.replace(/&#?\w+;/g, " ").match(/[\p{L}\p{N}]+([-_][\p{L}\p{N}]+)*/gu) ?? [];
-  return words.flatMap((word) => (/[-_]/.test(word) ? [word, ...word.split(/[-_]/)] : word));
+/** The weight of a page is that of the first pattern that its address matches. */
+const PAGE_WEIGHTS = [
+  [/#(where-to-go-next|next-steps|learn-more)$/, 0.5],
+  [/\/(CHANGELOG|tests|older-\w+|protections)\b/, 0.35],
+  [/\/reference\/(json|errors)\b/, 0.2],
+  [/\/reference\/(moot|library|api\/)/, 0.3],
+  [/\/(spec|protocol)\b/, 0.35],
+  [/\/(add-a-feature|plugins|scripting|apps|glossary)\b/, 0.8],
+  [/\/guides\/questions\b/, 1.35],
+  [/\/(guides\/(phone|hall|federate|delegates|programs)|how-it-works)\b/, 1.15],
+  [/\/(guides|reference\/charter)\b/, 1],
+  [/./, 0.6],
+];
+const REFERENCE = /\/reference\/(json|errors|moot|library|api|files)\b/;
+/** Each kind of name, such as `--dry-run`, `state_digest` or `MemberAnswer`, with the pages that define such names. */
+const NAMES = [
+  [/^moot |(^|\s)--\w/, /\/reference\/moot\b/],
+  [/\/v1\//, /\/reference\/api\b/],
+  [/\w_\w/, /\/reference\/(json|library|files)\b/],
+  [/^(?!\w+Script$|GitHub$|WhatsApp$)[A-Z][a-z]+(\.[a-z]+|([A-Z][a-z]+)+)$/, /\/reference\/(json|library)\b/],
+];
+const ASKS_FOR_MEANING = /^(what|who)( is|'s| are)( an?| the)? \S+( \S+)?$|\b(means?|meaning|definition|define)\b/i;
+
+/** `title` is a section's heading, and `titles` are the headings above it. */
+const FIELD_WEIGHTS = { title: 1, otherHeadings: 0.9, titles: 0.35, text: 0.65 };
+const SYNONYM_WEIGHT = 0.75;
+const GUESS_WEIGHT = 0.5;
+/** Words that say little about the subject of a question, although they can tell two headings apart. */
+const VAGUE_TERMS = new Set(
+  listTerms(`after all already another before each else everyone folkmoot go keep know let like long make many mean more
+    much need new no not now one only other out own put same see set someone still take thing too try up use want
+    while who work`),
+);
+
+/** A word or phrase, normalized -> the phrases of the manual that it may mean, each as a list of terms. */
+const MEANINGS = new Map();
+for (const [ours, theirs] of Object.entries(SYNONYMS)) {
+  for (const phrase of `${ours},${theirs}`.split(",")) {
+    const key = splitWords(phrase).map(normalize).join(" ");
+    MEANINGS.set(key, [...(MEANINGS.get(key) ?? []), ...ours.split(",").map(listTerms)]);
+  }
 }
 
-/** Return one form for related words, so that "voting" finds "votes", or null if every question has such words. */
-function processTerm(term) {
-  const word = term.toLowerCase();
-  const filler =
-    /^(.|an|the|and|or|of|to|in|on|at|for|with|if|is|are|am|be|was|it|its|this|that|there|do|does|did|can|could|should|will|have|has|how|what|which|where|when|why|we|me|my|our|us|you|your|get|happens|must|would|were|been|she|he|her|his|they|their|them|than|as|by|from|about|any|possible)$/;
-  if (filler.test(word)) return null;
-  if (/[-_]/.test(word)) return word;
-  // Irregular forms, and everyday words for the same thing. Each group counts as its first word.
-  globalThis.usualWords ??= new Map(
-    `update upgrade upgrades upgrading, passphrase password passwords, forget forgot forgotten, lose lost loss,
-    steal stole stolen theft, choose chose chosen, write wrote written, pay paid, hide hidden, send sent,
-    remove removal kick expel, leave quit resign, delete deletion erase erased, admit admission, invite invitation invitations,
-    elect election elections, instruct instruction instructions, verify verification, install installation,
-    rotate rotation, extend extension extensions, agree agreement, notify notification notifications,
-    large larger largest big bigger biggest, small smaller smallest, away absent absence holiday vacation,
-    phone smartphone smartphones mobile, memory ram, container docker podman, secret anonymous anonymously,
-    broken broke breaks died dies dead, administrator admin, correct edit, ill sick illness, tie tied ties,
-    refund reimburse reimbursed reimbursement, contribution dues fee fees, spreadsheet excel, abusive abuse offensive,
-    moderator moderation, need require requires required`
-      .split(",")
-      .flatMap((group) => group.match(/\w+/g).map((one, _, all) => [one, all[0]])),
-  );
-  return (globalThis.usualWords.get(word) ?? word)
-    .replace(/iz(e|ing|ation)/, "is$1")
-    .replace(/(...)ie[sd]$/, "$1y")
-    .replace(/(..[^su])s$/, "$1")
-    .replace(/(...)(ing|ed|e)$/, "$1")
-    .replace(/(..)([gmnpt])\2$/, "$1$2");
+/** Return each term of a question with its synonyms, including those of the phrases that it is part of. */
+function parseQuestion(question) {
+  const words = splitWords(question);
+  const synonyms = new Map(listTerms(question).map((term) => [term, []]));
+  for (let start = 0; start < words.length; start++) {
+    for (let end = start + 1; end <= words.length; end++) {
+      const phrase = words.slice(start, end);
+      const meanings = MEANINGS.get(phrase.map(normalize).join(" "));
+      if (meanings) for (const term of listTerms(phrase.join(" "))) synonyms.get(term).push(...meanings);
+    }
+  }
+  return synonyms;
 }
 
-/** Return the weight of a section by its address: short answers come first, then guides, then the reference. */
-function boostDocument(address) {
-  if (/\/(questions|how-it-works|glossary|phone|reference\/charter)\.html/.test(address)) return 1.2;
-  if (/\/(CHANGELOG|tests|older-\w+|protections|reference\/(json|api|errors|code))\b/.test(address)) return 0.25;
-  if (/\/(HACKING|testing|protocol|spec|reference\/(moot|library))\b/.test(address)) return 0.4;
-  return /\/(design|figures|limits|reference|add-a-feature|plugins|scripting|apps)\b/.test(address) ? 0.65 : 1;
+/** Return the terms of a question that contains a name, without synonyms. A known name is not split into its parts. */
+function parseNames(index, question) {
+  const isKnownName = (word) => isCompound(word) && index.search(word).length > 0;
+  const terms = splitWords(question).flatMap((word) => (isKnownName(word) ? word : listTerms(word)));
+  return new Map(terms.map((term) => [term, []]));
 }
 
-export const miniSearch = {
-  options: { tokenize, processTerm },
-  searchOptions: {
-    boostDocument,
-    // A word that only begins like the one typed, or resembles it, is usually another word.
-    weights: { prefix: 0.2, fuzzy: 0.15 },
-    // A whole name says more than its parts do, and some words are in too many headings to say much.
-    boostTerm: (term) =>
-      /[-_]/.test(term) ? 20 : /^(set|mak|use|someon|whil|much|new|want|not|all|after|folkmoot)$/.test(term) ? 0.25 : 1,
-    prefix: (term, index, terms) => term.length > 3 || index === terms.length - 1,
-    fuzzy: (term) => (term.length > 5 ? 1 : 0),
+/** Return the sections that have all these terms in one field, by address, each with a strength of about 0 to 2. */
+function lookUp(index, terms, options = {}) {
+  const sections = new Map();
+  for (const [field, weight] of Object.entries(FIELD_WEIGHTS)) {
+    const hits = index.search(terms.join(" "), { fields: [field], combineWith: "AND", ...options });
+    for (const hit of hits) {
+      if (field === "otherHeadings" && sections.has(hit.id)) continue; // Its heading has counted already.
+      // In a text, it matters how often a term occurs, and how long the text is. Terms far apart are no phrase.
+      const share = field === "text" ? hit.score / hits[0].score / terms.length : 1;
+      sections.set(hit.id, { hit, strength: (sections.get(hit.id)?.strength ?? 0) + weight * share });
+    }
+  }
+  return sections;
+}
+
+/** Return how much a term says if it occurs in these sections: the fewer, the more. */
+const measureRarity = (index, sections) => Math.log(1 + index.documentCount / (sections.size + 25));
+
+/** Return the weight of one term of a question, and the sections that have it or a synonym, with their strength. */
+function matchTerm(index, term, synonyms) {
+  let own = lookUp(index, [term]);
+  let trust = 1;
+  if (!own.size && !synonyms.length) {
+    // The word is misspelt, or the reader is still typing it.
+    own = lookUp(index, [term], { prefix: true, fuzzy: term.length > 4 ? 0.2 : 0 });
+    trust = GUESS_WEIGHT;
+  }
+  const rarity = measureRarity(index, own);
+  const sections = new Map(own);
+  for (const terms of synonyms) {
+    const found = lookUp(index, terms);
+    const factor = SYNONYM_WEIGHT * Math.min(1, measureRarity(index, found) / rarity) ** 0.5;
+    for (const [id, { hit, strength }] of found) {
+      if (strength * factor > (sections.get(id)?.strength ?? 0)) sections.set(id, { hit, strength: strength * factor });
+    }
+  }
+  const vague = VAGUE_TERMS.has(term) && !synonyms.some((terms) => terms.length > 1);
+  return { weight: trust * (vague ? 0.3 : 1) * (rarity + measureRarity(index, sections)), sections };
+}
+
+/** Return the weight of a section by its page. The reference comes first only if the question names an entry. */
+function weighSection({ id, title }, question, namePages) {
+  if (REFERENCE.test(id)) {
+    const heading = splitWords(title).join(" ");
+    const words = splitWords(question);
+    if (namePages?.test(id)) return heading === words.join(" ") ? 100 : 5;
+    if (isCompound(heading) && words.includes(heading) && !namePages) return 5;
+    if (heading.replace(/^moot /, "") === words.join(" ")) return words.length > 1 ? 1.2 : 0.6;
+  }
+  if (id.includes("/glossary.") && ASKS_FOR_MEANING.test(question)) return 1.5;
+  return PAGE_WEIGHTS.find(([pattern]) => pattern.test(id))[1];
+}
+
+/** Return the share of a heading's terms that are among these. A heading of one word gets a half at most. */
+function measureShare(heading, terms) {
+  const own = listTerms(heading).filter((term) => !isCompound(term));
+  return own.filter((term) => terms.has(term)).length / (own.length + 1);
+}
+
+/** Return the sections that answer a question, the best first, in the form of MiniSearch's results. */
+function search(index, question) {
+  const namePages = NAMES.find(([name]) => name.test(question))?.[1];
+  const parsed = namePages ? parseNames(index, question) : parseQuestion(question);
+  const understood = new Set([...parsed].flat(3));
+  const results = new Map();
+  let totalWeight = 0;
+  for (const [term, synonyms] of parsed) {
+    const { weight, sections } = matchTerm(index, term, synonyms);
+    totalWeight += weight;
+    for (const [id, { hit, strength }] of sections) {
+      const result = results.get(id) ?? { ...hit, match: {}, sum: 0, covered: 0 };
+      result.sum += weight * strength;
+      result.covered += weight;
+      // VitePress marks these terms in the excerpts, also inside words, where short ones would be everywhere.
+      for (const found of hit.terms) if (found.length > 2) result.match[found] = hit.match[found];
+      results.set(id, result);
+    }
+  }
+  for (const result of results.values()) {
+    const headings = [result.title, ...listOtherHeadings(result.id)];
+    const headingShare = Math.max(...headings.map((heading) => measureShare(heading, understood)));
+    const questionShare = result.covered / totalWeight;
+    result.score = result.sum * Math.sqrt(questionShare) * (1 + 1.5 * headingShare);
+    result.score *= weighSection(result, question, namePages);
+  }
+  return [...results.values()].sort((one, other) => other.score - one.score);
+}
+
+/** The options with which VitePress builds the index. */
+export const INDEX_OPTIONS = {
+  fields: Object.keys(FIELD_WEIGHTS),
+  extractField: (section, field) =>
+    field === "otherHeadings" ? listOtherHeadings(section.id).join(", ") : section[field],
+  tokenize: listTerms,
+};
+
+/** The part of MiniSearch that VitePress's search box uses. */
+export default {
+  loadJSON(json, { fields, storeFields }) {
+    const index = MiniSearch.loadJSON(json, { fields, storeFields, tokenize: (terms) => terms.split(" ") });
+    return { search: (question) => search(index, question.trim()) };
   },
 };

@@ -62,7 +62,7 @@ def test_the_site_has_working_links_and_a_search(tmp_path, address, browser) -> 
         page.get_by_role("button", name="Search").click()
         for question, first in [
             ("How do I restore a backup?", "/docs/guides/"),
-            ("ticket-expired", "/errors/.*#ticket-expired"),
+            ("ticket-expired", "/errors.html#ticket-expired"),
             ("MemberAnswer", "/json/.*#memberanswer"),
         ]:
             page.locator("#localsearch-input").fill(question)
@@ -72,8 +72,8 @@ def test_the_site_has_working_links_and_a_search(tmp_path, address, browser) -> 
             page.locator("#localsearch-input").clear()
             expect(page.locator("a.result")).to_have_count(0)
             page.locator("#localsearch-input").fill(question)
-            among_five = page.locator(f'.results > li:nth-child(-n+5) > a[href*="{answer}"]')
-            expect(among_five.first, question).to_be_attached()
+            among_three = page.locator(f'.results > li:nth-child(-n+3) > a[href*="{answer}"]')
+            expect(among_three.first, question).to_be_attached()
         for name in "api", "api/ballots", "library":
             page.goto(f"{address}docs/reference/{name}.html")
             for width in 360, 1280:
