@@ -91,8 +91,8 @@ def list_readme_waits(results: _Results) -> Rows:
 def _list_room_waits(results: _Results) -> Rows:
     if room := results.get("phones", {}).get("room"):
         phones = results["phones"]["phones"]
-        yield f"a vote appears on the voter's page, while {phones} are open", _time(room["shown"])
-        yield "that page says that the teller has confirmed it", _time(room["confirmed"])
+        yield f"the voter's page shows her vote, with {phones} phones connected", _time(room["shown"])
+        yield "it says that the teller has confirmed the vote", _time(room["confirmed"])
 
 
 def _list_peer_tasks(peers: Mapping[str, Any]) -> Iterator[tuple[str, str, int]]:
