@@ -9,7 +9,7 @@ from unittest.mock import patch
 from protocol.council import charter
 from protocol.council.teller_tasks import base as deeds
 from protocol.council.teller_tasks import close_agreements
-from protocol.council.voting import ballot, certificate, decision_record
+from protocol.council.voting import ballot_closing, ballot_result, certificate, decision_record
 from protocol.tellers.agreement_steps import AgreementProgress
 
 from .node import Node
@@ -71,7 +71,8 @@ def plant_mixed_rounds() -> Iterator[None]:
         return message_of(record, 0)
 
     with (
-        patch.object(ballot, "decision_message", without_round),
+        patch.object(ballot_closing, "decision_message", without_round),
+        patch.object(ballot_result, "decision_message", without_round),
         patch.object(close_agreements, "decision_message", without_round),
         patch.object(certificate, "decision_message", without_round),
     ):
