@@ -55,10 +55,9 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         question = read_screen(mill, "show", "Water rules")
         assert "✓ Delegates ─ ● Communes ─ ○ In force" in question
         assert "0 communes say yes, with 0 people. Needed: 1 commune with 2 people. ○ not yet Mill" in question
-        by_id = read_screen(mill, "show", overview.partition("moot show ")[2].split()[0])
         time_left = re.compile(r"\(in [\w ]+\)")
-        assert time_left.sub("", by_id) == time_left.sub("", question)
-        assert read_screen(mill, "show", "Water") == question
+        for name in overview.partition("moot show ")[2].split()[0], "Water":
+            assert time_left.sub("", read_screen(mill, "show", name)) == time_left.sub("", question)
         assert "matches several" in mill.moot("show", "Water").err
         assert "moot vote 'Water rules' CHOICE CHOICE is yes, no or abstain." in read_screen(mill, "endorse")
         assert "moot vote 'Water rules' CHOICE" in read_screen(mill, "endorse", "Water rules")
