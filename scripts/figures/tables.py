@@ -89,8 +89,8 @@ def list_readme_waits(results: _Results) -> Rows:
 
 
 def _list_room_waits(results: _Results) -> Rows:
-    if room := results.get("phones", {}).get("room"):
-        phones = results["phones"]["phones"]
+    if one := results.get("phones"):
+        phones, room = one["phones"], one["room"]
         yield f"the voter's page shows her vote, with {phones} phones connected", _time(room["shown"])
         yield "it says that the teller has confirmed the vote", _time(room["confirmed"])
 
