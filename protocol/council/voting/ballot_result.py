@@ -85,19 +85,24 @@ class BallotResult(BallotClosing):
         return all_valid and len(signatures) >= self.profile.q
 
     def add_certificate(self, instance: int, certified: VerifiedDecision) -> None:
-        """Store a result that the tellers have signed (`certified`), and drop the encrypted copies of hidden votes.
+        """Store a result that the tellers have signed (`certified`).
 
         instance: the number of the attempt to close the ballot that produced the result.
         """
         self.certificates[certified.operation] = (instance, certified)
         self._update_final()
-        self.boxes.clear()
 
     def note_recorded(self, certificate: bytes) -> None:
-        """Keep to the result in this operation, which an epoch has recorded."""
+        """Keep to the result in this operation, which an epoch has recorded, and drop the boxes of hidden votes."""
         self._recorded_attempt, certified = self.certificates[certificate]
         self._recorded = certified.record
         self._update_final()
+        self.boxes.clear()
+
+    @property
+    def is_recorded(self) -> bool:
+        """Whether an epoch has recorded a result. Until then, the log can drop every certificate."""
+        return self._recorded is not None
 
     def discard(self, operation: bytes) -> None:
         """Also remove a certificate."""

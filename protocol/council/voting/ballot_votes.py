@@ -37,8 +37,8 @@ class BallotVotes(BallotRoll):
         self.casts: dict[bytes, CastVote] = {}
         """The votes that the log keeps. In a hidden ballot, the choice of a vote is its commitment."""
         self.boxes: dict[bytes, bytes] = {}
-        """A vote in a hidden ballot -> the attachment with the choice, sealed for each teller, until the ballot is
-        certified.
+        """A vote in a hidden ballot -> the attachment with the choice, sealed for each teller, until an epoch has
+        recorded the result.
         """
         self.enrolments: dict[bytes, bytes] = {}
         """A vote from a device that was not on the roll when the ballot was opened -> the operation by which an epoch
