@@ -1,0 +1,110 @@
+"""Tests of checks in traces and carried epochs, each with data that no other check refuses."""
+
+import msgspec
+
+from protocol.codec import decode, encode
+from protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from protocol.errors import Refusal
+from protocol.ids import digest
+from protocol.light_client.epoch_link import EpochLink, follow_epoch
+from protocol.light_client.trace import TRACE_FORMAT, Trace, verify_trace
+from protocol.light_client.trace_leg import TraceLeg
+from protocol.log.operation import MAX_PARTS
+from tests.attacks.councils import forge_epoch, new_tellers
+from tests.support.councils.small_councils import Teller, broken_rule, seed
+from tests.support.federations.federation_ballots import SIMPLE, FederationBallot
+from tests.support.federations.federations import (
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_test_commune,
+    pack_seals,
+    roll_bytes,
+    roll_summary,
+    synced_light_client,
+)
+from tests.support.federations.traced_decisions import ChainLevel, CouncilChain
+from tests.vectors.council_histories import open_ballot
+
+
+def get_rule(top: TraceLeg, below: TraceLeg, epochs: list[tuple[bytes, bytes, bytes | None]]) -> str:
+    legs = [top, msgspec.structs.replace(below, epochs=epochs)]
+    return broken_rule(verify_trace(Trace(1, TRACE_FORMAT, legs, None)))
+
+
+def test_a_trace_has_only_the_epochs_that_the_parent_counted() -> None:
+    chain = CouncilChain(ChainLevel("elm"), ChainLevel("oak"))
+    elm, oak = chain.floors
+    ballot = open_ballot(elm.world, elm.duties, SIMPLE)
+    decide(oak.world, oak.people, {"kind": "instruct", "parent": elm.id, "ballot": ballot, "split": [[1, 1, "no"]]})
+    decide(oak.world, oak.people, {"kind": "office", "office": "chair", "members": [oak.id]})
+    chain.bring(elm, oak)
+    chain.tells(elm, ballot)
+    chain.count(0, ballot)
+    top, below = chain.legs(ballot)
+    (record, _, _), last = below.epochs
+    fields = decode(record, MAX_PARTS)
+    fields["effects"][0]["split"] = [[1, 1, "yes"]]
+    invented = encode(fields)
+    assert get_rule(top, below, [(invented, b"", None), last]) == "trace-epochs"
+    rival = encode({**decode(last[0], MAX_PARTS), "previous": digest(invented)})
+    assert (
+        get_rule(top, below, [(invented, b"", None), (rival, pack_seals(rival, oak.world.teller), None)])
+        == "trace-seat"
+    )
+
+
+def test_a_mandate_for_another_parent_proves_nothing() -> None:
+    chain = CouncilChain(ChainLevel("elm"), ChainLevel("oak"))
+    elm, oak = chain.floors
+    ballot = open_ballot(elm.world, elm.duties, SIMPLE)
+    elm.world.say(oak.people[1], "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,), device=5)
+    chain.count(0, ballot)
+    mandate = {**build_mandate(oak.world, ChainLevel("ash").world, oak.people[1]), "assents": []}
+    record = forge_epoch(oak.world, [mandate]).data
+    assert get_rule(*chain.legs(ballot), [(record, pack_seals(record, oak.world.teller), None)]) == "trace-mandate"
+
+
+def test_members_replace_tellers_by_two_thirds_and_change_nothing_else() -> None:
+    world, people = found_test_commune("mill", *(f"Miller {number}" for number in range(5)))
+    link = synced_light_client(world.council, world.said).tip
+    roll = roll_summary(world.council)
+    epoch = world.council.compose_replacement(new_tellers(world.council, Teller("barn")))
+    assert not isinstance(epoch, Refusal)
+
+    def follow(record: bytes, signers: int) -> EpochLink | Refusal:
+        signed = [(who.device(), sign_replacement(who.device_seed(), digest(record))) for who in people[:signers]]
+        return follow_epoch(link, record, pack_signatures(0, signed), roll)
+
+    assert isinstance(follow(epoch.data, 4), EpochLink)
+    assert broken_rule(follow(epoch.data, 3)) == "seat-signatures"
+    fields = decode(epoch.data, MAX_PARTS)
+    fields["effects"].append({"kind": "join", "parent": seed("elsewhere")})
+    assert broken_rule(follow(encode(fields), 5)) == "seat-signatures"
+
+
+def test_a_carrier_cannot_show_another_councils_roll() -> None:
+    vote = FederationBallot()
+    decide(vote.child, vote.people, {"kind": "part", "parent": vote.parent.council.id})
+    ((record, signatures, _),) = epochs_from(vote.child, vote.child.council.head.number)
+    epochs = [(record, signatures, roll_bytes(vote.parent.council))]
+    carry = deliver_epochs(vote.parent, vote.parent.founder.device_seed(), vote.seat, epochs)
+    assert not vote.parent.council.fold.seats.carried[carry].shown
+
+
+def test_a_light_client_forgets_the_matters_of_a_council_that_has_left() -> None:
+    world, people = found_test_commune("mill")
+    parent = seed("valley")
+    for effect in ({"kind": "join"}, {"kind": "hand-up", "matter": "roads", "handed": True}, {"kind": "part"}):
+        assert decide(world, people, {**effect, "parent": parent})["kind"] == effect["kind"]
+    assert not synced_light_client(world.council, world.said).tip.matters
+
+
+def test_a_mandate_that_is_shortened_to_before_the_deadline_cancels_the_vote() -> None:
+    vote = FederationBallot()
+    vote.says("yes")
+    decide(vote.child, vote.people, build_mandate(vote.child, vote.parent, vote.ben, until=vote.parent.clock + 1000))
+    vote.bring()
+    vote.tells()
+    assert vote.answers() == {"voted": 4, "no": 4}
