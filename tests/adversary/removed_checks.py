@@ -39,7 +39,7 @@ def _at_assemblies(real, state, consent):
 
 
 REMOVALS = {
-    "acceptances": Removal("epoch.door._is_accepted_in_term", _always(True), "tellers in term"),
+    "acceptances": Removal("epoch.door.is_accepted_in_term", _always(True), "tellers in term"),
     "asked": Removal("epoch.door.asks_majority", _always(True), "most were asked"),
     "plain questions": Removal("epoch.door.find_decision_fault", _always(""), "most were asked a question"),
     "quorum": Removal("epoch.door._has_quorum", _always(True), "quorum"),

@@ -14,6 +14,8 @@ BALLOT_WITHDRAWN: Final = "it was withdrawn"
 """The reason for which a withdrawn secret ballot has no result, while its votes stay sealed."""
 BALLOT_KEYS_LOST: Final = "too few of its tellers still have its keys"
 """The reason for which a secret ballot has no result after tellers were restored from backups."""
+BALLOT_OUT_OF_TERM: Final = "it names earlier tellers, who did not accept it in their term"
+"""The reason for which a ballot takes no votes if it was opened on an old epoch, or crossed a change of tellers."""
 BALLOT_NOT_NEEDED: Final = "the charter has this change already"
 """The reason for which a ballot on the charter has no result, if a later change of the charter included its own."""
 NOT_ENDORSED: Final = gettext_noop("too few of our communes agreed")

@@ -14,6 +14,7 @@ from ..epoch.door import changes_who_decides, ends_first_day, has_enough_signatu
 from ..epoch.record import ComposedEpoch
 from ..voting.ballot import Ballot
 from ..voting.ballot_consent import read_consent
+from .earlier_tellers import lacks_acceptance_in_term, list_acceptances
 
 __all__ = ["is_next_epoch_withheld", "is_withheld", "list_ballots_out_of_term"]
 
@@ -45,12 +46,14 @@ def list_ballots_out_of_term(council: CoreCouncil) -> list[Ballot]:
     tellers by their signatures are left out.
     """
     certified = (ballot for ballot in council.box.ballots.values() if ballot.certificates)
-    return sorted((ballot for ballot in certified if _is_out_of_term(council, ballot)), key=lambda ballot: ballot.id)
+    return sorted(
+        (ballot for ballot in certified if lacks_acceptance_in_term(council, ballot)), key=lambda ballot: ballot.id
+    )
 
 
 def _is_takeover(council: CoreCouncil, ballot: Ballot, certificate: bytes) -> bool:
     head = council.head
-    if not _is_out_of_term(council, ballot):
+    if not lacks_acceptance_in_term(council, ballot):
         return False
     _, certified = ballot.certificates[certificate]
     effect = ballot.effect(certified)
@@ -61,25 +64,9 @@ def _is_takeover(council: CoreCouncil, ballot: Ballot, certificate: bytes) -> bo
     return not (has_enough_signatures(head, effect, consent) and has_share_majority(head, effect, consent))
 
 
-def _is_out_of_term(council: CoreCouncil, ballot: Ballot) -> bool:
-    if council.charter.behaviour.one_door or ballot.epoch < council.head.replaced:
-        return False
-    acceptances, tellers = _list_acceptances(council, ballot), set(ballot.tellers)
-    in_term = {author for author, link in acceptances if {teller.key for teller in link.tellers} == tellers}
-    return len(in_term) < ballot.profile.q
-
-
 def _find_beginning(council: CoreCouncil, ballot: Ballot) -> BranchEpoch:
     """Return the epoch before the one that absorbed the acceptance which completed a certified ballot's quorum."""
     first: dict[bytes, BranchEpoch] = {}
-    for author, link in sorted(_list_acceptances(council, ballot), key=lambda pair: pair[1].number):
+    for author, link in sorted(list_acceptances(council, ballot), key=lambda pair: pair[1].number):
         first.setdefault(author, link)
     return list(first.values())[ballot.profile.q - 1]
-
-
-def _list_acceptances(council: CoreCouncil, ballot: Ballot) -> list[tuple[bytes, BranchEpoch]]:
-    """List the author of each acceptance, with the epoch before the one that absorbed it, or will."""
-    dag, links = council.dag, council.branch.links
-    return [
-        (author, links[min(dag.absorbed[dag.rows[id]], len(links)) - 1]) for id, (author, _) in ballot.accepts.items()
-    ]

@@ -32,6 +32,7 @@ from node.views.messages.ballots.ballot_events import describe_withdrawal
 from node.views.messages.ballots.elections import describe_departed_winners, describe_dropped_winners
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.effects import describe_effect, find_unendorsed_subject
+from node.views.messages.failure_reasons import BALLOT_OUT_OF_TERM
 from node.views.messages.federation.referrals import find_entry_referral, find_referral, get_latest_entry, is_referred
 from node.views.messages.json_data import to_json_value
 from node.views.messages.people import PeopleNames
@@ -50,6 +51,7 @@ from node.views.schemas.people import PersonAnswer
 from protocol.codec import decode
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch_entry import EpochEntry
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Elect
@@ -558,10 +560,23 @@ def _find_lapse_reason(
         coming = next((one for one in council.coming_effects() if one.get("reason") in ballot.certificates), None)
         if coming is None:
             return predict_lapse_reason(council, effect, by_vote=True)
-        return str(coming["why"]) if coming["kind"] == "lapse" else None
+        if coming["kind"] != "lapse":
+            return None
+        return _correct_lapse_reason(str(coming["why"]), ballot, council.branch.links)
     if epoch_effect[1]["kind"] == "lapse":
-        return str(epoch_effect[1]["why"])
+        return _correct_lapse_reason(str(epoch_effect[1]["why"]), ballot, council.branch.links[: epoch_effect[0]])
     if (referral := find_entry_referral(council, epoch_effect[1])) is not None and referral.state == "lapsed":
         return referral.failure
     is_overruled = ballot.body.committee is not None and ballot.id not in council.head.resolved
     return "the council has set it aside" if is_overruled else None
+
+
+def _correct_lapse_reason(why: str, ballot: Ballot, links: Sequence[BranchEpoch]) -> str:
+    """Return the true reason for a lapse. Epochs also blame a replacement for a ballot that was accepted out of term.
+
+    links: the epochs before the one that records the lapse.
+    """
+    if why != lapse_reasons.TELLERS_REPLACED:
+        return why
+    effects = (effect for link in links[ballot.epoch + 1 :] for effect in link.effects)
+    return why if any(effect.get("by") == "members" for effect in effects) else BALLOT_OUT_OF_TERM

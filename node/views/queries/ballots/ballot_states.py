@@ -8,6 +8,7 @@ from node.views.messages.ballots.ballot_events import describe_withdrawal
 from node.views.messages.failure_reasons import (
     BALLOT_KEYS_LOST,
     BALLOT_NOT_NEEDED,
+    BALLOT_OUT_OF_TERM,
     BALLOT_WITHDRAWN,
     VOTE_ABOVE_ENDED,
     describe_failure,
@@ -35,6 +36,7 @@ from protocol.council.epoch.agenda_effects import complete_adoption
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.committees import find_committee_lapse_reason
 from protocol.council.operations.kinds import Adopt, CharterChange
+from protocol.council.teller_tasks.earlier_tellers import is_out_of_term
 from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end, has_conflicting_values
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 from protocol.council.voting.ballot import Ballot
@@ -69,7 +71,7 @@ _DECLINE_ADVICE: Final = {
 class Standing(NamedTuple):
     """Where a ballot stands. Every page, command and message takes this from here.
 
-    never_opened: whether its tellers declined it, or stopped serving before they had accepted it.
+    never_opened: whether its tellers declined it, or their term ended before they had accepted it.
     The other fields are as in `BallotHead`.
     """
 
@@ -159,7 +161,11 @@ def find_void_reason(service: CouncilSource, council: Council, ballot: Ballot) -
     """
     if ballot.certified:
         return None
-    if ballot.epoch < council.head.replaced or ballot.left():
+    if ballot.epoch < council.head.replaced:
+        return lapse_reasons.TELLERS_REPLACED
+    if is_out_of_term(council, ballot):
+        return BALLOT_OUT_OF_TERM
+    if ballot.left():
         return lapse_reasons.TELLERS_REPLACED
     if not ballot.accepted() and service.earliest_clock() >= ballot.body.deadline:
         return "too few of its tellers were there before its end"
