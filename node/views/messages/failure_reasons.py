@@ -16,6 +16,10 @@ BALLOT_KEYS_LOST: Final = "too few of its tellers still have its keys"
 """The reason for which a secret ballot has no result after tellers were restored from backups."""
 BALLOT_OUT_OF_TERM: Final = "it names earlier tellers, who did not accept it in their term"
 """The reason for which a ballot takes no votes if it was opened on an old epoch, or crossed a change of tellers."""
+ASK_PRESENT_TELLERS: Final = gettext_noop(
+    "This vote takes no answers: it was meant for our earlier counting computers. Ask again in a new vote."
+)
+"""What a voter reads about such a ballot."""
 BALLOT_NOT_NEEDED: Final = "the charter has this change already"
 """The reason for which a ballot on the charter has no result, if a later change of the charter included its own."""
 NOT_ENDORSED: Final = gettext_noop("too few of our communes agreed")
@@ -70,6 +74,7 @@ REASONS: Final = {
     "some of its tellers lied about who voted, and to open the votes could tell how somebody did": gettext_noop(
         "a counting computer lied about who voted, and opening the votes could reveal how someone voted"
     ),
+    BALLOT_OUT_OF_TERM: gettext_noop("it was meant for our earlier counting computers, which did not accept it in time"),
     BALLOT_KEYS_LOST: gettext_noop("the keys that open its secret answers are lost"),
     BALLOT_WITHDRAWN: gettext_noop("it was withdrawn"),
     "too few of its tellers were there before its end": gettext_noop(
