@@ -90,7 +90,7 @@ def test_secret_vote_is_encrypted_on_the_phone(phones: Phones, hall: RunningHall
     uma.goto(hall.asks("Do we ask Tom to leave?", world=hall.others["Birch Close"], secret=True))
     uma.get_by_role("radio", name="Yes").check()
     send_vote(uma, "Yes")
-    expect(uma.get_by_text("Not even this phone remembers how you voted.")).to_be_visible()
+    expect(uma.get_by_text("You cannot look up your answer later.")).to_be_visible()
     # WebKitGTK itself rejects keys whose seed begins with a zero byte, which affects one person in 256.
     seed = bytes(32)
     derive_key = "(seed) => import(STATIC + '/key.js').then(({ keyOf }) => keyOf(Uint8Array.from(seed))).then((key) => [...key.publicKey])"

@@ -130,9 +130,8 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     tab_and_press(leo, "Everyone, straight away", "ArrowDown")
     tab_and_press(leo, "Everyone, after the end", "ArrowDown")
     expect(leo.get_by_role("radio", name="Secret: only the administrator of the counting computer")).to_be_checked()
-    expect(
-        leo.get_by_text("No one sees how you voted, but the administrator of the counting computer could find out.")
-    ).to_be_visible()
+    readers = "No one sees how you voted, but whoever runs the server could find out: it is also the counting computer."
+    expect(leo.get_by_text(readers)).to_be_visible()
     assert_accessible_and_fits(leo)
     tab_and_press(leo, "Ask everyone")
     expect(leo.get_by_role("button", name="Vote", exact=True)).to_be_visible()
@@ -140,9 +139,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     put_phone_away(leo)
     mia = use_smallest_screen(phones.of(MIA, council="Fern Way"))
     mia.goto(leo.url)
-    expect(mia.locator("#terms > p").first).to_contain_text(
-        "Only the administrator of the counting computer could see how you voted."
-    )
+    expect(mia.get_by_text(readers)).to_be_in_viewport()
     mia.get_by_label("More about this vote").click()
     expect(mia.get_by_text("If everyone votes the same way, everyone knows how each person voted.")).to_be_visible()
     expect(
@@ -156,7 +153,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     mia.get_by_label("How, and what would help?").fill("I would say yes.")
     tab_and_press(mia, "Yes", "Space")
     tab_and_press(mia, "Vote")
-    expect(mia.get_by_text("Not even this phone remembers how you voted.")).to_be_visible()
+    expect(mia.get_by_text("You cannot look up your answer later.")).to_be_visible()
     expect(mia.locator("#bar")).to_contain_text("Until ")
     assert_accessible_and_fits(mia)
     mia.get_by_role("link", name="Change my vote").click()
@@ -242,7 +239,7 @@ def test_secret_vote_is_sealed_under_every_rule(
     answer(phone)
     assert_accessible_and_fits(phone)
     phone.get_by_role("button", name="Vote", exact=True).click()
-    expect(phone.get_by_text("Not even this phone remembers how you voted.")).to_be_visible()
+    expect(phone.get_by_text("You cannot look up your answer later.")).to_be_visible()
     assert sealed_by(hall, world, WIM, address.rpartition("/")[2])["choice"] is None
 
 

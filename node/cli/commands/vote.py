@@ -85,7 +85,8 @@ def command(caller: CommandContext, /, title: str, answer: str | None, **params:
         ctx.invoke(cast, ballot=title, choice=answer, **params)
         return
     ctx.obj = caller = replace(caller, council=question.home.council)
-    get_consent().closing_rows = {"Readers": _describe_readers(caller, question)}
+    if readers := _describe_readers(caller, question):
+        get_consent().closing_rows = {"Readers": readers}
     if question.kind == "vote":
         ctx.invoke(cast, ballot=question.id, choice=answer, **params)
     elif question.kind == "agreement":
@@ -134,8 +135,8 @@ def _mention(finder: QuestionFinder, others: Sequence[OpenQuestion]) -> None:
         print_notes(f"And {len(others) - _MAX_OTHERS} more.")
 
 
-def _describe_readers(caller: CommandContext, question: OpenQuestion) -> str:
-    """Say who will see the answer."""
+def _describe_readers(caller: CommandContext, question: OpenQuestion) -> str | None:
+    """Say who will see the answer. None for a secret vote, where `moot ballot cast` says who could find out."""
     client, everyone = connect_to_node(caller), f"everyone who can read {one_line(question.home.name)}"
     if question.kind == "agreement":
         return everyone
@@ -143,7 +144,7 @@ def _describe_readers(caller: CommandContext, question: OpenQuestion) -> str:
         return f"{everyone}; {one_line(pick_council(client, question.origin).name)} gets the answer that is decided"
     ballot = client.get(f"/v1/councils/{question.origin}/ballots/{question.id}", BallotAnswer)
     if ballot.secret:
-        return f"{everyone} sees that you voted, but the answer is secret"
+        return None
     counters = "computers" if len(ballot.tellers) > 1 else "computer"
     return f"the counting {counters}, and after the end {everyone}" if ballot.hidden else everyone
 

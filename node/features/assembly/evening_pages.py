@@ -36,6 +36,7 @@ from node.web.components.ballots.ballot_form import BallotForm, build_ballot_for
 from node.web.components.ballots.ballot_notes import list_ballot_notes
 from node.web.components.ballots.cancellations import Cancellation, build_cancellation
 from node.web.components.ballots.own_line import OwnLine, build_own_line, get_ticked_choice
+from node.web.components.ballots.secret_votes import describe_ballot_secrecy
 from node.web.rendering import get_reader
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
@@ -83,6 +84,7 @@ class OpenVote(NamedTuple):
     shares: that quorum in words if shares are counted, otherwise empty.
     answerers: the reader, if they may vote, and everyone whose proxy they are.
     is_simple: whether the page includes the form; otherwise members vote on the ballot's own page.
+    secrecy: from `describe_ballot_secrecy`.
     missing: the names of those who have not voted.
     text: the version that the vote adopts, if any.
     extension: why the vote was extended, or empty.
@@ -102,6 +104,7 @@ class OpenVote(NamedTuple):
     answerers: list[RepresentedVoter]
     is_simple: bool
     is_secret: bool
+    secrecy: list[str]
     missing: list[str]
     text: PinnedText | None
     extension: str
@@ -174,6 +177,7 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
         answerers=answerers if visit.me in ballot.roll else answerers[1:],
         is_simple=answerers[0].form.shape in _SIMPLE_SHAPES,
         is_secret=ballot.secret,
+        secrecy=describe_ballot_secrecy(visit, ballot),
         missing=_list_non_voters(visit, ballot),
         text=None if ballot.adopts is None else build_pinned_text(visit.service, council, visit.names, ballot.adopts),
         extension=describe_extension(line, get_reader(visit)) if ballot.current.number else "",

@@ -25,6 +25,7 @@ from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.pending import TurnAnswer
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
 from node.web.components.ballots.ballot_notes import find_assembly_path, list_ballot_notes
+from node.web.components.ballots.secret_votes import describe_ballot_secrecy
 from node.web.components.ballots.voted_texts import (
     add_subject,
     can_vote_yes,
@@ -53,6 +54,7 @@ class _PaperBallot(NamedTuple):
     notes: from `list_ballot_notes`.
     answers: the untranslated label of each answer.
     assembly_path: from `find_assembly_path`.
+    secrecy: from `describe_ballot_secrecy`.
     """
 
     line: BallotAnswer
@@ -65,6 +67,7 @@ class _PaperBallot(NamedTuple):
     headline: str | None
     scope: str
     files: list[FileAnswer]
+    secrecy: list[str]
 
 
 class _PaperAssent(NamedTuple):
@@ -154,6 +157,7 @@ async def _build_paper_ballot(visit: Visit, ballot: Ballot, member: Membership) 
         describe_voted_change(visit, texts),
         describe_scope(visit, get_ballot_matter(visit.council, ballot)),
         list_ballot_files(visit.service, visit.council, ballot.id),
+        describe_ballot_secrecy(visit, ballot),
     )
 
 

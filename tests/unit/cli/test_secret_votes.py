@@ -11,7 +11,9 @@ from node.views.schemas.votes import SealingAnswer
 from protocol.council.operations.ballots import CastBody
 from protocol.secret_ballots.elliptic_curve_group import multiply_base
 from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
+from tests.walkthroughs.terminal import Step, Terminal
 
+READERS = "No one sees how you voted, but ana could find out: the counting computer is theirs."
 pytestmark = [pytest.mark.xdist_group("ballots"), pytest.mark.slow]
 
 
@@ -21,7 +23,7 @@ def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
         yield hall
 
 
-def test_a_secret_vote_is_enabled_cast_verified_and_exported(hall: Hall, tmp_path: Path) -> None:
+def test_a_secret_vote_is_enabled_cast_verified_and_exported(hall: Hall, tmp_path: Path, real_time_moot) -> None:
     options = ("--rule", "schulze-winning", "--option", "Oak", "--option", "Elm")
     refused = hall.moot("ana", "ballot", "open", "Which tree?", *options, "--secret", "--in", "5m")
     assert refused.code == 1
@@ -40,12 +42,20 @@ def test_a_secret_vote_is_enabled_cast_verified_and_exported(hall: Hall, tmp_pat
     (line,) = hall.look("ballot", "list", "--json").json["ballots"]
     assert line["secret"]
 
+    terminal = Terminal(hall.home.path, {}, warm=real_time_moot)
+    for command in ("vote", "ballot cast"):
+        terminal.run(Step(f"moot --as ben {command} tree elm", ["Sign this? [y/N]: n"]), 1)
+        assert f"Readers: {READERS}" in " ".join(terminal.screen.partition("Sign this?")[0].split())
+        assert terminal.screen.count(READERS) == 1
+
     asked = hall.home.moot("--as", "ana", "ballot", "cast", "Which tree?", passphrase="correct horse", stdin="oak\n")
     assert asked.code == 0, asked.err
     assert "Oak" not in asked.out
-    assert "Not even this computer keeps a record" in asked.out
+    assert READERS in asked.err.partition("Your vote")[0]
+    assert "You cannot look up your answer later." in asked.out
     typed = hall.sign("ben", "ballot", "cast", "Which tree?", "oak > elm")
     assert "Your shell may have stored your vote" in typed.err
+    assert typed.err.count(READERS) == 1
     with_reason = hall.moot("cleo", "ballot", "cast", "Which tree?", "elm", "--reason", "It is larger")
     assert "a reason could reveal" in with_reason.err
     first = hall.sign("cleo", "ballot", "cast", "Which tree?", "oak", "--json").json

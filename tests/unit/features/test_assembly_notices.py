@@ -98,6 +98,10 @@ async def test_secret_vote_needs_three_answers_and_names_whom_a_proxy_cannot_vot
         page = await read(hall, CYD, build_assembly_path(call))
         assert "1 of 4 voted. 3 are needed." in page
         assert "On this item, you cannot vote on behalf of Ben." in page
+        readers = "No one sees how you voted, but whoever runs the server could find out"
+        assert readers in page.partition("Your answer")[0]
+        paper = await read(hall, ADA, f"/paper/{format_operation_id(us.member(CYD))}")
+        assert f"types this in, and sees how you vote. For everyone else: {readers}" in paper
         us.wait(3 * MINUTE)
         assert "1 of 4 members took part. Needed: 3." in await read(hall, ADA, build_assembly_path(call))
         assert 'data-title="Discharge" data-secret' in await hall.page(ADA, build_assembly_path(call))

@@ -404,7 +404,9 @@ def _describe_secret_votes(charter: Mapping[str, Any]) -> list[str]:
     if SECRET_RULES not in charter["rules"]:
         return []
     rule = word_charter(parse_charter(charter), TERMINAL_LANGUAGE)[f"rules.{SECRET_RULES}", ""].removesuffix(".")
-    return [f"{rule}: members do not see who voted how, but those who run the counting computers could find out."]
+    return [
+        f"{rule}: members do not see who voted how, but those who run the counting computers or the server could find out."
+    ]
 
 
 def _list_assembly_turnouts(charter: Mapping[str, Any]) -> list[str]:

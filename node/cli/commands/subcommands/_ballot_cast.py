@@ -15,6 +15,7 @@ from node.cli.actions.signing import Signer, connect_to_node, is_node_stopped, u
 from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tellers, wait_until
 from node.cli.terminal.advice import is_read_at_terminal, make_pasteable
 from node.cli.terminal.common_options import reason_option
+from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.consent import ShownEffect, Summary, get_consent, is_typed_by_person
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, signing_options
 from node.cli.terminal.dry_run import get_plan, skip_in_dry_run
@@ -124,8 +125,8 @@ def cast(
     terminal, the command warns you before it asks. A script is not asked. Without an instruction, you see the totals
     of your members' answers. Leave out CHOICE, and the prompt offers the vote that they advise.
 
-    In a secret vote, leave out CHOICE. You then type your answer at a prompt, which keeps it out of your shell's
-    history.
+    In a secret vote, the command says who could find out your answer before it signs. Leave out CHOICE, and type your
+    answer at the prompt. That keeps it out of your shell's history.
 
     Arguments:
         BALLOT: The title of the vote, or the first characters of its id.
@@ -159,8 +160,12 @@ def cast(
     print_notes(format_totals(totals))
     is_free = find_instruction(answer, signer.me.membership) is None
     offered = clean_text(totals.words) if totals and totals.words and is_free and signer.asks else None
+    # The first two notes say who could find out, and that everyone sees who voted. The others only precede a prompt.
+    readers = " ".join(answer.secrecy[:2])
+    if readers and not is_at_terminal(caller):  # No summary follows.
+        print_notes(clean_text(readers))
     if choice is None:
-        for text in [*map(clean_text, answer.secrecy), *describe_pledge_needs(answer, terminal_reader())]:
+        for text in [*map(clean_text, answer.secrecy[2:]), *describe_pledge_needs(answer, terminal_reader())]:
             print_notes(text)
         text = f"{one_line(answer.title or 'Your vote')}  {clean_text(raw_question.how)}\n{_PROMPT}"
         if is_passphrase_piped(caller.passphrase_fd):
@@ -195,7 +200,8 @@ def cast(
     show_answered_question(signer, answer, chosen)
     warn_of_handover(signer, answer.effect)
     answer_text = "(secret)" if answer.secret else format_choice(question, chosen)
-    signer.show_summary({"Question": answer.title or "(no title)", **_describe_terms(answer), "Answer": answer_text})
+    summary = {"Question": answer.title or "(no title)", **_describe_terms(answer), "Answer": answer_text}
+    signer.show_summary({**summary, "Readers": readers} if readers else summary)
     is_warned = draft.against_instruction
     if is_warned:
         _warn_of_ignored_vote(signer, path)

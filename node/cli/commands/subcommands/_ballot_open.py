@@ -108,7 +108,9 @@ from node.views.schemas.ballots import BallotAnswer
     help="If everyone has voted before the deadline, end the vote ten minutes after the last answer.",
 )
 @click.option(
-    "--secret", is_flag=True, help="Hold a secret vote: everyone can see who voted, but not what they answered."
+    "--secret",
+    is_flag=True,
+    help="Hold a secret vote: everyone can see who voted, but not what they answered. Those who run the counting computers or the server could find out.",
 )
 @click.option(
     "--weight",
@@ -160,7 +162,7 @@ def open_(
         raise click.UsageError("Give the deadline with --in SPAN or with --deadline TIME, not both.")
     if params["secret"] and params["hidden"]:
         raise click.UsageError(
-            "Use either --hidden, which hides votes until the end, or --secret, which hides them for good."
+            "Use either --hidden, which hides votes until the end, or --secret, which shows them only without names."
         )
     if params["early"] and (params["secret"] or params["hidden"]):
         raise click.UsageError("Leave out --early: it does not work with --hidden or --secret.")

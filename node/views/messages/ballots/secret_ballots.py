@@ -2,8 +2,9 @@
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from itertools import accumulate
 from math import perm
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, Literal
 
 from node.formats.i18n.languages import Language
 from node.views.schemas.ballots import QuestionAnswer
@@ -17,28 +18,36 @@ _SMALL_GROUP: Final = 10
 _MAX_NAMED_OWNERS: Final = 3
 """The largest number of people sharing a computer who are named."""
 
+ServerRole = Literal["counting", "separate"]
+"""Whether the administrator of the server that delivers a page could also decrypt the votes alone (`counting`)."""
+
+
+def name_administrator(names: "PeopleNames", epoch: "BranchEpoch", node: bytes) -> str:
+    """Return the name of a node's administrator. It is empty if no member registered the node.
+
+    The administrator is the longest-standing member who has registered the node as their own. If two of them joined at
+    the same time, such as a household, both are named: `Ida/Tom`. The pages of a hosted council name its host.
+
+    epoch: the council's signed state from which members are read.
+    """
+    if host := names.get_host(node):
+        return host
+    owners = [(member.since, membership) for membership, member in epoch.members.items() if node in member.nodes]
+    earliest = min((since for since, _ in owners), default=0)
+    people = sorted(
+        (names.person(membership).name for since, membership in owners if since == earliest), key=str.casefold
+    )
+    return "/".join(people[:_MAX_NAMED_OWNERS]) + ("/…" if len(people) > _MAX_NAMED_OWNERS else "")
+
 
 def list_teller_administrators(names: "PeopleNames", epoch: "BranchEpoch", tellers: Iterable[bytes]) -> list[str]:
-    """Return the name of each teller's administrator, sorted. The name is empty if no member registered the node.
-
-    The administrator is the longest-standing member who has registered the teller's node as their own. If two of them
-    joined at the same time, such as a household, both are named. The pages of a hosted council name its host.
+    """Return `name_administrator` of each teller, sorted, with empty names last.
 
     epoch: the council's signed state from which members and tellers are read.
     tellers: the tellers' keys.
     """
     nodes = {teller.key: teller.node for teller in epoch.tellers}
-    administrators: list[str] = []
-    for node in (nodes[key] for key in tellers if key in nodes):
-        if host := names.get_host(node):
-            administrators.append(host)
-            continue
-        owners = [(member.since, membership) for membership, member in epoch.members.items() if node in member.nodes]
-        earliest = min((since for since, _ in owners), default=0)
-        people = sorted(
-            (names.person(membership).name for since, membership in owners if since == earliest), key=str.casefold
-        )
-        administrators.append("/".join(people[:_MAX_NAMED_OWNERS]) + ("/…" if len(people) > _MAX_NAMED_OWNERS else ""))
+    administrators = [name_administrator(names, epoch, nodes[key]) for key in tellers if key in nodes]
     return sorted(administrators, key=lambda name: (not name, name.casefold()))
 
 
@@ -73,7 +82,20 @@ def find_sole_observer(openers: Sequence[str], needed: int) -> str | None:
     openers: a name for each computer that opens the votes.
     needed: how many of them it takes.
     """
-    return next((name for name, count in Counter(openers).items() if name and count >= needed), None)
+    counts = [*Counter(openers).items(), *_count_computers_by_person(openers).items()]
+    return next((name for name, count in counts if name and count >= needed), None)
+
+
+def _count_computers_by_person(openers: Sequence[str]) -> Counter[str]:
+    """Return how many of the computers each named person runs, alone or in a household."""
+    return Counter(person for name in openers for person in dict.fromkeys(name.split("/")) if person not in ("", "…"))
+
+
+def _count_fewest_people(openers: Sequence[str], computers: int) -> int:
+    """Return a lower bound for the number of people who together run that many of the computers in `openers`."""
+    counts = sorted(_count_computers_by_person(openers).values(), reverse=True)
+    totals = accumulate([*counts, *[1] * computers])
+    return next(people for people, total in enumerate(totals, start=1) if total >= computers)
 
 
 def format_secrecy_option(openers: Sequence[str], needed: int, language: Language) -> str:
@@ -89,22 +111,21 @@ def format_secrecy_option(openers: Sequence[str], needed: int, language: Languag
     if len(openers) == 1:
         return language.gettext("Only the administrator of the counting computer")
     return language.gettext(
-        "No one, unless %(needed)s of the administrators of the counting computers work together", needed=needed
+        "No one, unless %(needed)s of the administrators of the counting computers work together",
+        needed=_count_fewest_people(openers, needed),
     )
 
 
-def format_secret_label(openers: Sequence[str], needed: int, language: Language) -> str:
-    """Return the label of the option for a secret ballot in a form, which also says who could see the votes.
+def format_secret_label(openers: Sequence[str], needed: int, language: Language, server: ServerRole) -> str:
+    """Return the label of the option for a secret ballot in a form. It names a person only if no one else could look.
 
-    openers, needed: as in `format_secrecy_option`.
+    openers, needed, server: as in `describe_vote_secrecy`.
     """
+    if server == "separate":
+        return language.gettext("Secret, but some people could find out")
     if observer := find_sole_observer(openers, needed):
         return language.gettext("Secret: only %(who)s could find out", who=observer)
-    if len(openers) == 1:
-        return language.gettext("Secret: only the administrator of the counting computer could find out")
-    return language.gettext(
-        "Secret, unless %(needed)s of the administrators of the counting computers work together", needed=needed
-    )
+    return language.gettext("Secret: only the administrator of the counting computer could find out")
 
 
 def describe_web_voting_risk(language: Language, host: str | None = None) -> str:
@@ -121,51 +142,95 @@ def describe_web_voting_risk(language: Language, host: str | None = None) -> str
     )
 
 
-def describe_vote_secrecy(openers: Sequence[str], needed: int, language: Language) -> str:
-    """Say who could find out how a member voted in a secret ballot.
+def describe_vote_secrecy(
+    openers: Sequence[str], needed: int, language: Language, server: ServerRole | None = None
+) -> str:
+    """Say in one sentence who could find out how a member voted in a secret ballot.
+
+    Every way to cast a secret vote shows this sentence before the signature. Its numbers count people, not computers.
 
     openers: for each computer that decrypts the votes, the name of its administrator; empty if it is not known.
     needed: how many of these computers it takes to decrypt them.
+    server: the role of the server whose scripts encrypt the vote. None at a terminal.
     """
-    if (name := find_sole_observer(openers, needed)) is not None:
-        return language.ngettext(
-            "No one sees how you voted, but %(who)s could find out: the counting computer is theirs.",
-            "No one sees how you voted, but %(who)s could find out: the counting computers are theirs.",
-            needed,
-            who=name,
-        )
-    if len(openers) == 1:
+    if server == "counting":
+        return _describe_counting_server(find_sole_observer(openers, needed), language)
+    if len(openers) == 1 or find_sole_observer(openers, needed) is not None:
+        return _describe_sole_observer(openers, needed, language, is_page=server is not None)
+    return _describe_joint_observers(openers, needed, language, is_page=server is not None)
+
+
+def _describe_counting_server(observer: str | None, language: Language) -> str:
+    if observer is None:
         return language.gettext(
-            "No one sees how you voted, but the administrator of the counting computer could find out."
+            "No one sees how you voted, but whoever runs the server could find out: it is also the counting computer."
         )
-    name = format_administrators(openers, language)
-    if len(openers) == needed:
-        return language.gettext("No one sees how you voted, unless %(who)s all work together.", who=name)
-    return language.ngettext(
-        "No one sees how you voted, unless %(needed)s of %(who)s work together, or one of them cheats while the others cannot reach each other.",
-        "No one sees how you voted, unless %(needed)s of %(who)s work together, or %(cheats)s of them cheat while the others cannot reach each other.",
-        2 * needed - len(openers),
-        needed=needed,
-        who=name,
-        cheats=2 * needed - len(openers),
+    return language.gettext(
+        "No one sees how you voted, but %(who)s could find out: they run the server and do the counting.", who=observer
     )
 
 
-def summarize_secrecy(openers: Sequence[str], needed: int, language: Language, question: QuestionAnswer) -> list[str]:
-    """Say in one sentence who could see how a member voted in a secret ballot, and warn if that person is a candidate.
-
-    openers: for each computer that decrypts the votes, the name of its administrator.
-    needed: how many of these computers it takes to decrypt them.
-    """
+def _describe_sole_observer(openers: Sequence[str], needed: int, language: Language, *, is_page: bool) -> str:
     observer = find_sole_observer(openers, needed)
-    if observer is not None:
-        notes = [
-            language.gettext("Only %(who)s, whose computer does the counting, could see how you voted.", who=observer)
-        ]
-        return [*notes, *_warn_of_candidates(observer, language, question)]
-    if len(openers) == 1:
-        return [language.gettext("Only the administrator of the counting computer could see how you voted.")]
-    return [describe_vote_secrecy(openers, needed, language)]
+    if is_page and observer is None:
+        return language.gettext(
+            "No one sees how you voted, but whoever runs the server could find out, and so could the administrator of the counting computer."
+        )
+    if is_page:
+        return language.gettext(
+            "No one sees how you voted, but whoever runs the server could find out, and so could %(who)s, whose computer does the counting.",
+            who=observer,
+        )
+    if observer is None:
+        return language.gettext(
+            "No one sees how you voted, but the administrator of the counting computer could find out."
+        )
+    return language.ngettext(
+        "No one sees how you voted, but %(who)s could find out: the counting computer is theirs.",
+        "No one sees how you voted, but %(who)s could find out: the counting computers are theirs.",
+        needed,
+        who=observer,
+    )
+
+
+def _describe_joint_observers(openers: Sequence[str], needed: int, language: Language, *, is_page: bool) -> str:
+    who = format_administrators(openers, language)
+    people = _count_fewest_people(openers, needed)
+    if len(openers) == needed and is_page:
+        return language.gettext(
+            "No one sees how you voted, but whoever runs the server could find out, and so could %(who)s together.",
+            who=who,
+        )
+    if len(openers) == needed:
+        return language.gettext("No one sees how you voted, unless %(who)s all work together.", who=who)
+    # The computers that two quorums share can have each of them decrypt a different set of votes.
+    cheats = _count_fewest_people(openers, 2 * needed - len(openers))
+    if is_page:
+        return language.ngettext(
+            "No one sees how you voted, but whoever runs the server could find out, and so could %(needed)s of %(who)s together, or one of them by cheating while the others cannot reach each other.",
+            "No one sees how you voted, but whoever runs the server could find out, and so could %(needed)s of %(who)s together, or %(cheats)s of them by cheating while the others cannot reach each other.",
+            cheats,
+            needed=people,
+            who=who,
+            cheats=cheats,
+        )
+    return language.ngettext(
+        "No one sees how you voted, unless %(needed)s of %(who)s work together, or one of them cheats while the others cannot reach each other.",
+        "No one sees how you voted, unless %(needed)s of %(who)s work together, or %(cheats)s of them cheat while the others cannot reach each other.",
+        cheats,
+        needed=people,
+        who=who,
+        cheats=cheats,
+    )
+
+
+def summarize_secrecy(
+    openers: Sequence[str], needed: int, language: Language, question: QuestionAnswer, server: ServerRole
+) -> list[str]:
+    """Return the sentence of `describe_vote_secrecy` for a page, and a warning if a candidate could look alone."""
+    observer = find_sole_observer(openers, needed)
+    warnings = [] if observer is None else _warn_of_candidates(observer, language, question)
+    return [describe_vote_secrecy(openers, needed, language, server), *warnings]
 
 
 def _warn_of_candidates(observer: str, language: Language, question: QuestionAnswer) -> list[str]:

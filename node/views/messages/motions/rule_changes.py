@@ -102,4 +102,6 @@ def describe_vote_observers(council: Council, names: PeopleNames, language: Lang
     link = council.branch.links[-1]
     openers = list_teller_administrators(names, link, [teller.key for teller in link.tellers])
     observers = format_secrecy_option(openers, council.charter.profile().q, language)
-    return language.gettext("Who can see how we voted? %(who)s.", who=observers)
+    return language.gettext(
+        "Who can see how we voted? %(who)s. On phones, whoever runs the server could also find out.", who=observers
+    )

@@ -1,14 +1,22 @@
 """Queries about secret ballots: the keys and the format for encrypting votes, and who could read the votes."""
 
+from collections.abc import Sequence
 from math import comb
 from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
-from node.views.messages.ballots.secret_ballots import list_secrecy_notes, list_teller_administrators
+from node.views.messages.ballots.secret_ballots import (
+    ServerRole,
+    find_sole_observer,
+    list_secrecy_notes,
+    list_teller_administrators,
+    name_administrator,
+)
 from node.views.messages.people import PeopleNames
 from node.views.schemas.votes import SealingAnswer, SecrecyAnswer
 from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.lost_keys import list_awaited_key_holders
 from protocol.ids import format_operation_id
@@ -48,6 +56,20 @@ def list_openers(names: PeopleNames, council: Council, ballot: Ballot) -> list[s
         if ballot.votes is None
         else list_teller_administrators(names, council.branch.links[ballot.epoch], ballot.votes.tellers)
     )
+
+
+def find_server_role(
+    names: PeopleNames, epoch: BranchEpoch, openers: Sequence[str], needed: int, server: bytes
+) -> ServerRole:
+    """Return whether the administrator of the node that serves a page is also the one who could decrypt votes alone.
+
+    epoch: the signed state whose tellers count the ballot.
+    openers, needed: as in `describe_vote_secrecy`.
+    server: that node's key.
+    """
+    is_sole_teller = [teller.node for teller in epoch.tellers] == [server]
+    is_observer = find_sole_observer(openers, needed) == name_administrator(names, epoch, server)
+    return "counting" if is_sole_teller or is_observer else "separate"
 
 
 def list_awaited_openers(names: PeopleNames, council: Council, ballot: Ballot) -> list[str]:

@@ -1,6 +1,6 @@
-"""Describe secret votes to a member who is about to ask a question.
+"""Describe secret votes to a member who is about to ask a question, or to answer one.
 
-The page shows who could look at the votes, or what the council has to change to allow secret votes.
+The pages show who could look at the votes, or what the council has to change to allow secret votes.
 """
 
 from collections.abc import Sequence
@@ -9,15 +9,18 @@ from typing import NamedTuple
 from node.formats.i18n.languages import Language
 from node.views.messages.ballots.secret_ballots import (
     describe_opening_quorum,
+    describe_vote_secrecy,
     find_sole_observer,
     format_administrators,
     format_secret_label,
+    summarize_secrecy,
 )
+from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.motions.motion_details import preview_assent_count
 from node.views.messages.motions.rule_changes import describe_vote_observers
 from node.views.messages.rule_versions import FORMER_TELLER_WARNING, list_outdated_nodes, list_unknown_nodes
 from node.views.queries import councils
-from node.views.queries.ballots.secret_ballots import build_secrecy_answer
+from node.views.queries.ballots.secret_ballots import build_secrecy_answer, find_server_role, list_openers
 from node.views.queries.federation.seats import list_outdated_seats
 from node.views.schemas import ListedNode
 from node.views.schemas.votes import SecrecyAnswer
@@ -28,6 +31,7 @@ from protocol.codec import encode
 from protocol.council.charter import SECRET_RULES, parse_charter
 from protocol.council.operations.kinds import CharterChange
 from protocol.council.rules import get_rules
+from protocol.council.voting.ballot import Ballot
 from protocol.secret_ballots.threshold_encryption import MIN_VOTES
 
 
@@ -68,12 +72,26 @@ class SecrecyOptions(NamedTuple):
     offer: RulesOffer | None
     nobody: str = ""
     """The label of the option for secret votes, which says who could see them."""
+    readers: str = ""
+    """The sentence about who could find out, as voters on these pages will read it."""
     alone: str | None = None
     """The person who could look at the votes alone, if there is one."""
     at_the_end: str | None = None
     """A sentence about how many tellers may be offline at the end, or why other tellers would be better."""
     fewest_votes: int = MIN_VOTES
     """The number of votes without which a secret ballot has no result."""
+
+
+def describe_ballot_secrecy(visit: Visit, ballot: Ballot) -> list[str]:
+    """Return what a page shows above the answers of a secret ballot: who could find out. Empty for other ballots."""
+    if not ballot.secret:
+        return []
+    openers = list_openers(visit.names, visit.council, ballot)
+    needed = ballot.profile.q
+    epoch = visit.council.branch.links[ballot.epoch]
+    server = find_server_role(visit.names, epoch, openers, needed, visit.service.node)
+    question = build_shown_question(visit.names, ballot)
+    return summarize_secrecy(openers, needed, get_reader(visit).language, question, server)
 
 
 def get_secrecy_options(visit: Visit, *, in_committee: bool = False) -> SecrecyOptions:
@@ -90,10 +108,12 @@ def get_secrecy_options(visit: Visit, *, in_committee: bool = False) -> SecrecyO
         is_decided = secrecy.on or SECRET_RULES in council.coming().charter.rules
         return SecrecyOptions(secrecy, None if is_decided else _build_offer(visit))
     quorum, language = (secrecy.openers, secrecy.needed), get_reader(visit).language
+    server = find_server_role(visit.names, council.branch.links[-1], *quorum, visit.service.node)
     return SecrecyOptions(
         secrecy,
         None,
-        format_secret_label(*quorum, language),
+        format_secret_label(*quorum, language, server),
+        describe_vote_secrecy(*quorum, language, server),
         find_sole_observer(*quorum),
         describe_opening_quorum(*quorum, language),
     )

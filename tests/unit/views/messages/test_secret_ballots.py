@@ -1,5 +1,6 @@
 """Tests of texts about secret votes: who could read them, what stays visible, and whose programs are too old."""
 
+import re
 from math import comb
 from pathlib import Path
 from typing import Any
@@ -25,7 +26,7 @@ from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballot_results import build_ballot_result, build_result_line
 from node.views.queries.ballots.ballots import build_ballot_answer as shown
 from node.views.queries.ballots.ballots import build_ballot_line
-from node.views.queries.ballots.secret_ballots import build_secrecy_answer
+from node.views.queries.ballots.secret_ballots import build_secrecy_answer, find_server_role
 from node.views.schemas import ListedNode
 from node.views.schemas.ballots import QuestionAnswer
 from node.web.components.ballots import secret_votes
@@ -54,12 +55,23 @@ LANGUAGE = Language()
             "unless 3 of Ana, Ben, Cleo and Dov work together, or 2 of them cheat while",
         ),
         (["Ana", "Ben", "Ana"], 2, "but Ana could find out: the counting computers are theirs."),
-        (["Ana", "Ben", "Ana", "Cleo"], 3, "unless 3 of Ana (2 computers), Ben and Cleo work together"),
+        (["Ana", "Ben", "Ana", "Cleo"], 3, "unless 2 of Ana (2 computers), Ben and Cleo work together, or one of them"),
+        (["Ana/Ben", "Ben", "Cleo"], 2, "but Ben could find out"),
+        (["Ana/Ben", "Ben", "Cleo", "Dov"], 3, "unless 2 of Ana/Ben, Ben, Cleo and Dov work together, or one of them"),
+        (["", "", "", ""], 3, "unless 3 of the administrators of 4 other computers"),
         (["Ana", "", "Cleo"], 2, "unless 2 of Ana, Cleo and the administrator of another computer work together"),
     ],
 )
 def test_the_people_who_could_read_votes_are_named(openers: list[str], needed: int, words: str) -> None:
-    assert words in describe_vote_secrecy(openers, needed, LANGUAGE)
+    at_terminal = describe_vote_secrecy(openers, needed, LANGUAGE)
+    assert words in at_terminal
+    assert "server" not in at_terminal
+    on_page = describe_vote_secrecy(openers, needed, LANGUAGE, "separate")
+    assert "whoever runs the server could find out" in on_page
+    assert re.findall(r"\b(?:[A-Z]\w+|\d|one of them)", on_page) == re.findall(
+        r"\b(?:[A-Z]\w+|\d|one of them)", at_terminal
+    )
+    assert at_terminal.count(".") == on_page.count(".") == 1
 
 
 @pytest.mark.parametrize(
@@ -170,7 +182,7 @@ def test_a_motion_for_secret_votes_names_who_could_read_them(tmp_path: Path) -> 
     charter = world.council.charter
     asked = CharterChange(small_charter(rules=RULES).data(), charter.digest())
     assert list_motion_consequences(world.council, names, asked, LANGUAGE) == [
-        "Who can see how we voted? Only the administrator of the counting computer."
+        "Who can see how we voted? Only the administrator of the counting computer. On phones, whoever runs the server could also find out."
     ]
 
 
@@ -250,13 +262,27 @@ async def test_withdrawn_secret_vote_is_shown_as_withdrawn_at_once(tmp_path: Pat
     service.close()
 
 
-@pytest.mark.parametrize(
-    ("openers", "label"),
+@for_each_row(
+    ("openers", "server", "label", "words"),
     [
-        (["Tom"], "Secret: only Tom could"),
-        ([""], "Secret: only the administrator"),
-        (["Tom", "Uma"], "Secret, unless 2 of"),
+        (["Tom"], "counting", "Secret: only Tom could", "Tom could find out: they run the server"),
+        ([""], "counting", "Secret: only the administrator", "whoever runs the server could find out: it is also"),
+        (["Tom"], "separate", "Secret, but some people", "and so could Tom"),
+        (["Tom", "Uma"], "separate", "Secret, but some people", "and so could Tom and Uma together"),
     ],
 )
-def test_the_option_says_secret_and_names_who_could_look(openers: list[str], label: str) -> None:
-    assert format_secret_label(openers, len(openers), LANGUAGE).startswith(label)
+def test_a_page_names_one_person_only_if_she_also_runs_the_server(openers, server, label: str, words: str) -> None:
+    assert format_secret_label(openers, len(openers), LANGUAGE, server).startswith(label)
+    assert words in describe_vote_secrecy(openers, len(openers), LANGUAGE, server)
+
+
+@pytest.mark.parametrize(("profile", "needed", "role"), [("1", 1, "counting"), ("4", 3, "separate")])
+def test_a_server_counts_alone_only_as_the_sole_teller(tmp_path: Path, profile: str, needed: int, role: str) -> None:
+    council = SecretCouncil("Ben", "Cyd", profile=profile).council
+    service = CouncilService(Store(tmp_path / profile), lambda: 0, bytes(32))
+    names = PeopleNames(service, council)
+    epoch = council.branch.links[-1]
+    openers = build_secrecy_answer(service, council).openers
+    assert find_server_role(names, epoch, openers, needed, epoch.tellers[0].node) == role
+    assert find_server_role(names, epoch, openers, needed, bytes(32)) == "separate"
+    service.close()
