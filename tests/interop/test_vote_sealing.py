@@ -12,14 +12,20 @@ from typing import Any
 import pytest
 
 import node.web
+from protocol.codec import encode
 from protocol.errors import Malformed
+from protocol.ids import format_operation_id
 from protocol.secret_ballots.elliptic_curve_group import decode_point, multiply_base, multiply_point, subtract_points
 from protocol.secret_ballots.threshold_encryption import compute_quorum_keys, create_ballot_key, verify_sealed_vote
 from protocol.secret_ballots.vote_encoding import count_points, decode_choice
 from protocol.tellers.ballot_question import BallotQuestion
 from protocol.tellers.secret_votes import get_choice_format
+from tests.support.councils.secret_ballots import RULES
+from tests.support.councils.small_councils import small_charter
 from tests.unit.secret_ballots.test_nonces import numbers_of_its_own
 from tests.vectors.make import FOLDER
+from tests.vectors.rule_cases import BEN, FOUR_TELLERS
+from tests.vectors.secret_ballot_rules import SecretCases, prove_ballot_key
 
 NODE = shutil.which("node")
 SCRIPTS = Path(node.web.__file__).parent / "static"
@@ -40,16 +46,20 @@ def scripts(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder
 
 
+def run_script(name: str, scripts: Path, request: Any) -> list[Any]:
+    """Pass JSON to one of the scripts beside this file, and return its answers."""
+    command = [str(NODE), str(Path(__file__).with_name(name)), str(scripts)]
+    run = subprocess.run(command, input=json.dumps(request), capture_output=True, text=True, timeout=300, check=False)
+    assert run.returncode == 0, run.stderr[-4000:]
+    return json.loads(run.stdout)
+
+
 def encrypt_votes(scripts: Path, *votes: tuple[Any, dict[str, Any]]) -> list[dict[str, Any]]:
     """Let the script of the voting page encrypt votes; return what it answers for each.
 
     votes: for each vote, the choice and the question that it answers.
     """
-    command = [str(NODE), str(Path(__file__).with_name("sealing.mjs")), str(scripts)]
-    run = subprocess.run(command, input=json.dumps(votes), capture_output=True, text=True, timeout=300, check=False)
-    assert run.returncode == 0, run.stderr[-4000:]
-    answers: list[dict[str, Any]] = json.loads(run.stdout)
-    return answers
+    return run_script("sealing.mjs", scripts, votes)
 
 
 def describe_question(sums: list[bytes], context: bytes) -> dict[str, Any]:
@@ -109,6 +119,35 @@ def test_page_refuses_keys_outside_the_group(scripts: Path) -> None:
     for bad in (*outside, neutral, uncanonical):
         (answer,) = encrypt_votes(scripts, ("yes", {**good, "keys": [*good["keys"][:2], bad]}))
         assert "refused" in answer, bad
+
+
+def test_page_seals_only_for_proven_keys_of_a_quorum_of_tellers(scripts: Path) -> None:
+    """The server encloses ballots that nodes give no effect, each with one fault in its keys."""
+    cases = SecretCases(charter=small_charter(tellers="4", rules=RULES), tellers=FOUR_TELLERS)
+    cases.start()
+    third = FOUR_TELLERS[2]
+    key = prove_ballot_key(5, 7, cases.council.id + BEN.device())
+    by_member = cases.write(BEN, "teller.key", {"key": key[:32], "proof": key[32:]}, breaks="no teller")
+    key = prove_ballot_key(5, 7, cases.council.id + third.key)
+    other_kind = cases.write(third, "org.example.key", {"key": key[:32], "proof": key[32:]})
+    last_keys = {
+        "too few": [],
+        "two of one teller": [cases.publish_key(FOUR_TELLERS[0], 5)],
+        "proven for another teller": [cases.publish_key(third, 5, "proof", cases.council.id + FOUR_TELLERS[0].key)],
+        "proven for another council": [cases.publish_key(third, 5, "proof", bytes(32) + third.key)],
+        "a member's": [by_member],
+        "of another kind": [other_kind],
+    }
+    ballots = [cases.open_secret(keys=cases.keys[::-1])]
+    ballots += [cases.open_secret(keys=[*cases.keys[:2], *last], breaks=why) for why, last in last_keys.items()]
+    items = {envelope.operation.id.hex(): envelope.encode().hex() for envelope in cases.received}
+    epochs = [one.encode() for one in cases.said if one.operation.kind in ("council.found", "council.epoch")]
+    items["epochs"] = encode({"first": 0, "epochs": epochs, "rolls": []}).hex()
+    page = {"council": format_operation_id(cases.council.id), "items": items, "ballots": [id.hex() for id in ballots]}
+    keys, *refusals = run_script("choosing_keys.mjs", scripts, page)
+    assert keys == [key.hex() for key in cases.ballot(ballots[0]).votes.sums]
+    for why, refusal in zip(last_keys, refusals, strict=True):
+        assert "does not match our records" in refusal, why
 
 
 def test_tellers_open_choices_under_every_rule(scripts: Path) -> None:

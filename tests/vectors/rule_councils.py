@@ -28,6 +28,7 @@ from tests.vectors.references import draft_references_vector, references_vector,
 from tests.vectors.resumed_seats import resume_older_vector, resume_vector, resume_votes_vector
 from tests.vectors.rider_rules import riders_assembly_vector, riders_vector
 from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
+from tests.vectors.secret_ballot_rules import secret_values_vector
 from tests.vectors.share_rules import secret_shares_vector, share_rules_vector
 from tests.vectors.turn_rules import turn_rules_vector
 from tests.vectors.twin_rules import twin_rules_vector, twin_seats_vector
@@ -62,6 +63,7 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-ballot-terms": opening_rules_vector,
     "rules-ballot-counts": agreement_rules_vector,
     "rules-secret": sealed_vote_rules_vector,
+    "rules-secret-values": secret_values_vector,
     "rules-door": door_vector,
     "rules-door-assembly": door_assembly_vector,
     "rules-door-elections": door_elections_vector,

@@ -15,10 +15,11 @@ from protocol.secret_ballots.elliptic_curve_group import (
     write_scalars,
 )
 from protocol.secret_ballots.threshold_encryption import compute_quorum_keys, seal_vote
+from protocol.tellers.ballot_close import compute_close_value
 from tests.support.councils.small_councils import Person, Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, MAJORITY, AgreementMessages, RuleCases
 
-__all__ = ["SecretCases", "prove_ballot_key", "secret_rules_vector"]
+__all__ = ["SecretCases", "prove_ballot_key", "secret_rules_vector", "secret_values_vector"]
 
 _ONE, _TWO, _THREE, _FOUR = FOUR_TELLERS
 _PEOPLE = (ADA, BEN, CYD, DAN)
@@ -95,6 +96,26 @@ def secret_rules_vector() -> dict[str, Any]:
     return cases.vector(
         "Keys, openings, votes, turns and certificates of secret ballots (chapter 17). `breaks` names the one rule that each of them breaks."
     )
+
+
+def secret_values_vector() -> dict[str, Any]:
+    """Return the test vector of a secret ballot with two proposed values, of which the tellers agreed on one."""
+    charter = small_charter(tellers="4", rules=["folkmoot/3", "folkmoot/secret/1"])
+    cases = SecretCases(charter=charter, tellers=FOUR_TELLERS)
+    cases.start()
+    ballot = cases.open_secret()
+    casts = [cases.seal(who, ballot, b"\0") for who in _PEOPLE[:3]]
+    closes = [cases.close(teller, ballot, casts) for teller in FOUR_TELLERS]
+    agreed = cases.agree(ballot, closes[:3])
+    others = sorted(closes[1:])
+    rival = cases.send(cases.proposer(ballot), "propose", ballot, others, closes=others, valid_round=-1)
+    first = cases.unseal(_ONE, agreed, cases.prove_turn(agreed, 0), agreed.precommits)
+    parts = cases.prove_turn(agreed, 1, first)
+    why = "17.2: the turn before is for another value that was proposed"
+    cases.unseal(_TWO, agreed, parts, [rival, first], after=first, value=compute_close_value(others), breaks=why)
+    second = cases.unseal(_TWO, agreed, parts, [rival, first], after=first)
+    cases.show("17.2: the turn before is for the same value", second)
+    return cases.vector("A turn continues only a turn for its own value, even if both values were proposed (17.2).")
 
 
 def _openings(cases: SecretCases) -> None:

@@ -4,9 +4,13 @@ import msgspec
 
 from protocol.codec import decode, encode
 from protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from protocol.council.operations.base import LATEST
+from protocol.council.operations.seats import Delegate, Mandated
 from protocol.errors import Refusal
 from protocol.ids import digest
+from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from protocol.light_client.epoch_link import EpochLink, follow_epoch
+from protocol.light_client.mandate import delegate_message
 from protocol.light_client.trace import TRACE_FORMAT, Trace, verify_trace
 from protocol.light_client.trace_leg import TraceLeg
 from protocol.log.operation import MAX_PARTS
@@ -108,3 +112,16 @@ def test_a_mandate_that_is_shortened_to_before_the_deadline_cancels_the_vote() -
     vote.bring()
     vote.tells()
     assert vote.answers() == {"voted": 4, "no": 4}
+
+
+def test_the_key_of_a_parents_teller_cannot_become_a_delegates() -> None:
+    vote = FederationBallot()
+    teller = vote.parent.teller
+    message = delegate_message(vote.child.council.id, vote.parent.council.id, vote.ben.key, teller.key)
+    grant = sign(vote.ben.seed, ENROLMENT_DOMAIN, message)
+    delegate = Delegate(vote.ben.key, teller.key, grant, sign(teller.seed, POSSESSION_DOMAIN, message))
+    decide(vote.child, vote.people, Mandated(vote.parent.council.id, [delegate], 0, LATEST).data())
+    vote.bring()
+    state = vote.parent.council.head
+    assert state.seats[vote.seat].mandates[state.council].delegates[0][1] == teller.key
+    assert not state.members[vote.seat].devices

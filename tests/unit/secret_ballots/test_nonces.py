@@ -3,6 +3,7 @@
 If one is used twice or left out, the votes can be read, although every proof is valid.
 """
 
+from collections import Counter
 from itertools import permutations, product
 from random import Random
 
@@ -55,11 +56,12 @@ def encrypt_votes(key: bytes, seed: str) -> list[CiphertextRow]:
 
 
 def test_every_shuffle_order_is_equally_likely() -> None:
-    orders = []
-    for draws in product(range(4), range(3), range(2)):
+    """Each of the three draws is one of 12 equally likely numbers, which divide evenly among 2, 3 or 4 outcomes."""
+    orders: Counter[tuple[int, ...]] = Counter()
+    for draws in product(range(12), repeat=3):
         numbers = iter(draws)
-        orders.append(tuple(_draw_order(4, lambda below, numbers=numbers: next(numbers))))
-    assert sorted(orders) == sorted(permutations(range(4)))
+        orders[tuple(_draw_order(4, lambda below, numbers=numbers: next(numbers) % below))] += 1
+    assert orders == dict.fromkeys(permutations(range(4)), 12**3 // 24)
 
 
 @pytest.mark.parametrize("seed", ["one", "two", "three"])

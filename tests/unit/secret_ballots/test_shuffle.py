@@ -140,3 +140,12 @@ def test_a_proof_that_breaks_one_equation_is_refused(
     else:
         check_shuffle(inputs, outputs, key, b"", proof)
     assert {name for name, a, b in zip(EQUATIONS, *heard, strict=True) if a != b} == broken
+
+
+def test_a_shuffle_that_drops_or_adds_a_vote_is_refused() -> None:
+    key = multiply_base(secret())
+    inputs = inputs_of(key)
+    outputs, proof = prove(inputs, key, SWAP, SWAP, SWAP)
+    for changed in (outputs[:1], [*outputs, outputs[0]]):
+        with pytest.raises(Malformed, match="wrong length"):
+            check_shuffle(inputs, changed, key, b"", proof)

@@ -85,6 +85,13 @@ def test_the_agreement_does_not_depend_on_the_order_of_messages() -> None:
         assert state.quorum(state.prevotes, 0, V) == tuple(one.id for one in POLKA)
 
 
+def test_a_late_quorum_of_prevotes_does_not_replace_that_of_a_higher_round() -> None:
+    proposal = make_message(B, "propose", 1, W, *END)
+    later = [*END, proposal, *quorum_prevotes(1, W, proposal, *END)]
+    assert apply_messages(PROPOSAL, *POLKA, *later).polka == (1, W)
+    assert apply_messages(*later, PROPOSAL, *POLKA).polka == (1, W)
+
+
 def test_a_repeated_message_changes_nothing() -> None:
     state = apply_messages(PROPOSAL)
     assert state.add(PROPOSAL) is None

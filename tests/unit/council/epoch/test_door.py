@@ -6,8 +6,11 @@ import pytest
 from msgspec import structs
 
 from node.engine.councils.founding_rules import build_usual_charter
+from protocol.council import lapse_reasons
+from protocol.council.charter import parse_charter
 from protocol.council.epoch.consent import Consent
-from protocol.council.epoch.door import find_fault, has_enough_signatures, has_share_majority
+from protocol.council.epoch.door import find_fault, has_enough_signatures, has_share_majority, permit_chosen_applicant
+from protocol.council.epoch.state import Invitation
 from protocol.council.membership.roll import Member
 from protocol.council.operations.kinds import Admit, CharterChange, Office, Remove
 from protocol.council.operations.seats import Believe
@@ -95,6 +98,21 @@ def test_a_founder_alone_can_end_the_first_day_but_change_nothing_else():
     assert not passes(name="Ada's Street")
     assert not passes(size={**usual["size"], "max": 6})
     assert not passes(size="any")
+
+
+def test_lowering_a_higher_threshold_for_admissions_needs_the_members() -> None:
+    usual = build_usual_charter(build_hosted_charter())
+    strict = parse_charter({**usual, "thresholds": {**usual["thresholds"], "admission": ["at_least", 2, 3]}})
+    effect = CharterChange(charter=usual, replaces=strict.digest())
+    assert find_fault(build_state(strict), effect, signed_by("a")) == lapse_reasons.TOO_FEW_ASKED
+
+
+def test_only_the_choice_of_a_sole_member_admits_without_a_decision() -> None:
+    invitations = {b"alone": Invitation(b"a", 1, None, decided=True), b"among others": Invitation(b"a", 1, None)}
+    state = replace(build_state(), invitations=invitations)
+    assert permit_chosen_applicant(state, b"alone", b"request").effect == Admit(b"request")
+    assert permit_chosen_applicant(state, b"among others", b"request") is None
+    assert permit_chosen_applicant(state, b"unknown", b"request") is None
 
 
 def test_a_secret_ballot_names_all_voters_and_how_many_were_not_in_favour():

@@ -6,6 +6,7 @@ import msgspec
 import pytest
 
 from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate, verify_certificate
+from protocol.council.voting.opening_secret_votes import read_ballot_keys
 from protocol.errors import Malformed
 from protocol.log.operation import Content, Envelope, decode_envelope
 from tests.support.councils.secret_ballots import SecretCouncil
@@ -114,6 +115,29 @@ def _get_refusal_rule(proof: Certificate) -> str | None:
     except Malformed as fault:
         return fault.rule
     return None if refusal is None else refusal.rule
+
+
+def test_only_the_named_keys_of_tellers_are_read(lane: SecretCouncil, proof: Certificate) -> None:
+    named = [decode_envelope(key).operation.id for key in proof.keys]
+    tellers = [teller.key for teller in lane.world.tellers]
+    assert read_ballot_keys(proof.keys, lane.council.id, named, tellers).keys() == set(tellers)
+    with pytest.raises(Malformed, match="does not contain the keys"):
+        read_ballot_keys(proof.keys, lane.council.id, [bytes(32), *named[1:]], tellers)
+    with pytest.raises(Malformed, match="does not contain the keys"):
+        read_ballot_keys(proof.keys, lane.council.id, named, tellers[1:])
+
+
+def test_turn_that_names_other_votes_is_refused(lane: SecretCouncil, proof: Certificate) -> None:
+    """Its proofs are valid for the certificate's votes, but nodes give it no effect."""
+    turn = decode_envelope(proof.turns[-1])
+    teller = next(teller for teller in lane.world.tellers if teller.key == turn.operation.author)
+
+    def check_with(**fields: Any) -> str | None:
+        again = lane.world.draft(teller.seed, "teller.unseal", turn.operation.body | fields, contents=turn.contents)
+        return _get_refusal_rule(msgspec.structs.replace(proof, turns=[*proof.turns[:-1], again.encode()]))
+
+    assert check_with() is None
+    assert check_with(value=bytes(32)) == "certificate-turn"
 
 
 def test_attachment_that_differs_from_the_signed_one_is_refused(proof: Certificate) -> None:

@@ -15,7 +15,7 @@ from protocol.council.teller_tasks.opening_secret_votes import (
     is_unopenable,
 )
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.withdrawal import Withdrawal, is_left_sealed, is_withdrawn_in_time
+from protocol.council.voting.withdrawal import Withdrawal, is_left_sealed, is_withdrawn_in_time, list_early_closers
 from protocol.ids import Membership
 from tests.attacks.test_rival_epochs import make_replacement
 from tests.support.councils.secret_ballots import SecretCouncil
@@ -104,6 +104,42 @@ def test_ballot_stays_sealed_if_one_required_teller_knew_of_the_withdrawal() -> 
     assert ballot.votes is not None
     assert not ballot.votes.turns
     assert ballot.withdrawn()
+
+
+def test_a_teller_that_still_has_its_key_does_not_open_a_withdrawn_ballot() -> None:
+    """The requests were signed in time, but arrive after the teller has agreed on the votes."""
+    lane = SecretCouncil("Ben", "Cyd", profile="1")
+    lane.keys[0].forget = lambda key, ballots: None
+    ballot = lane.open(PLAIN)
+    for who in lane.people:
+        lane.vote(ballot, who, "yes")
+    body = {"ballot": ballot.id}
+    requests = [lane.world.draft(who.device_seed(), "ballot.withdraw", body, (ballot.id,)) for who in lane.people[1:]]
+    lane.run(900, until="teller.precommit")
+    for request in requests:
+        lane.world.insert(request)
+    lane.run(3000)
+    assert not list_early_closers(ballot.instances)
+    assert ballot.sealed(ballot.current, ballot.current.agreement.decided[1])
+    assert not ballot.votes.turns
+
+
+def test_a_teller_that_closed_early_leaves_the_opening_to_the_others() -> None:
+    """Only this teller knew of the withdrawal, so the ballot does not count as withdrawn."""
+    lane = SecretCouncil("Ben", "Cyd", profile="4")
+    ballot = lane.open(PLAIN)
+    tellers = lane.world.tellers
+    first = [teller.key for teller in tellers].index(ballot.votes.quorums[0][0])
+    withdrawal = lane.world.say(lane.people[0], "ballot.withdraw", {"ballot": ballot.id}, (ballot.id,))
+    lane.run(1, first)
+    for who in lane.people:
+        lane.vote(ballot, who, "yes")
+    for number in {0, 1, 2, 3} - {first}:
+        late = TimedReceiver({withdrawal: None})
+        lane.tellers[number] = TellerTasks(lane.council, tellers[number].seed, late, keys=lane.keys[number])
+    lane.run(3000)
+    assert list_early_closers(ballot.instances) == {tellers[first].key}
+    assert {turn.teller for turn in ballot.votes.turns.values()} == set(ballot.votes.tellers[1:])
 
 
 def test_insufficient_withdrawals_do_not_keep_a_ballot_sealed() -> None:
