@@ -14,6 +14,8 @@ BALLOT_WITHDRAWN: Final = "it was withdrawn"
 """The reason for which a withdrawn secret ballot has no result, while its votes stay sealed."""
 BALLOT_KEYS_LOST: Final = "too few of its tellers still have its keys"
 """The reason for which a secret ballot has no result after tellers were restored from backups."""
+BALLOT_NOT_OPENED: Final = "its tellers did not finish opening its votes, and have deleted its keys"
+"""The reason for which a secret ballot has no result a month after its end, although enough tellers closed it."""
 BALLOT_OUT_OF_TERM: Final = "it names earlier tellers, who did not accept it in their term"
 """The reason for which a ballot takes no votes if it was opened on an old epoch, or crossed a change of tellers."""
 ASK_PRESENT_TELLERS: Final = gettext_noop(
@@ -83,6 +85,7 @@ REASONS: Final = {
     "its tellers were off for too long, and have deleted its keys": gettext_noop(
         "too few of the counting computers came back on within a month"
     ),
+    BALLOT_NOT_OPENED: gettext_noop("the counting computers did not finish counting within a month"),
     # texts and rules
     lapse_reasons.ALREADY_ERASED: gettext_noop("it had already been deleted"),
     lapse_reasons.OTHER_VERSION_ADOPTED: gettext_noop("another text was approved in the meantime"),

@@ -8,6 +8,7 @@ from node.views.messages.ballots.ballot_events import describe_withdrawal
 from node.views.messages.failure_reasons import (
     BALLOT_KEYS_LOST,
     BALLOT_NOT_NEEDED,
+    BALLOT_NOT_OPENED,
     BALLOT_OUT_OF_TERM,
     BALLOT_WITHDRAWN,
     VOTE_ABOVE_ENDED,
@@ -175,7 +176,7 @@ def find_void_reason(service: CouncilSource, council: Council, ballot: Ballot) -
     if lacks_keys(ballot):
         return BALLOT_KEYS_LOST
     if ballot.secret and service.earliest_clock() >= compute_latest_end(ballot) + KEY_RETENTION:
-        return "its tellers were off for too long, and have deleted its keys"
+        return _get_expiry_reason(ballot)
     if has_conflicting_values(ballot):
         return "some of its tellers lied about who voted, and to open the votes could tell how somebody did"
     if ballot.endorsing:
@@ -193,6 +194,14 @@ def find_void_reason(service: CouncilSource, council: Council, ballot: Ballot) -
         is_included = _includes_changes(council.coming().charter.data(), ballot.charter.data(), effect.charter)
         return BALLOT_NOT_NEEDED if is_included else reason
     return reason
+
+
+def _get_expiry_reason(ballot: Ballot) -> str:
+    """Return why a secret ballot had no result when its keys expired. Tellers that have closed it were on."""
+    closers = {close.teller for close in ballot.current.closes.values()}
+    if len(closers) >= ballot.profile.q:
+        return BALLOT_NOT_OPENED
+    return "its tellers were off for too long, and have deleted its keys"
 
 
 def _includes_changes(current: object, old: object, new: object) -> bool:

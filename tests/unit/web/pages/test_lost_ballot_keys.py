@@ -8,6 +8,7 @@ from msgspec.structs import replace
 from node.features.assembly.round_queries import get_vote_state
 from node.runtime.maintenance.council_doctor import examine_council
 from node.views.schemas import CouncilLine, Outcome
+from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end
 from protocol.ids import format_operation_id
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 from tests.support.councils.secret_ballots import DAY, SecretCouncil
@@ -39,6 +40,25 @@ async def test_voters_read_what_is_awaited_and_are_told_of_a_loss_until_the_vote
         assert lane.open(PLAIN).accepted()
         await hall.hears()
         assert LOST not in await hall.page(ada)
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize(
+    ("last_step", "reason"),
+    [
+        ("teller.close", "too few of the counting computers came back on within a month"),
+        ("teller.unseal", "the counting computers did not finish counting within a month"),
+    ],
+)
+async def test_an_expired_vote_blames_absent_tellers_only_if_they_never_closed_it(tmp_path, last_step, reason):
+    lane = SecretCouncil("Ben", "Cyd", profile="3-liar")
+    ballot = lane.open(PLAIN)
+    for who in lane.people:
+        lane.vote(ballot, who, "yes")
+    lane.run(900, until=last_step)
+    async with open_pages(tmp_path, lane.world) as hall:
+        lane.world.clock = compute_latest_end(ballot) + KEY_RETENTION + 1000 * DAY
+        assert reason in await hall.page(lane.people[0], f"/b/{format_operation_id(ballot.id)}")
 
 
 @pytest.mark.trio
