@@ -13,7 +13,7 @@ from litestar import Response
 
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages import hooks
-from node.views.messages.failure_reasons import PAGE_OUTDATED
+from node.views.messages.failure_reasons import ASK_PRESENT_TELLERS, PAGE_OUTDATED
 from protocol.council.voting.ballot_terms import SECRET_SEATS, SECRET_SIZE, SECRET_WEIGHTS
 
 _TOO_LARGE: Final = gettext_noop("That is too much to send. Shorten the text, or choose a smaller file.")
@@ -77,6 +77,7 @@ REFUSAL_MESSAGES: Final = {
     "ballot-supporters": gettext_noop(
         "Under your rules, more people have to support a question before everyone is asked."
     ),
+    "ballot-term": ASK_PRESENT_TELLERS,
     "bell": gettext_noop("This server does not recognise your browser, so it cannot send notifications to it."),
     "bell-contact": gettext_noop(
         "Apple does not deliver notifications from this address. Ask the administrator for the server’s https address."

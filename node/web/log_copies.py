@@ -17,6 +17,7 @@ from node.views.queries.federation.seats import is_common_council
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
+from protocol.council.voting.ballot import Ballot
 from protocol.log.operation import Content, Envelope, decode_envelope
 
 LOST_HEADER_FACT: Final = "lost header "
@@ -124,6 +125,35 @@ def pack_epochs(
         if before <= 0 or packed["rolls"] or list_roll(chain[before]) != list_roll(last):
             packed["rolls"].append(list_roll(last))
     return packed
+
+
+def list_acceptance_paths(reader: CouncilReader, council: Council, ballot: Ballot) -> list[bytes]:
+    """Return the headers on a shortest path to each acceptance of a ballot, from the epoch that absorbed it."""
+    dag = council.dag
+    links = council.branch.links
+    accepts = [dag.rows[id] for id in ballot.accepts if dag.absorbed[dag.rows[id]] < len(links)]
+    rows: set[int] = set()
+    for number in {dag.absorbed[row] for row in accepts}:
+        reached_from = _search_epoch(council, links[number])
+        for row in accepts:
+            while row in reached_from and row not in rows:
+                rows.add(row)
+                row = reached_from[row]
+    envelopes = reader.load_envelopes(council.id, [dag.ids[row] for row in sorted(rows)], with_texts=False)
+    return [decode_envelope(data).operation.header for data in envelopes]
+
+
+def _search_epoch(council: Council, link: BranchEpoch) -> dict[int, int]:
+    """Map the row of each operation that an epoch absorbed to the next row on a shortest path to that epoch."""
+    dag = council.dag
+    reached_from: dict[int, int] = {}
+    queue = [dag.rows[link.operation]]
+    for row in queue:
+        for dep in dag.deps(row):
+            if dep not in reached_from and dag.absorbed[dep] == link.number:
+                reached_from[dep] = row
+                queue.append(dep)
+    return reached_from
 
 
 def list_roll(link: BranchEpoch) -> list[Any]:

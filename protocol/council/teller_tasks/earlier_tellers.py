@@ -1,4 +1,4 @@
-"""Find out whether tellers accepted a ballot in their term (7.5).
+"""Find out whether tellers accepted a ballot in their term (7.5, 10.2).
 
 A ballot's opener chooses its epoch, and with it the tellers for whom its votes are sealed. With an old epoch, she could
 choose a former sole teller that is now one of four.

@@ -19,9 +19,9 @@ class ChangingCouncil(SecretCouncil):
         self.old = copy_world(self.world)
         self.first_tellers = self.world.tellers
 
-    def change_tellers(self, kept, profile):
+    def change_tellers(self, kept, profile, name="barn"):
         """Let the members agree on tellers with this profile, of which `kept` have served before."""
-        newcomers = [Teller(f"barn {number}") for number in range(TELLER_PROFILES[profile].n - kept)]
+        newcomers = [Teller(f"{name} {number}") for number in range(TELLER_PROFILES[profile].n - kept)]
         tellers = (*self.world.tellers[:kept], *newcomers)
         decide(self.world, self.people, new_tellers(self.council, *tellers, profile=profile).data())
         self.world.epoch()

@@ -11,7 +11,14 @@ from node.views.messages.ballots.ballot_ends import describe_early_end, describe
 from node.views.messages.ballots.ballot_outcomes import describe_result, describe_withdrawn
 from node.views.messages.ballots.fate_lines import describe_fate
 from node.views.messages.ballots.secret_ballots import format_administrators, list_secrecy_notes
-from node.views.messages.failure_reasons import BALLOT_KEYS_LOST, BALLOT_NOT_NEEDED, BALLOT_WITHDRAWN, describe_failure
+from node.views.messages.failure_reasons import (
+    ASK_PRESENT_TELLERS,
+    BALLOT_KEYS_LOST,
+    BALLOT_NOT_NEEDED,
+    BALLOT_OUT_OF_TERM,
+    BALLOT_WITHDRAWN,
+    describe_failure,
+)
 from node.views.messages.federation.seat_status import describe_settled_seat, list_seat_notes, list_seat_results
 from node.views.messages.reader_context import FINAL_NOTE, Reader, StatusText, capitalize, join_names
 from node.views.schemas.ballots import BallotAnswer, BallotLine, ResultLine, VoterAnswer
@@ -169,6 +176,8 @@ _DECLINE_TEXTS: Final = {
 def _describe_declined(ballot: BallotAnswer | BallotLine, language: Language) -> StatusText:
     rules = {teller.rule for teller in ballot.tellers} if isinstance(ballot, BallotAnswer) else set()
     reason = next((rule for rule in _DECLINE_TEXTS if rule in rules), None)
+    if reason == "epoch" and ballot.void == BALLOT_OUT_OF_TERM:
+        return StatusText("declined", language.gettext(ASK_PRESENT_TELLERS), ("vote-anew",))
     words = describe_unopened_ballot(rules, language)
     if (
         reason == "text"
@@ -203,6 +212,8 @@ def _describe_void(ballot: BallotAnswer | BallotLine, language: Language) -> Sta
     if ballot.void == BALLOT_KEYS_LOST:
         text = language.gettext("This secret vote cannot be counted, because its keys are lost. We have to vote again.")
         return StatusText("void", text, ("vote-anew",))
+    if ballot.void == BALLOT_OUT_OF_TERM:
+        return StatusText("void", language.gettext(ASK_PRESENT_TELLERS), ("vote-anew",))
     if ballot.void == BALLOT_NOT_NEEDED:
         return StatusText(
             "void", language.gettext("This vote is no longer needed: our rules already include this change.")
@@ -384,8 +395,8 @@ def _describe_cast_vote(ballot: BallotAnswer, last: LastAnswer, reader: Reader) 
         voted=ballot.voted,
         people=ballot.people,
     )
-    secrecy = (language.gettext("Not even this computer keeps a record of how you voted."),) if ballot.secret else ()
-    return line._replace(more=secrecy if ballot.all_answered else (*secrecy, voted))
+    notes = (language.gettext("You cannot look up your answer later."),) if ballot.secret else ()
+    return line._replace(more=notes if ballot.all_answered else (*notes, voted))
 
 
 def describe_vote_status(cast: CastAnswer, last: LastAnswer, language: Language) -> str:

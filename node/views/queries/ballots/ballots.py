@@ -20,7 +20,7 @@ from node.views.messages.ballots.opener_choices import describe_people_choices
 from node.views.messages.ballots.secret_ballots import list_secrecy_notes
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import attachment_text, describe_version
-from node.views.messages.failure_reasons import describe_failure
+from node.views.messages.failure_reasons import ASK_PRESENT_TELLERS, BALLOT_OUT_OF_TERM, describe_failure
 from node.views.messages.federation.waiting_details import describe_asked_effect, word_asked_effect
 from node.views.messages.federation.waiting_effects import describe_ballot_title, find_asked_effect
 from node.views.messages.json_data import effect_data
@@ -363,6 +363,8 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
     """
     standing = find_standing(service, council, ballot)
     command = f"moot ballot show {format_operation_id(ballot.id)[:15]}"
+    if standing.void == BALLOT_OUT_OF_TERM:
+        raise Refused("ballot-term", ASK_PRESENT_TELLERS)
     if standing.delayed:
         raise Refused("ballot-closed", f"This vote takes no answers now. To see what it is waiting for: {command}")
     if standing.state in ("closed", "certified"):

@@ -21,7 +21,7 @@ from protocol.ids import parse_operation_id
 _MAX_BYTES: Final = 24 * 1024
 """The limit for all signed items of a page. The phone may already have a larger one in its copy."""
 _RECENT_EPOCHS: Final = 4
-"""By how many epochs a phone's copy may lag behind a sealed ballot without needing a request."""
+"""By how many epochs a phone's copy may lag behind without needing a request for a sealed ballot."""
 
 
 def build_vote_enclosure(visit: Visit, ballot: Ballot, voter: bytes) -> str | None:
@@ -61,9 +61,10 @@ def _list_signed_items(visit: Visit, ballot: Ballot, needs: list[bytes]) -> Iter
     if kind == "charter" or founding:
         yield council.charter.digest().hex(), council.charter.encode()
     if ballot.body.hidden or ballot.secret:
-        first = max(0, ballot.epoch + 1 - _RECENT_EPOCHS)
-        epochs = pack_epochs(reader, council, council.branch.links[first : ballot.epoch + 1])
-        yield "epochs", encode({**epochs, "first": first})
+        head = council.head.number
+        first = max(0, head + 1 - _RECENT_EPOCHS)
+        epochs = pack_epochs(reader, council, council.branch.links[first:])
+        yield "epochs", encode({**epochs, "first": first, "head": head})
 
 
 def _list_ids(value: object) -> Iterator[bytes]:

@@ -8,7 +8,7 @@ const throwAway = () => {
   throw new Away();
 };
 
-export const postForBytes = (path, body) => readBytes(path, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body), priority: "low" });
+export const postForBytes = (path, body, signal) => readBytes(path, { signal, method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body), priority: "low" });
 
 // Send a request, and return the bytes of the reply. Throw `Away` if the server refuses, or if the reply is cut short.
 export async function readBytes(address, options) {

@@ -45,15 +45,26 @@ function describeDecision({ effect, question }, records) {
 async function readBallot(council, ballot) {
   const records = recordsOf(council), opening = await records.find(parseOperation(ballot)), { kind, body } = opening;
   insistMatches(kind === "ballot.open" || kind === "assembly.open");
-  const sealing = body.hidden || body.secret?.length ? await loadSealing(council, opening, records) : { hidden: false, secret: null };
-  return { sealing, title: readText(opening, body.title), wording: await describeDecision(body, records) };
+  return { opening, title: readText(opening, body.title), wording: await describeDecision(body, records) };
+}
+
+// Return how a ballot's votes are sealed. That is checked again if the copy learns of other tellers while the page is open.
+const sealings = new Map();
+async function readSealing(council, opening) {
+  if (!opening.body.hidden && !opening.body.secret?.length) return { hidden: false, secret: null };
+  const records = recordsOf(council);
+  const { epoch } = await records.getState();
+  const name = [opening.id, epoch?.profile, epoch?.tellers.map(({ key }) => hex(key))].join();
+  if (!sealings.has(name)) sealings.set(name, await loadSealing(council, opening, records));
+  return sealings.get(name);
 }
 
 // Return `{sealing, title, wording}` for a ballot.
 const loaded = new Map();
 export async function loadBallot(council, ballot) {
   if (!loaded.has(ballot)) loaded.set(ballot, await readBallot(council, ballot));
-  return loaded.get(ballot);
+  const { opening, title, wording } = loaded.get(ballot);
+  return { sealing: await readSealing(council, opening), title, wording };
 }
 
 // Return the fields of a draft that say how a vote is sealed.

@@ -6,6 +6,7 @@ import { hex, operationText, unhex } from "../base/ids.js";
 import { isTemporary, unlessSilent } from "../sending/retries.js";
 import { listFoundRecords, restoreRecords } from "../copy/signed_records.js";
 import { call } from "../sending/submit_operation.js";
+import { OUT_OF_TERM } from "./ballot_term.js";
 import { loadBallot } from "./signed_ballots.js";
 import { findCopied, findSent, MAX_DEPS, placeNext } from "./vote_order.js";
 import { listQueuedVotes, sequenceName } from "./vote_queue.js";
@@ -80,6 +81,8 @@ export async function loadDraft(device, sequence, { address, request, enclosed, 
     return casts.filter(({ revision }) => revision >= draft.revision).sort((a, b) => b.revision - a.revision)[0];
   }
   return followSigned(vote, await fetchData().catch(async (error) => {
+    // The copy may not know yet what the hall or newer epochs have shown.
+    if (error.rule === OUT_OF_TERM) await forget(`asked ${vote}`).catch(() => {});  // the storage may fail
     if (!earlier || !isTemporary(error)) throw error;
     restoreRecords(records);
     const later = !earlier.isBehind && (await findLaterVote(earlier));

@@ -44,7 +44,7 @@ def test_a_secret_ballot_for_the_former_sole_teller_takes_no_votes(version, acce
 
     standing = get_standing(lane, ballot)
     assert (standing.phase, standing.void) == ("failed", BALLOT_OUT_OF_TERM)
-    with pytest.raises(Refused, match="no result"):
+    with pytest.raises(Refused, match="earlier counting computers"):
         draft_vote(lane, ballot)
 
     # This is what the refusal prevents: one teller of four reads a vote alone.
@@ -59,7 +59,7 @@ def test_a_hidden_vote_is_not_sealed_for_a_replaced_teller():
     lane.change_tellers(3, "4")
     ballot = lane.publish_old_copy(lane.open_in_old_copy("hidden"))
     assert get_standing(lane, ballot).never_opened
-    with pytest.raises(Refused, match="no result"):
+    with pytest.raises(Refused, match="earlier counting computers"):
         draft_vote(lane, ballot)
 
 
@@ -80,6 +80,9 @@ def test_a_ballot_that_half_of_the_earlier_tellers_accepted_can_be_asked_again_a
     lane.run(600)
     assert not ballot.declined()
     assert ballot.refused()
+
+    ballot.get_head = None  # as when it is read from a certificate, which names no later tellers
+    assert not ballot.refused()
 
 
 def test_the_same_tellers_with_another_quorum_are_earlier_tellers():
