@@ -17,7 +17,7 @@ from .council import HOUR
 from .node import Node
 from .run import Simulation
 
-__all__ = ["Findings", "check_invariants", "decided_values"]
+__all__ = ["Findings", "check_invariants", "check_opened_votes", "decided_values"]
 
 
 @dataclass
@@ -168,6 +168,11 @@ def _check_secret_ballot(simulation: Simulation, honest: list[Node], ballot: Bal
     for node in honest:
         if len(node.opened.get(ballot.id, ())) > 1:
             findings.faults.append(f"{node.name} opened two values of one secret ballot")
+    check_opened_votes(simulation, ballot, findings)
+
+
+def check_opened_votes(simulation: Simulation, ballot: Ballot, findings: Findings) -> None:
+    """Check that the decrypted votes of a secret ballot are those that were cast."""
     for _, certified in sorted(ballot.certified.items()):
         choices = ballot.choices(certified)
         if choices is None:

@@ -80,6 +80,8 @@ class Node:
     """
     keys: MemoryKeys = field(default_factory=MemoryKeys)
     """The keys for secret ballots of the node's teller, which survive crashes in a file of their own."""
+    choices: dict[int, bytes] = field(default_factory=dict)
+    """The number of an epoch -> the digest that the node's administrator has chosen among rivals."""
 
     def __post_init__(self) -> None:
         if self.seed is not None:
@@ -105,7 +107,7 @@ class Node:
     def start(self) -> None:
         """Start the node: build the council and the teller from the log on disk."""
         self.up = True
-        council = Council.found(self.log[0][0], verified=True)
+        council = Council.found(self.log[0][0], verified=True, choices=self.choices)
         assert isinstance(council, Council)
         self.council = council
         self.receipts: dict[bytes, int] = {envelope.operation.id: at for envelope, at in self.log}
@@ -113,7 +115,11 @@ class Node:
         for envelope, _ in self.log[1:]:
             council.insert(envelope, verified=True)
         self.flushed = len(self.log)
-        self.teller = None if self.seed is None else TellerTasks(council, self.seed, self, PATIENCE, self.keys)
+        self.start_teller()
+
+    def start_teller(self) -> None:
+        """Start the node's teller, which then knows only what is in the log or on the disk."""
+        self.teller = None if self.seed is None else TellerTasks(self.council, self.seed, self, PATIENCE, self.keys)
         if self.teller is not None:
             self.teller.astray = self.astray
 
@@ -179,10 +185,13 @@ class Node:
                 self._keep(envelope)
                 todo += self.waiting.pop(envelope.operation.id, ())
             elif isinstance(outcome, RivalEpoch):
-                self.faults.append(f"{self.name} saw a rival of epoch {outcome.number}")
+                self._note_rival(outcome)
             else:
                 assert isinstance(outcome, KnownOperation | RefusedOperation), outcome
         return is_new
+
+    def _note_rival(self, rival: RivalEpoch) -> None:
+        self.faults.append(f"{self.name} saw a rival of epoch {rival.number}")
 
     def holds(self, operation: bytes) -> bool:
         """Return whether the node has an operation, even if that still waits for missing ones."""

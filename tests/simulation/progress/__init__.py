@@ -1,0 +1,1 @@
+"""Play random stories in which tellers fail, lie and are replaced, and require progress once the faults have stopped."""

@@ -1,0 +1,109 @@
+"""Tests that play a few stories, and check that each law finds a planted fault."""
+
+import json
+from collections import Counter
+from random import Random
+
+import pytest
+
+from protocol.council.rules import NEWEST_RULES
+from tests.simulation.count.council import MINUTE, SECOND, build_setup
+from tests.simulation.count.fault_plan import FaultPlan, Partition
+from tests.simulation.count.signature_cache import cache_signature_checks
+from tests.simulation.sleeping_tellers.__main__ import load_earlier_program
+from tests.support.harness.repetitions import repetitions
+
+from .__main__ import main
+from .laws import play
+from .planted_faults import FAULTS
+from .scenario import Scenario, run_beside, run_story
+from .script import Script
+from .story import Story
+from .story_node import EarlierNode, StoryNode
+from .violation import Violation
+
+pytestmark = pytest.mark.slow
+
+SEARCH_LENGTH = 200
+"""In how many stories a planted fault has to be found."""
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("first", repetitions(range(0, 100, 4), quick=1, long=0))
+def test_tellers_finish_their_work_once_the_faults_stop(first):
+    tally = Counter()
+    for seed in range(first, first + 4):
+        for scene in ("changes", "upheaval", "succession"):
+            result = run_story(Scenario(scene, "4" if seed % 4 else "3-absence", seed))
+            assert result.violation is None, (scene, seed)
+            tally += result.story.tally
+    # The stories were difficult enough.
+    assert tally["ballots that were owed a result"] > 0
+    assert tally["secret ballots that were opened"] > 0
+    assert tally["ballots that name earlier tellers"] > 0
+
+
+def plant(fault, scene, profile, first, finding):
+    """Return the parameters for one planted fault. first: a seed whose story has found it, at which the search begins."""
+    return pytest.param(fault, scene, profile, first, finding, id=fault)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("fault", "scene", "profile", "first", "finding"),
+    [
+        plant("lost boxes", "changes", "1", 2, "errors: KeyError"),
+        plant("no certificates", "changes", "1", 0, "ballots: a plain ballot stays counting"),
+        plant("false reason", "changes", "1", 7, "reasons:"),
+        plant("motions ignored", "changes", "1", 0, "decisions: a new unanimous motion"),
+        plant("endless keys", "changes", "1", 0, "silence:"),
+        plant("arrival order", "changes", "3-absence", 0, "copies: nodes that have the same operations differ"),
+        plant("nothing undone", "changes", "3-absence", 41, "copies: a node that never saw the dropped operations"),
+        plant("one key per start", "succession", "1", 0, "restarts: a teller signs teller.key only after a restart"),
+        plant("forgetting", "changes", "3-absence", 3, "restarts: an honest teller signs one teller.prevote twice"),
+        plant("misread votes", "succession", "1", 1, "secrecy: the opened votes"),
+        plant("void ballots offered", "succession", "1", 0, "terms: an honest member"),
+        plant("any ballot joined", "succession", "3-absence", 0, "terms: an honest teller"),
+    ],
+)
+def test_each_law_finds_a_planted_fault(fault, scene, profile, first, finding):
+    """If a change to the product gives the seeds other stories, the search only takes longer."""
+    seeds = range(first, first + SEARCH_LENGTH)
+    violations = (run_story(Scenario(scene, profile, seed, fault)).violation for seed in seeds)
+    assert any(str(violation).startswith(finding) for violation in violations)
+
+
+@pytest.mark.long
+def test_the_law_of_secrecy_finds_that_two_halves_each_decrypt_their_votes():
+    """Random stories seldom divide the tellers in half at a secret ballot's deadline, so this script is fixed."""
+    setting = build_setup("4", NEWEST_RULES, secret=True)
+    length = 10 * MINUTE
+    plan = FaultPlan("any", cuts=[Partition(MINUTE, 2 * length, frozenset({"t0", "t1"}))])
+    openings = [(seconds * SECOND, "open") for seconds in range(0, 20, 5)]
+    script = Script(length, SECOND, ["secret"], (), plan, timed=openings, triggers=[])
+    with cache_signature_checks(), FAULTS["half a quorum"]():
+        story = Story(setting, script, Random(0), lambda _: None)
+        with pytest.raises(Violation, match="secrecy: honest tellers decrypt two sets of votes"):
+            play(story)
+
+
+@pytest.mark.long
+def test_a_story_can_be_played_with_tellers_of_an_earlier_release(tmp_path):
+    """`make simulate` searches such stories for new hangs."""
+    result = run_beside(Scenario("changes", "3-absence", 1), load_earlier_program("c23724834", tmp_path))
+    assert result.violation is None
+    signers = {type(result.story.nodes[name]) for _, name, _ in result.story.written}
+    assert signers == {StoryNode, EarlierNode}
+
+
+def test_the_command_logs_each_story_and_goes_on_where_it_stopped(tmp_path, capsys):
+    log = tmp_path / "stories.jsonl"
+    arguments = ["--scene", "changes", "--profile", "1", "--log", str(log)]
+    assert main([*arguments, "--stories", "1"]) == 0
+    assert main([*arguments, "--stories", "2"]) == 0
+    assert main([*arguments, "--stories", "1", "--fault", "endless keys", "--diary"]) == 1
+    records = [json.loads(line) for line in log.read_text().splitlines()]
+    assert [(record["seed"], record["result"] == "ok") for record in records] == [(0, True), (1, True), (0, False)]
+    printed = capsys.readouterr().out
+    assert "teller.key {" in printed
+    assert printed.endswith("3 stories, of which 1 broke a law\n")
