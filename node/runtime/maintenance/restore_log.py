@@ -3,16 +3,13 @@
 A log has no secret keys, so the node keeps its own. It gets the council's records, but does not become its teller.
 """
 
-import zipfile
-import zlib
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 from typing import IO, Final, NamedTuple
 
 from node.engine.councils.orphaned_operations import move_bundles
 from node.engine.home.config import Config
-from node.engine.serialization.log_export import LOG_NAME, ZIP_MAGIC, check_log, is_log, pack_as_bundle
+from node.engine.serialization.log_archive import read_archived_log
+from node.engine.serialization.log_export import ZIP_MAGIC, ChunkReader, Readable, check_log, is_log, pack_as_bundle
 from node.errors import Refused
 from node.support import private_files
 
@@ -46,38 +43,27 @@ def restore_log(config: Config, file: Path) -> RestoredLog:
     """
     config.prepare()
     try:
-        with _open_log(file) as stream, private_files.open_temporary_folder(config.home) as folder:
-            result = check_log(stream)
+        with file.open("rb") as stream, private_files.open_temporary_folder(config.home) as folder:
+            result = check_log(_read_from_start(stream, file))
             if result.unknown_rules:
                 message = f"The council uses rules that this version of Folkmoot does not know ({result.unknown_rules}). Install the latest version, and try again."
                 raise Refused("verify-rules", message)
             if result.faults:
                 message = f"{file} is damaged or lacks older records, so nothing was restored. Use another member's copy. {result.faults[0]}"
                 raise Refused("verify", message)
-            stream.seek(0)
-            private_files.write(Path(folder, "log.bundle"), b"".join(pack_as_bundle(stream, result)))
+            bundle = b"".join(pack_as_bundle(_read_from_start(stream, file), result))
+            private_files.write(Path(folder, "log.bundle"), bundle)
             move_bundles(Path(folder), config.home)
-    except (zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError) as error:
-        raise Refused("file", f"{file} is damaged or incomplete. Copy the file again.") from error
     except OSError as error:
         raise Refused("file", f"{file} cannot be restored ({error.strerror}).") from error
     return RestoredLog(result.operations, result.last_time)
 
 
-@contextmanager
-def _open_log(file: Path) -> Iterator[IO[bytes]]:
-    with file.open("rb") as stream:
-        is_archive = stream.read(len(ZIP_MAGIC)) == ZIP_MAGIC
-        stream.seek(0)
-        if not is_archive:
-            yield stream
-            return
-        with zipfile.ZipFile(stream) as archive:
-            # People unpack the download and pack its folder again.
-            entry = next((entry for entry in archive.infolist() if Path(entry.filename).name == LOG_NAME), None)
-            if entry is None:
-                raise Refused("file", f"{file} is a ZIP file without a {LOG_NAME}. Name a backup, or a council's log.")
-            if entry.flag_bits & 1:
-                raise Refused("file", f"{file} has a password. Unpack it, and name the {LOG_NAME} in it.")
-            with archive.open(entry) as packed:
-                yield packed
+def _read_from_start(stream: IO[bytes], file: Path) -> Readable:
+    """Return a reader of the log in an open file, which may be a ZIP file."""
+    stream.seek(0)
+    is_archive = stream.read(len(ZIP_MAGIC)) == ZIP_MAGIC
+    stream.seek(0)
+    if is_archive:
+        return ChunkReader(read_archived_log(stream, "file", str(file)))
+    return stream

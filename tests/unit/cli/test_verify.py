@@ -1,13 +1,17 @@
 """Tests of what `moot verify` says about a log, and about files of a council whose rules it does not know."""
 
+import io
 import json
 import zipfile
 from pathlib import Path
+from random import Random
 
 import msgspec
 import pytest
 
+from node.engine.serialization.log_archive import read_archived_log
 from node.engine.serialization.log_export import LogHead, pack_log
+from node.errors import Refused
 from node.formats.documents.certificate_file import to_json
 from protocol.council import charter as charters
 from protocol.council.voting.certificate import build_certificate
@@ -38,6 +42,26 @@ def test_log_shows_its_decisions_and_whether_they_still_stand(tmp_path: Path) ->
     assert "No decision in this file has the title" in home.moot("verify", str(file), "--decision", "A ferry").out
     other = home.moot("verify", str(file), "--seal", "0" * 20)
     assert (other.code, other.out, "does not have the seal" in other.err) == (1, "", True)
+
+
+@pytest.mark.parametrize("method", [zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED, zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA])
+def test_a_damaged_zip_file_gives_its_whole_log_or_a_refusal(method: int) -> None:
+    random = Random(method)
+    log = random.randbytes(300) * 3
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", method) as archive:
+        archive.writestr("council.log", log)
+        archive.writestr("photo.jpg", random.randbytes(900))
+    data = buffer.getvalue()
+    outcomes = set()
+    for _ in range(300):
+        start = random.randrange(len(data))
+        damaged = data[:start] + random.randbytes(random.randrange(3)) + data[start + random.choice((1, 2, 500)) :]
+        try:
+            outcomes.add(b"".join(read_archived_log(io.BytesIO(damaged), "archive", "It")))
+        except Refused as refusal:
+            outcomes.add(refusal.rule)
+    assert outcomes == {log, "archive"}
 
 
 def test_log_with_unknown_rules_is_not_called_valid(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,17 +1,15 @@
 """Find out which kind of file a reader has, and check it."""
 
 import io
-import zipfile
-import zlib
 from collections.abc import Iterator, Set
 from dataclasses import replace
 from functools import partial
 from itertools import chain
-from pathlib import PurePosixPath
 from typing import IO, Final
 
 from node.cli.actions.proofs.log_validity import add_details
 from node.cli.actions.proofs.report import FileKind, ProofReport
+from node.engine.serialization.log_archive import read_archived_log
 from node.engine.serialization.log_export import LOG_NAME, ZIP_MAGIC, ChunkReader, check_log
 from node.errors import Refused
 from protocol.codec import encode
@@ -75,14 +73,7 @@ def _guess_kind(beginning: bytes) -> FileKind:
 
 def _check_archive(data: bytes, seals: Set[str], title: str | None, *, details: bool) -> ProofReport:
     """Check the log in the ZIP file of "Download everything"."""
-    try:
-        with zipfile.ZipFile(io.BytesIO(data)) as archive:
-            entry = next((one for one in archive.infolist() if PurePosixPath(one.filename).name == LOG_NAME), None)
-            if entry is None or entry.flag_bits & 1:
-                raise Refused("archive", f"This ZIP file has no {LOG_NAME}, or has a password. Name {_KINDS}.")
-            with archive.open(entry) as log:
-                report = check_log_chunks(iter(partial(log.read, _CHUNK_BYTES), b""), seals, title, details=details)
-    except (zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError) as error:
-        raise Refused("archive", "This ZIP file is damaged or incomplete. Copy the file again.") from error
+    chunks = read_archived_log(io.BytesIO(data), "archive", "This ZIP file")
+    report = check_log_chunks(chunks, seals, title, details=details)
     limit = f"Any other file in this ZIP file: only its {LOG_NAME} was checked."
     return report if report.refusal else replace(report, unproved=[*report.unproved, limit])
