@@ -161,6 +161,11 @@ def format_long_time(milliseconds: int) -> str:
     return format_local_time(milliseconds, "%d %B %Y, %H:%M %Z")
 
 
+def format_long_date(milliseconds: int) -> str:
+    """Format the day of a time (ms since 1970) in the local time zone, such as `24 December 2027`."""
+    return format_local_time(milliseconds, "%d %B %Y")
+
+
 def format_heading(text: str) -> str:
     """Return a heading for a plain text, underlined."""
     return f"{text}\n{'-' * len(text)}"
@@ -263,7 +268,7 @@ def format_minutes_text(minutes: Minutes) -> str:
     lines += ["", format_heading("How to check it"), wrap_text(minutes.counted_by)]
     if not minutes.details:
         lines.append("  Any member can give you the proof, a file. To check it on your computer:")
-        lines.append(f"    moot certificate verify FILE --seal {minutes.seal}")
+        lines.append(f"    moot verify FILE --seal {minutes.seal}")
         return "\n".join(lines) + "\n"
     for teller in minutes.signatures:
         lines.append(f"  {teller.key}")
@@ -272,7 +277,7 @@ def format_minutes_text(minutes: Minutes) -> str:
     lines.append("  Record  " + minutes.record)
     lines.append("  Ballot  " + minutes.ballot)
     lines.append("  Any member can give you the certificate, a file. To check it on your computer:")
-    lines.append(f"    moot certificate verify FILE --seal {minutes.seal}")
+    lines.append(f"    moot verify FILE --seal {minutes.seal}")
     return "\n".join(lines) + "\n"
 
 
