@@ -36,10 +36,12 @@ class Comparison(NamedTuple):
 
     councils: one item for each council in the file, from the top down; empty if nothing could be compared.
     sentences: what to print, one to a line; empty if this computer has no data folder.
+    has_failed: whether this computer has copies, but could not compare them.
     """
 
     councils: list[CouncilComparison]
     sentences: list[str]
+    has_failed: bool = False
 
 
 def compare_with_own_copy(caller: CommandContext, checked: CheckedFile) -> Comparison:
@@ -56,9 +58,8 @@ def compare_with_own_copy(caller: CommandContext, checked: CheckedFile) -> Compa
         asked = ComparisonAsked(list_claims(checked), [one.person for one in caller.keystore().people()])
         councils = connect_to_node(caller).post("/v1/comparisons", asked, list[CouncilComparison])
     except (Refused, Malformed, OSError):
-        return Comparison(
-            [], ["Nothing was compared: Folkmoot here is an older version, or cannot read its copy. Type: moot doctor"]
-        )
+        failure = "Nothing was compared: Folkmoot here is an older version, or cannot read its copy. Type: moot doctor"
+        return Comparison([], [failure], has_failed=True)
     return Comparison(councils, [clean_text(sentence) for council in councils for sentence in council.sentences])
 
 

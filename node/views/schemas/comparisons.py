@@ -1,6 +1,6 @@
 """What a checked file claims about its councils, and how that compares with this node's copies of them."""
 
-from typing import Annotated, Literal
+from typing import Annotated, Final, Literal
 
 import msgspec
 
@@ -8,6 +8,8 @@ from node.views.schemas.base import Answer
 
 Verdict = Literal["yours", "other", "changed", "unconfirmed", "contradicts", "followed", "unknown"]
 EpochNumber = Annotated[int, msgspec.Meta(ge=0)]
+OLDER_THAN_COPY: Final = "The file is older than your copy, and lacks what has happened since."
+"""The sentence by which a comparison in English says that a log agrees with the copy, but ends earlier."""
 
 
 class ClaimedEpoch(Answer, frozen=True):

@@ -5,13 +5,22 @@ from dataclasses import replace
 from typing import Any, Final
 
 from node.cli.actions.proofs.log_validity import report_validity
-from node.cli.actions.proofs.report import MAX_TITLE, NO_TITLE, ProofReport, describe_owner, quote_wording
+from node.cli.actions.proofs.report import (
+    MAX_TITLE,
+    NO_TITLE,
+    Brief,
+    ProofReport,
+    ShortCaveat,
+    describe_owner,
+    quote_name,
+    quote_wording,
+)
 from node.cli.terminal.formatting import now_ms, one_line, pluralize
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.exported_council import open_exported_council
 from node.engine.serialization.log_export import LogCheck
 from node.errors import Refused
-from node.formats.documents.minutes import format_long_time
+from node.formats.documents.minutes import format_long_date, format_long_time
 from node.formats.documents.proof_limits import NO_SEAL, SEAL_MATCHES, WRONG_SEAL
 from node.formats.i18n.english import PRINTED_LANGUAGE
 from node.support.name_matching import find_by_title
@@ -27,6 +36,19 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 _LATEST: Final = 5
 """How many decisions are shown, unless the reader asks for one."""
+_NOTHING_LATER: Final = (
+    "That nothing was decided later. An old copy is just as valid. Ask a member for a new one: moot export FILE"
+)
+_ONLY_HISTORY: Final = "That this is the council's only history. Present or former counting computers could have signed another, with the same id and seal. A check on a member's computer compares the two."
+_EVERY_VOTE: Final = "That every vote was counted. One counting computer could sign alone, for all or part of this time, and could have left votes out. Each voter can check their own: moot trace TITLE"
+_NO_OTHER_HISTORY: Final = ShortCaveat("The council may have decided more, or signed another history.")
+_LEFT_OUT: Final = "One computer counted alone, at least for a time, and could have left votes out."
+_ROUTINE_CAVEATS: Final = {
+    NO_SEAL: ShortCaveat(),
+    _NOTHING_LATER: _NO_OTHER_HISTORY,
+    _ONLY_HISTORY: _NO_OTHER_HISTORY,
+    _EVERY_VOTE: ShortCaveat(_LEFT_OUT, f"{_LEFT_OUT} To check yours: moot trace TITLE"),
+}
 
 
 def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofReport:
@@ -54,8 +76,8 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
         decided.append(
             f"Shown: {len(shown)} of {len(decisions)}, the newest first, without admissions. For any one, with its wording, add --decision TITLE."
         )
-    if unreadable:
-        decided.append(f"{pluralize(unreadable, 'decision')} could not be described.")
+    warnings = [f"{pluralize(unreadable, 'decision')} could not be described."] if unreadable else []
+    results = _describe_latest(decisions, checked.last_time) if title is None else decided
     name, shown_seals = council.charter.name, [seal for seal in own_seals if seal == own_seals[0] or seal in seals]
     rows = [_to_json(*pair) for pair in zip(shown, wordings, strict=True)]
     return replace(
@@ -67,7 +89,7 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
             *describe_owner(name, format_operation_id(council.id), shown_seals, seals),
             f"  Members at the end of the file: {len(council.head.members)}",
         ],
-        decided=decided or ["Nothing yet, apart from admitting members."],
+        decided=[*decided, *warnings] or ["Nothing yet, apart from admitting members."],
         proved=[
             "Everything in the file was signed by those who had the right to, and followed the council's rules.",
             *(["The titles and wordings shown are those that the members signed or voted on."] if shown else []),
@@ -75,7 +97,19 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
         ],
         unproved=_list_limits(council, seals, own_seals[0]),
         checked=council,
+        brief=Brief(name, results, _ROUTINE_CAVEATS, [*warnings, *report.footer]),
     )
+
+
+def _describe_latest(decisions: Sequence[DecidedAnswer], last_time: int) -> list[str]:
+    """Say how far a log goes, and what its latest decision was."""
+    extent = f"It has {pluralize(len(decisions), 'decision')} up to {format_long_date(last_time)}."
+    if not decisions:
+        return [extent]
+    latest = decisions[0]
+    outcome = _describe_outcome(latest)
+    title = quote_name(latest.title) if latest.title else _format_title(latest)
+    return [f"{extent} The latest:", " ".join([f"{title}:", outcome, *_describe_end(latest, outcome)])]
 
 
 def _find_decisions(decisions: Sequence[DecidedAnswer], title: str) -> list[DecidedAnswer]:
@@ -110,16 +144,25 @@ def _is_standing(decision: DecidedAnswer) -> bool:
     return decision.ended is None and not decision.waits and decision.kind not in ("referred", "returned")
 
 
-def _describe_decision(decision: DecidedAnswer, wording: str | None) -> list[str]:
+def _describe_outcome(decision: DecidedAnswer) -> str:
     if decision.agreed is None or decision.waits or decision.kind == "referred":
-        outcome = describe_decision(decision, Reader(now_ms(), None, PRINTED_LANGUAGE)).words
-    else:
-        outcome = f"Decided without a vote: {pluralize(decision.agreed, 'member')} agreed."
+        return describe_decision(decision, Reader(now_ms(), None, PRINTED_LANGUAGE)).words
+    return f"Decided without a vote: {pluralize(decision.agreed, 'member')} agreed."
+
+
+def _describe_end(decision: DecidedAnswer, outcome: str) -> list[str]:
+    """Say why a decision no longer stands, unless it does, or its `outcome` already says that."""
+    if decision.ended is None or decision.ended in outcome:
+        return []
+    return [f"It no longer stands: {decision.ended}."]
+
+
+def _describe_decision(decision: DecidedAnswer, wording: str | None) -> list[str]:
+    outcome = _describe_outcome(decision)
     lines = [f"{format_long_time(decision.time)}: {outcome}", *list_decided_lines(decision, PRINTED_LANGUAGE)]
     if _is_standing(decision):
         lines.append("It still stands at the end of this file.")
-    elif decision.ended is not None and decision.ended not in outcome:
-        lines.append(f"It no longer stands: {decision.ended}.")
+    lines += _describe_end(decision, outcome)
     if wording == "":
         lines.append("Its wording cannot be shown: it was deleted, is not in the file, or is very long.")
     quoted = ["  Its wording:", *quote_wording(wording)] if wording else []
@@ -137,10 +180,8 @@ def _list_limits(council: Council, seals: Set[str], latest_seal: str) -> list[st
         "That the later counting computers are the council's: you typed an earlier seal. Ask for the present one.": (
             bool(seals) and latest_seal not in seals
         ),
-        "That nothing was decided later. An old copy is just as valid. Ask a member for a new one: moot export FILE": True,
-        "That this is the council's only history. Present or former counting computers could have signed another, with the same id and seal. A check on a member's computer compares the two.": True,
-        "That every vote was counted. One counting computer could sign alone, for all or part of this time, and could have left votes out. Each voter can check their own: moot trace TITLE": (
-            is_ever_alone and bool(council.box.ballots)
-        ),
+        _NOTHING_LATER: True,
+        _ONLY_HISTORY: True,
+        _EVERY_VOTE: is_ever_alone and bool(council.box.ballots),
     }
     return [limit for limit, applies in limits.items() if applies]

@@ -1,8 +1,8 @@
 """The answer about any checked file: whose it is, what was decided, what is proved, and what is not."""
 
-from collections.abc import Iterable, Sequence, Set
+from collections.abc import Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
-from typing import Any, Final, Literal
+from typing import Any, Final, Literal, NamedTuple
 
 from node.cli.actions.own_copy import CheckedFile, compare_with_own_copy
 from node.cli.terminal.advice import is_read_at_terminal
@@ -19,7 +19,33 @@ NO_TITLE: Final = "(the title is not in the file)"
 _MAX_WORDING_LINES: Final = 40
 _OTHER_KIND_RULES: Final = ("canonical", "certificate", "certificate-json", "size", "trace")
 _WARNING_VERDICTS: Final = ("other", "changed", "unconfirmed", "contradicts")
+_PLAIN_QUOTES: Final = str.maketrans(dict.fromkeys('“”„‟"＂〝〞❝❞″ʺ˝', "'"))
 _CLAIMED_NAME: Final = "A council that calls itself "
+
+
+class ShortCaveat(NamedTuple):
+    """A caveat that every file of a kind has, in few words. Empty if the verdict or another caveat says it.
+
+    when_confirmed: what is left of it if a copy on this computer agrees with the file.
+    """
+
+    alone: str = ""
+    when_confirmed: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Brief:
+    """What the short answer about a valid file needs, beside its report.
+
+    council: the name of the file's first council.
+    routine: a sentence of the report's `unproved` -> its short form.
+    warnings: further ones about this file, which `unproved` lacks or which replace a sentence of it.
+    """
+
+    council: str
+    results: Sequence[str]
+    routine: Mapping[str, ShortCaveat]
+    warnings: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +58,7 @@ class ProofReport:
     checked: the contents to compare with this computer's copy. None unless their signatures are valid.
     footer: details that few readers need.
     faults, refusal: why the command fails after it has printed the rest, in detail and in short.
+    brief: None if the file is refused, or if the whole report is short.
     """
 
     kind: FileKind
@@ -46,6 +73,7 @@ class ProofReport:
     footer: Sequence[str] = ()
     faults: Sequence[str] = ()
     refusal: Refused | None = None
+    brief: Brief | None = None
 
 
 def refuse_unknown_rules(rules: str) -> Refused:
@@ -76,6 +104,12 @@ def describe_owner(name: str, council: str, seals: Iterable[str], typed: Set[str
     return lines
 
 
+def quote_name(name: str) -> str:
+    """Return a council's name or a title in quotation marks that its own text cannot close."""
+    plain = one_line(name, MAX_TITLE).translate(_PLAIN_QUOTES)
+    return f"“{plain}”"
+
+
 def quote_wording(text: str) -> list[str]:
     """Return a member's text with a mark before each line, so that none can pass for a finding."""
     lines = [f"  > {line}" for line in text.splitlines() if line.strip()]
@@ -97,7 +131,7 @@ def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
     """Return the report with what this computer's own copy says about the file, if anything."""
     if report.checked is None:
         return report
-    councils, sentences = compare_with_own_copy(caller, report.checked)
+    councils, sentences, _ = compare_with_own_copy(caller, report.checked)
     if not councils:
         return replace(report, whose=[*sentences, *report.whose])
     warnings = [f"Warning: {one.sentences[0]}" for one in councils if one.verdict in _WARNING_VERDICTS]
