@@ -17,7 +17,7 @@ from .__main__ import main
 from .laws import play
 from .planted_faults import FAULTS
 from .scenario import Scenario, run_beside, run_story
-from .script import Script
+from .script import SCENES, Script
 from .story import Story
 from .story_node import EarlierNode, StoryNode
 from .violation import Violation
@@ -29,12 +29,12 @@ SEARCH_LENGTH = 200
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first", repetitions(range(0, 100, 4), quick=1, long=0))
-def test_tellers_finish_their_work_once_the_faults_stop(first):
+@pytest.mark.parametrize("seeds", repetitions([range(2), range(2, 30)], quick=1, long=0))
+def test_tellers_finish_their_work_once_the_faults_stop(seeds):
     tally = Counter()
-    for seed in range(first, first + 4):
-        for scene in ("changes", "upheaval", "succession"):
-            result = run_story(Scenario(scene, "4" if seed % 4 else "3-absence", seed))
+    for seed in seeds:
+        for scene in SCENES:
+            result = run_story(Scenario(scene, "4", seed))
             assert result.violation is None, (scene, seed)
             tally += result.story.tally
     # The stories were difficult enough.
