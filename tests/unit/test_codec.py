@@ -1,9 +1,10 @@
 import enum
 from collections.abc import Callable
 
+import cbor2
 import pytest
 
-from protocol.codec import MAX_DEPTH, decode, encode, encode_bytes_head
+from protocol.codec import MAX_DEPTH, decode, encode, encode_bytes_head, measure_canonical_size
 from protocol.errors import Malformed, Misuse
 from tests.support.harness.table_tests import for_each_row
 
@@ -241,3 +242,30 @@ def test_nesting_of_seventeen_levels_raises_misuse(wrap: Callable[[object], obje
 @pytest.mark.parametrize("size", [0, 23, 24, 255, 256, 1 << 16])
 def test_the_head_of_a_byte_string_depends_on_its_size_alone(size: int) -> None:
     assert encode_bytes_head(size) + bytes(size) == encode(bytes(size))
+
+
+@for_each_row("size", [0, 23, 24, 255, 256])
+def test_values_at_the_edge_of_a_longer_head_have_one_encoding(size: int) -> None:
+    keyed = {f"{number:03}": number for number in range(size)}
+    for item in (size, -size - 1, bytes(size), "a" * size, "é" * (size // 2), [None] * size, keyed, {"k" * size: True}):
+        for value in (item, [item], {"a": item}):
+            data = cbor2.dumps(value, canonical=True)
+            assert encode(value) == data
+            assert decode(data, LIMIT) == value
+            assert measure_canonical_size(value) in (0, len(data))
+
+
+@for_each_row("number", [0, 23, 24, 255, 256, 65_535, 65_536, (1 << 32) - 1, 1 << 32])
+def test_usual_values_are_measured_exactly(number: int) -> None:
+    """A size that is too large would let a longer encoding pass, and one that is too small makes decoding slow."""
+    length = min(number, 65_536)
+    value = {"a": [number, None, True], "b": bytes(length), "c" * 23: "é" * length, "d" * 23: "e" * length}
+    assert measure_canonical_size(value) == len(cbor2.dumps(value, canonical=True))
+
+
+def test_values_that_need_further_checks_are_not_measured() -> None:
+    for value in ({"b": 0, "a": 0}, {"aa": 0, "b": 0}, {"é": 0}, {"a" * 24: 0}, {1: 0}, [-1], [[0.5]]):
+        assert measure_canonical_size(value) == 0, value
+    assert measure_canonical_size({"b": 0, "aa": 0}) == 8
+    assert measure_canonical_size([[0]], room=2) == 3
+    assert measure_canonical_size([[0]], room=1) == 0

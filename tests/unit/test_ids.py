@@ -1,3 +1,5 @@
+from base64 import b32encode
+
 import pytest
 
 from protocol.errors import Malformed
@@ -159,3 +161,17 @@ def test_character_outside_the_alphabet_is_refused() -> None:
         text = make(KEY)
         with pytest.raises(Malformed):
             parse(text[:20] + "0" + text[21:])
+
+
+def test_keys_of_another_length_or_type_are_refused() -> None:
+    for key in (KEY[:-1], KEY + b"\0"):
+        with pytest.raises(Malformed):
+            parse_did_key(format_did_key(key))
+        with pytest.raises(Malformed):
+            parse_node_key(format_node_key(key))
+    peer = b58decode(format_node_key(KEY))
+    with pytest.raises(Malformed):
+        parse_node_key(b58encode(peer[:3] + b"\2" + peer[4:]))  # the type of secp256k1
+    assert parse_node_key("b" + b32encode(b"\x01\x72" + peer).decode().lower()) == KEY
+    with pytest.raises(Malformed):
+        parse_node_key("b" + b32encode(b"\x01\x71" + peer).decode().lower())  # the codec of an operation's id

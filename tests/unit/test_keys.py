@@ -129,3 +129,16 @@ def test_a_seed_has_32_bytes(length: int) -> None:
         derive_public_key(bytes(length))
     with pytest.raises(Misuse, match="32 bytes"):
         sign(bytes(length), OPERATION_DOMAIN, b"")
+
+
+def test_bytes_cannot_move_between_key_signature_and_message() -> None:
+    """libsodium reads the first 32 bytes of the key, and the signature as the first 64 bytes before the message."""
+    signature = sign(SEED, b"", b"not guilty")
+    said = [
+        (KEY, b"not guilty", signature),
+        (KEY + b"\0", b"not guilty", signature),
+        (KEY, b"guilty", signature + b"not "),
+        (KEY, signature[-1:] + b"not guilty", signature[:-1]),
+    ]
+    assert [verify(key, b"", message, signed) for key, message, signed in said] == [True, False, False, False]
+    assert verify_many(b"", said) == [True, False, False, False]

@@ -1,21 +1,23 @@
 """Tests of checks in traces and carried epochs, each with data that no other check refuses."""
 
 import msgspec
+import pytest
 
 from protocol.codec import decode, encode
 from protocol.council.epoch.signatures import pack_signatures, sign_replacement
 from protocol.council.operations.base import LATEST
 from protocol.council.operations.seats import Delegate, Mandated
-from protocol.errors import Refusal
+from protocol.errors import Malformed, Refusal
 from protocol.ids import digest
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from protocol.light_client.epoch_link import EpochLink, follow_epoch
+from protocol.light_client.epoch_link import EpochLink, follow_epoch, read_resumed_epochs
 from protocol.light_client.mandate import delegate_message
 from protocol.light_client.trace import TRACE_FORMAT, Trace, verify_trace
-from protocol.light_client.trace_leg import TraceLeg
+from protocol.light_client.trace_leg import TracedCouncil, TraceLeg, read_traced_council
 from protocol.log.operation import MAX_PARTS
+from protocol.tellers.signatures import unpack_signatures
 from tests.attacks.councils import forge_epoch, new_tellers
-from tests.support.councils.small_councils import Teller, broken_rule, seed
+from tests.support.councils.small_councils import Person, Teller, broken_rule, seed
 from tests.support.federations.federation_ballots import SIMPLE, FederationBallot
 from tests.support.federations.federations import (
     build_mandate,
@@ -77,12 +79,17 @@ def test_members_replace_tellers_by_two_thirds_and_change_nothing_else() -> None
     epoch = world.council.compose_replacement(new_tellers(world.council, Teller("barn")))
     assert not isinstance(epoch, Refusal)
 
-    def follow(record: bytes, signers: int) -> EpochLink | Refusal:
-        signed = [(who.device(), sign_replacement(who.device_seed(), digest(record))) for who in people[:signers]]
+    def follow(record: bytes, signers: int, *others: Person) -> EpochLink | Refusal:
+        signing = [*people[:signers], *others]
+        signed = [(who.device(), sign_replacement(who.device_seed(), digest(record))) for who in signing]
         return follow_epoch(link, record, pack_signatures(0, signed), roll)
 
     assert isinstance(follow(epoch.data, 4), EpochLink)
     assert broken_rule(follow(epoch.data, 3)) == "seat-signatures"
+    assert broken_rule(follow(epoch.data, 3, Person("Stranger"))) == "seat-signatures"
+    fields = decode(epoch.data, MAX_PARTS)
+    fields["effects"][0]["tellers"] *= 2
+    assert broken_rule(follow(encode(fields), 5)) == "seat-tellers"
     fields = decode(epoch.data, MAX_PARTS)
     fields["effects"].append({"kind": "join", "parent": seed("elsewhere")})
     assert broken_rule(follow(encode(fields), 5)) == "seat-signatures"
@@ -125,3 +132,53 @@ def test_the_key_of_a_parents_teller_cannot_become_a_delegates() -> None:
     state = vote.parent.council.head
     assert state.seats[vote.seat].mandates[state.council].delegates[0][1] == teller.key
     assert not state.members[vote.seat].devices
+
+
+def test_a_rival_of_the_latest_epoch_cannot_follow_it() -> None:
+    world, _ = found_test_commune("mill")
+    link = synced_light_client(world.council, world.said).tip
+    fields = decode(forge_epoch(world, []).data, MAX_PARTS)
+    following = encode(fields)
+    assert isinstance(follow_epoch(link, following, pack_seals(following, world.teller), None), EpochLink)
+    rival = encode({**fields, "number": link.number})
+    assert broken_rule(follow_epoch(link, rival, pack_seals(rival, world.teller), None)) == "seat-conflict"
+
+
+def test_a_signed_epoch_in_a_trace_must_follow_the_one_before_it() -> None:
+    world, _ = found_test_commune("mill")
+    ((first, signatures, _), *_) = epochs_from(world, 1)
+    fields = {**decode(first, MAX_PARTS), "number": 2, "previous": digest(first), "effects": []}
+
+    def read(first_signatures: bytes, **changes: object) -> TracedCouncil | Refusal:
+        second = encode(fields | changes)
+        epochs = [(first, first_signatures, None), (second, pack_seals(second, world.teller), None)]
+        return read_traced_council(TraceLeg(world.said[0].encode(), epochs, None, None))
+
+    assert isinstance(read(signatures), TracedCouncil)
+    assert isinstance(read(b""), TracedCouncil)
+    assert broken_rule(read(signatures, previous=seed("rival"))) == "seat-conflict"
+    assert broken_rule(read(signatures, number=1)) == "seat-conflict"
+    assert broken_rule(read(b"", number=3)) == "trace-epochs"
+
+
+def test_an_effect_of_another_kind_gives_no_instruction_and_moves_no_matter() -> None:
+    world, _ = found_test_commune("mill")
+    link = synced_light_client(world.council, world.said).tip
+    fields = {"parent": seed("valley"), "ballot": seed("ballot"), "split": [[1, 1, "yes"]], "after": seed("lost")}
+    fields |= {"matter": "roads", "handed": True}
+
+    def follow(*kinds: str) -> EpochLink:
+        record = forge_epoch(world, [{**fields, "kind": kind} for kind in kinds]).data
+        return follow_epoch(link, record, pack_seals(record, world.teller), None)
+
+    assert follow("instruct").instructions
+    assert follow("hand-up", "other").matters
+    assert not follow("other").instructions
+    assert not follow("other").matters
+    assert read_resumed_epochs([{**fields, "kind": "resume"}])
+    assert not read_resumed_epochs([{**fields, "kind": "other"}])
+
+
+def test_a_signature_that_is_no_list_is_refused() -> None:
+    with pytest.raises(Malformed, match="a key and a signature"):
+        unpack_signatures(encode({"round": 0, "signatures": [7]}))

@@ -330,3 +330,22 @@ def test_too_short_header_is_refused() -> None:
 def test_non_canonical_or_truncated_envelope_is_refused(data: bytes) -> None:
     with pytest.raises(Malformed):
         decode_envelope(data)
+
+
+@for_each_row("changes", [{"f4": {}}, {"f4": b""}, {"f8": [7]}, {"f8": [[-1, DEP, 1]]}])
+def test_deps_and_contents_of_another_type_are_refused(changes: dict[str, Any]) -> None:
+    assert decode_header(encode(header_fields()), bytes(64)).deps == (DEP,)
+    with pytest.raises(Malformed):
+        decode_header(encode(header_fields(**changes)), bytes(64))
+
+
+def test_a_position_after_the_last_content_finds_nothing() -> None:
+    envelope = make_draft(body={"last": 1, "beyond": 2}).signed(SEED)
+    assert envelope.find_content("last") == LIST.data
+    assert envelope.find_content("beyond") is None
+
+
+def test_erasing_keeps_the_named_attachments_and_can_be_repeated() -> None:
+    envelope = make_draft().signed(SEED)
+    assert envelope.bare(0).contents == (LETTER, LIST)
+    assert envelope.bare().bare().contents == (None, LIST)

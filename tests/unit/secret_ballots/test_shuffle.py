@@ -7,6 +7,8 @@ Take two ballots e0, e1. Someone who may use any matrix M in place of a permutat
 / 2 and 2 * e1: two votes destroyed, or changed into others by someone who knows them.
 """
 
+from dataclasses import replace
+
 import pytest
 
 from protocol.errors import Malformed
@@ -19,6 +21,7 @@ from protocol.secret_ballots.elliptic_curve_group import (
     encode_point,
     multiply_base,
     multiply_point,
+    read_scalars,
     subtract_points,
     sum_products,
     write_scalars,
@@ -149,3 +152,20 @@ def test_a_shuffle_that_drops_or_adds_a_vote_is_refused() -> None:
     for changed in (outputs[:1], [*outputs, outputs[0]]):
         with pytest.raises(Malformed, match="wrong length"):
             check_shuffle(inputs, changed, key, b"", proof)
+
+
+def test_a_proof_with_a_part_of_the_wrong_length_is_refused() -> None:
+    key = multiply_base(secret())
+    inputs = inputs_of(key)
+    outputs, proof = prove(inputs, key, SWAP, SWAP, SWAP)
+    for name, part in vars(proof).items():
+        for changed in (part[:-32], part + part[-32:]):
+            with pytest.raises(Malformed, match="wrong length"):
+                check_shuffle(inputs, outputs, key, b"", replace(proof, **{name: changed}))
+
+
+def test_a_scalar_has_one_encoding() -> None:
+    assert read_scalars(bytes(32) + (GROUP_ORDER - 1).to_bytes(32, "little")) == [0, GROUP_ORDER - 1]
+    for zero in (bytes(31), GROUP_ORDER.to_bytes(32, "little")):
+        with pytest.raises(Malformed):
+            read_scalars(zero)

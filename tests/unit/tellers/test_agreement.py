@@ -92,6 +92,16 @@ def test_a_late_quorum_of_prevotes_does_not_replace_that_of_a_higher_round() -> 
     assert apply_messages(*later, PROPOSAL, *POLKA).polka == (1, W)
 
 
+def test_the_decision_and_its_proof_are_from_the_lowest_round_with_a_quorum() -> None:
+    proposal = make_message(B, "propose", 1, V, *END)
+    prevotes = quorum_prevotes(1, V, proposal, *END)
+    precommits = [make_message(teller, "precommit", 1, V, *prevotes, *END) for teller in (A, B, C)]
+    later = [*END, proposal, *prevotes, *precommits]
+    assert apply_messages(PROPOSAL, *POLKA, *PRECOMMITS, *later).decided == (0, V)
+    state = apply_messages(PROPOSAL, *POLKA, *PRECOMMITS[:2], *later)
+    assert state.quorum_for(V) == tuple(precommit.id for precommit in precommits)
+
+
 def test_a_repeated_message_changes_nothing() -> None:
     state = apply_messages(PROPOSAL)
     assert state.add(PROPOSAL) is None
@@ -128,6 +138,10 @@ def test_the_lowest_round_that_decides_is_the_decision() -> None:
         # Two precommits of the same teller count only once.
         (make_message(A, "prevote", 1, NIL_VALUE, *END[:2], PRECOMMITS[0]), "V1"),
         (make_message(A, "prevote", 2, NIL_VALUE, *END), "V1"),
+        # Messages of another type do not count.
+        (make_message(A, "prevote", 1, NIL_VALUE, *POLKA), "V1"),
+        (make_message(D, "prevote", 0, V, POLKA[0]), "V3"),
+        (make_message(D, "precommit", 0, V, PROPOSAL, *POLKA[1:]), "V4"),
         (make_message(B, "propose", 0, V), "V2"),
         (make_message(A, "propose", 0, V, valid_round=0), "V2"),
         (make_message(A, "propose", 0, V, valid_round=-2), "V2"),

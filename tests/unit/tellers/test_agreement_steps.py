@@ -175,6 +175,38 @@ def test_a_lock_is_not_released_by_an_earlier_quorum() -> None:
     assert (intent.round, intent.value) == (2, NIL_VALUE)
 
 
+def test_a_locked_teller_prevotes_a_new_proposal_of_its_own_value() -> None:
+    again = make_message(B, "propose", 1, V, *END[1:])
+    state = apply_messages(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:], again)
+    intent = poll_after_first_round(make_progress(A, state))
+    assert (intent.round, intent.sort, intent.value) == (1, "prevote", V)
+
+
+def test_a_locked_teller_prevotes_its_own_value_with_an_earlier_quorum() -> None:
+    fresh = make_message(B, "propose", 1, V, *END[1:])
+    second = quorum_prevotes(1, V, fresh, *END[1:])
+    mine = make_message(A, "precommit", 1, V, *second, *END[1:])
+    end = rounds_end(1, *END[1:], who=(B, C, D))
+    again = make_message(C, "propose", 2, V, *POLKA, *end, valid_round=0)
+    progress = make_progress(A, apply_messages(PROPOSAL, *POLKA, *END[1:], fresh, *second, mine, *end, again))
+    assert progress.poll(0) is None
+    intent = progress.poll(WAIT.of(PRECOMMIT, 1))
+    assert (intent.round, intent.sort, intent.value) == (2, "prevote", V)
+
+
+def test_a_value_with_a_quorum_in_round_0_is_not_judged_again() -> None:
+    again = make_message(B, "propose", 1, V, *POLKA, *END[:3], valid_round=0)
+    state = apply_messages(PROPOSAL, *POLKA, *END[:3], again)
+    intent = poll_after_first_round(make_progress(C, state, accepts=False))
+    assert (intent.round, intent.sort, intent.value) == (1, "prevote", V)
+
+
+def test_a_quorum_of_nil_prevotes_is_no_quorum_for_a_value() -> None:
+    nil = [make_message(teller, "prevote", 0, NIL_VALUE) for teller in (B, C, D)]
+    intent = make_progress(A, apply_messages(PROPOSAL, *POLKA, *nil)).poll(0)
+    assert (intent.sort, intent.value) == ("precommit", V)
+
+
 def test_restored_lock_is_that_of_the_highest_round() -> None:
     fresh = make_message(B, "propose", 1, W, *END[1:])
     second = quorum_prevotes(1, W, fresh, *END[1:])

@@ -41,6 +41,13 @@ BUDGET = BallotQuestion("equal-shares-cost/1", ["Bench", "Tree"], settings={"bud
         (BallotQuestion("majority-simple/1", settings={"quorum": ["more_than", 1, 1]}), "threshold.impossible"),
         (BallotQuestion("majority-simple/1", settings={"quorum": ["at_least", 1, 0]}), "threshold.share"),
         (BallotQuestion("schulze-winning/1", STOVE, settings={"status_quo": "Nothing"}), "question-setting"),
+        (BallotQuestion("majority-simple/1", settings={"quorum": 2}), "question-threshold"),
+        (BallotQuestion("majority-simple/1", settings={"colour": 2}), "question-setting"),
+        # The only member of a class could get both of its seats.
+        (
+            BallotQuestion("sortition/1", STOVE, 2, {"classes": ["a", "b", "b"], "shares": [["a", 2, 3], ["b", 1, 3]]}),
+            "sortition.class",
+        ),
         (BallotQuestion("score/1", STOVE), "question-setting"),
         # A scale so large that no node could hold the count in memory.
         (BallotQuestion("majority-judgement/1", STOVE, settings={"best": 1 << 62}), "election.scale"),
@@ -106,3 +113,9 @@ def test_lots_too_long_for_a_record_are_replaced_with_a_digest(monkeypatch: pyte
     assert [set(lot) for lot in ties["lots"] if isinstance(lot, dict)] == [{"digest"}]
     assert len(encode(result)) < 1_000
     assert is_result_adopted(result)
+
+
+def test_only_numbers_beyond_64_bits_become_text() -> None:
+    edge = 1 << 63
+    converted = question_module._convert_large_numbers({"sums": [-edge - 1, -edge, edge - 1, edge]})
+    assert converted == {"sums": [str(-edge - 1), -edge, edge - 1, str(edge)]}

@@ -1,6 +1,7 @@
 """The door's checks of a decision against today's tellers, members and charter."""
 
 from dataclasses import replace
+from fractions import Fraction
 
 import pytest
 from msgspec import structs
@@ -9,16 +10,24 @@ from node.engine.councils.founding_rules import build_usual_charter
 from protocol.council import lapse_reasons
 from protocol.council.charter import parse_charter
 from protocol.council.epoch.consent import Consent
-from protocol.council.epoch.door import find_fault, has_enough_signatures, has_share_majority, permit_chosen_applicant
+from protocol.council.epoch.door import (
+    drop_unbacked_winners,
+    find_fault,
+    has_enough_signatures,
+    has_share_majority,
+    permit_chosen_applicant,
+)
 from protocol.council.epoch.state import Invitation
+from protocol.council.member_classes import Class, Classes
 from protocol.council.membership.roll import Member
-from protocol.council.operations.kinds import Admit, CharterChange, Office, Remove
-from protocol.council.operations.seats import Believe
+from protocol.council.operations.kinds import Admit, Adopt, CharterChange, Office, Remove
+from protocol.council.operations.seats import Believe, Delegate, Mandated
 from protocol.council.voting.ballot_consent import read_consent
+from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.support.councils.real_charters import PLAIN, build_hosted_charter, build_setup_charter
 from tests.support.councils.secret_ballots import SecretCouncil
-from tests.support.councils.small_councils import World
+from tests.support.councils.small_councils import World, small_charter
 
 REMOVAL = Remove(b"f")
 
@@ -113,6 +122,41 @@ def test_only_the_choice_of_a_sole_member_admits_without_a_decision() -> None:
     assert permit_chosen_applicant(state, b"alone", b"request").effect == Admit(b"request")
     assert permit_chosen_applicant(state, b"among others", b"request") is None
     assert permit_chosen_applicant(state, b"unknown", b"request") is None
+
+
+def test_a_ballot_needs_the_charters_quorum_and_an_assembly_its_own() -> None:
+    everyone = frozenset(build_state().members)
+    two = signed_by("ab", asked=everyone, voted=frozenset({b"a", b"b"}))
+    state = build_state(small_charter(ballots={"quorum": ["more_than", 1, 2]}))
+    assert find_fault(state, Office("Cook", [b"a"]), two) == lapse_reasons.TOO_FEW_AGREED
+    assert not find_fault(state, Office("Cook", [b"a"]), replace(two, way="assembly"))
+
+
+@pytest.mark.parametrize(
+    ("by", "workers", "away", "signers", "passes"),
+    [
+        pytest.param("each", "abc", "", "abde", True, id="a majority in each"),
+        pytest.param("each", "abc", "", "adef", False, id="a minority of the workers"),
+        pytest.param("shares", "abc", "", "adef", True, id="classes with shares"),
+        pytest.param("each", "abc", "ab", "abde", True, id="signers count although they are away"),
+        pytest.param("each", "a", "a", "bcd", True, id="no worker is present"),
+    ],
+)
+def test_a_motion_for_a_text_needs_a_majority_in_each_class(by, workers, away, signers, passes) -> None:
+    listed = [format_operation_id(name.encode()) for name in workers]
+    classes = Classes(by, [Class("users"), Class("workers", listed)])
+    charter = build_setup_charter()
+    charter = structs.replace(charter, ballots=structs.replace(charter.ballots, classes=classes))
+    state = build_state(charter, **{name: {"absent": True} for name in away})
+    consent = replace(signed_by(signers), way="motion")
+    assert (not find_fault(state, Adopt(b"text", b"version", None), consent)) is passes
+
+
+def test_an_election_of_delegates_without_a_backed_winner_has_no_effect() -> None:
+    election = Mandated(b"parent", [Delegate(b"a", b"A", b"", b"")], 0, 1)
+    for share, expected in ((Fraction(1, 2), (election, [])), (Fraction(1, 3), (None, [b"a"]))):
+        consent = signed_by("abc", backing={b"a": share}, seats=2)
+        assert drop_unbacked_winners(build_state(), election, consent) == expected
 
 
 def test_a_secret_ballot_names_all_voters_and_how_many_were_not_in_favour():
