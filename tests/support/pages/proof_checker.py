@@ -11,7 +11,7 @@ from node.support.hook_registry import feature_files
 from node.web import static_files
 from node.web.server.script_bundle import bundle_script
 
-__all__ = ["check_files"]
+__all__ = ["check_files", "read_texts"]
 
 _RUNNER = """
 import { checkFile } from "./proof_file.js";
@@ -26,21 +26,22 @@ console.log(JSON.stringify(reports));
 """
 
 
+def read_texts() -> dict[str, str]:
+    """Return the page's English sentences by name, and its `language`."""
+    (form,) = feature_files("check_proof_form.html")
+    found = re.findall(r'data-(\w+)="\{\{ _\("(.*?)"\) \}\}"', form.read_text())
+    return {**{name: unescape(text) for name, text in found}, "language": "en-GB"}
+
+
 def check_files(folder: Path, files: Iterable[bytes], seals: str = "") -> list[str]:
     """Return for each file what the page says about it in English, or the name of the reason for refusing it.
 
     folder: where the script may be written.
     seals: what the reader has typed as the council's seal.
     """
-    (form,) = feature_files("check_proof_form.html")
-    texts = {
-        name: unescape(text) for name, text in re.findall(r'data-(\w+)="\{\{ _\("(.*?)"\) \}\}"', form.read_text())
-    }
     scripts = {path.name: static_files.read_script(path) for path in static_files.list_scripts()}
     (folder / "check.mjs").write_text(bundle_script("runner.js", {**scripts, "runner.js": _RUNNER}))
-    payload = json.dumps(
-        {"texts": {**texts, "language": "en-GB"}, "seals": seals, "files": [file.hex() for file in files]}
-    )
+    payload = json.dumps({"texts": read_texts(), "seals": seals, "files": [file.hex() for file in files]})
     result = subprocess.run(
         ["node", folder / "check.mjs"], input=payload, stdout=subprocess.PIPE, text=True, check=True
     )
