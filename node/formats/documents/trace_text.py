@@ -6,7 +6,8 @@ node.
 
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
-from typing import Any, NamedTuple
+from itertools import pairwise
+from typing import Any, Final, Literal, NamedTuple
 
 import msgspec
 
@@ -20,7 +21,6 @@ from protocol.council.voting.decision_record import get_required_result_by_heads
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_operation_id
 from protocol.light_client.trace import TraceStep, VerifiedTrace
-from protocol.light_client.trace_leg import TracedCouncil
 from protocol.tellers.question_fields import BallotQuestion
 from protocol.tellers.teller_profiles import TELLER_PROFILES
 
@@ -107,7 +107,7 @@ def _read_question(body: OpenBallot) -> BallotQuestion:
 
 
 def _summarize_step(step: TraceStep, parent_question: BallotQuestion | None) -> TraceSummaryStep:
-    vote, link = step.word, step.line.links[-1]
+    vote = step.word
     title = words = figure = None
     answers: list[tuple[str, str]] = []
     if step.shown is not None and step.opening is not None:
@@ -141,9 +141,9 @@ def _summarize_step(step: TraceStep, parent_question: BallotQuestion | None) -> 
         said=None if vote is None else _format_choices(parent_question, vote.parts),
         delegate=None if vote is None or vote.delegate is None else format_did_key(vote.delegate),
         signed=step.signed,
-        tellers=TELLER_PROFILES[link.profile].n,
-        sole=any(link.sole for link in step.line.links),
-        replaced=any(link.by_members for link in step.line.links),
+        tellers=TELLER_PROFILES[step.deciding_link.profile].n,
+        sole=any(link.sole for link in step.history),
+        replaced=any(link.by_members for link in step.history),
     )
 
 
@@ -200,15 +200,35 @@ def _describe_step(step: TraceSummaryStep, parent: TraceSummaryStep | None) -> s
     return f"The delegate of {step.name} {action}, with a mandate from its members: {count}."
 
 
+COMMON_TRACE_LIMITS: Final = (
+    "That all votes add up to these results: a trace follows only one of them. A council's log has them all.",
+    "The wording of any question or proposal: a trace only shows titles. A council's log has the wording.",
+)
+"""What no trace proves. The warnings about a particular one come from `list_trace_limits`."""
+
+TraceLimitKind = Literal["sole", "former sole", "replaced", "unbound", "assembly"]
+"""Why a trace proves less than others.
+
+sole: one teller alone could have signed the council's decision.
+former sole: one of its earlier tellers alone could have handed over to false successors.
+replaced: its members replaced the tellers.
+unbound: the trace does not show that the parent counted the delegate's vote for this council.
+assembly: the vote is one of an assembly, whose other votes decide whether it counts.
+"""
+
+
 class TraceLimit(NamedTuple):
-    """Something that a trace does not prove.
+    """A warning about one particular trace: something that it does not prove, although others do.
 
     claim: the short form, for the `claims` of `--json`.
     explanation: what could have happened, and what helps. It can stand alone.
+    council: the name of the council that it is about.
     """
 
     claim: str
     explanation: str
+    kind: TraceLimitKind
+    council: str
 
 
 def list_trace_limits(trace: VerifiedTrace) -> list[TraceLimit]:
@@ -216,29 +236,49 @@ def list_trace_limits(trace: VerifiedTrace) -> list[TraceLimit]:
 
     A seal removes none of them. It says nothing of the first council's earlier epochs, or of the other councils.
     """
-    councils = [step.line for step in trace.steps]
-    limits = [_describe_sole_teller(council) for council in councils if any(link.sole for link in council.links)]
-    limits += [
-        TraceLimit(
-            f"The members of {council.name} once replaced its tellers without their signatures. Two thirds of the members signed this.",
-            f"That {council.name} accepts its new counting computers: members replaced the old ones, which did not sign that. Ask a member.",
-        )
-        for council in councils
-        if any(link.by_members for link in council.links)
-    ]
-    opening = trace.steps[0].opening
+    steps = trace.steps
+    limits = [_describe_sole_teller(step) for step in steps if any(link.sole for link in step.history)]
+    limits += [_describe_replacement(step) for step in steps if any(link.by_members for link in step.history)]
+    for parent, step in pairwise(steps):
+        if step.word is not None and not step.word.is_bound:
+            limits.append(_describe_unbound_vote(step, parent))
+    opening = steps[0].opening
     if opening is not None and opening.operation.kind == "assembly.open":
         claim = "That this vote counts. The proof of the whole assembly shows that, and its other votes."
-        limits.append(TraceLimit(claim, claim))
+        limits.append(TraceLimit(claim, claim, "assembly", steps[0].line.name))
     return limits
 
 
-def _describe_sole_teller(council: TracedCouncil) -> TraceLimit:
-    name, latest = council.name, council.links[-1]
+def _describe_sole_teller(step: TraceStep) -> TraceLimit:
+    name = step.line.name
+    deciding = step.deciding_link
     claim = f"{name} has, or had, only one teller. Anyone with its key could sign false results in its name."
-    if latest.sole:
-        who = "Its only counting computer" if len(latest.tellers) == 1 else "One of its counting computers"
+    # The tellers after the ballot signed the epoch that applied it.
+    sole = next((link for link in step.history if link.sole and link.number >= deciding.number), None)
+    if sole is not None:
+        who = "Its only counting computer" if len(sole.tellers) == 1 else "One of its counting computers"
         explanation = f"That {name} really decided this. {who} could have made it up alone. A check on a member's computer compares this with its log. With four counting computers, one alone cannot do this."
-    else:
-        explanation = f"That the earlier history of {name} is true. Before it had {len(latest.tellers)} counting computers, one alone could have signed false decisions, or handed over to false successors. A check on a member's computer compares this with its log."
-    return TraceLimit(claim, explanation)
+        return TraceLimit(claim, explanation, "sole", name)
+    explanation = f"That the earlier history of {name} is true. Before it had {len(deciding.tellers)} counting computers, one alone could have signed false decisions, or handed over to false successors. A check on a member's computer compares this with its log."
+    return TraceLimit(claim, explanation, "former sole", name)
+
+
+def _describe_replacement(step: TraceStep) -> TraceLimit:
+    name = step.line.name
+    return TraceLimit(
+        f"The members of {name} once replaced its tellers without their signatures. Two thirds of the members signed this.",
+        f"That {name} accepts its new counting computers: members replaced the old ones, which did not sign that. Ask a member.",
+        "replaced",
+        name,
+    )
+
+
+def _describe_unbound_vote(step: TraceStep, parent: TraceStep) -> TraceLimit:
+    name = step.line.name
+    above = parent.line.name
+    return TraceLimit(
+        f"The trace does not show that {above} counted the delegate's vote for {name}.",
+        f"That {above} counted the delegate's vote for {name}. The delegate may have cast it for someone else. The log of {above} shows whose vote it was.",
+        "unbound",
+        name,
+    )

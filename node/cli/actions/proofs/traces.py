@@ -11,6 +11,7 @@ from node.errors import Refused
 from node.formats.documents.minutes import format_long_time
 from node.formats.documents.proof_limits import EFFECT_LIMIT, NO_SEAL, WRONG_SEAL
 from node.formats.documents.trace_text import (
+    COMMON_TRACE_LIMITS,
     TraceLimit,
     TraceSummary,
     describe_trace,
@@ -86,8 +87,7 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
         unproved=[
             *([] if seals else [NO_SEAL]),
             *(limit.explanation for limit in trace.limits),
-            "That all votes add up to these results: a trace follows only one of them. A council's log has them all.",
-            "The wording of any question or proposal: a trace only shows titles. A council's log has the wording.",
+            *COMMON_TRACE_LIMITS,
             EFFECT_LIMIT,
         ],
         checked=trace.verified,

@@ -203,22 +203,24 @@ export class Report {
   }
 
   *describeTrace({ steps, own }) {
-    for (const [index, { name, vote, seat, voices }] of steps.entries()) {
+    for (const [index, { name, vote, seat, voices, isReplaced }] of steps.entries()) {
       const above = steps[index - 1];
       if (index) yield ["heading", name];
       if (seat) {
         const parts = seat.split.map(([a, b, choice]) => this.describeChoice(choice, above) + (a === b ? "" : ` (${a}/${b})`));
         yield ["plain", this.say(seat.isByDelegate ? "delegate" : "seat", { council: above.name, choice: this.formatList(parts) })];
+        if (!seat.isBound) yield ["warning", this.say("unbound", { council: above.name })];
       }
       if (vote) yield* [[index ? "text" : "title", vote.title ?? this.say("missing")], ...this.describeVote(vote, index > 0)];
       else yield ["result", this.say("assents", { number: voices.length })];
+      if (isReplaced) yield ["warning", this.say("ousted", { council: name })];
     }
     if (own) yield ["plain", this.say("own", { choice: this.describeChoice(own.choice, steps.at(-1)) })];
   }
 
   // Return the names of the sentences about what was not checked.
   listLimits({ votes, steps, isReadable, isAssembly, isSealed }, isOwn) {
-    if (steps) return [...(isOwn ? [] : ["founded"]), "absent", "honest", "later"];
+    if (steps) return [...(isOwn ? [] : ["founded"]), "absent", "honest", ...(steps.some(({ hadSoleTeller }) => hadSoleTeller) ? ["alone"] : []), "later"];
     const any = (has) => votes.some(has), isCounted = ({ hasVotes, record }) => hasVotes && record.result;
     const limits = {
       whose: !isSealed && !isOwn,
@@ -245,11 +247,12 @@ export class Report {
   // proof: what `checkFile` returned for it. comparison: from `compareClaims`.
   describe(proof, comparison = { lines: [] }) {
     const { votes, steps, isReadable, isAssembly } = proof, hasWarnings = votes?.some(({ doubts }) => doubts?.some((name) => name !== UNENDED));
+    const isWeakTrace = steps?.some(({ seat, isReplaced }) => isReplaced || seat?.isBound === false);
     const lines = steps ? this.describeTrace(proof) : votes[0].item ? this.describeAssembly(votes, isAssembly) : this.describeBallot(votes[0]);
     const keys = new Map(votes?.flatMap(({ tellers }) => tellers.map((key) => [hex(key), personText(key)])));
     const addresses = steps?.flatMap(({ name, council }) => [["note", name], ["key", operationText(council)]]) ?? [...keys.values()].map((key) => ["key", key]);
     return [
-      hasWarnings ? ["warning", this.say("doubtful")] : ["verdict", this.say(isReadable ? "readable" : "good")],
+      hasWarnings || isWeakTrace ? ["warning", this.say("doubtful")] : ["verdict", this.say(isReadable ? "readable" : "good")],
       ...comparison.lines,
       ...this.describeCouncil(proof, comparison.isOwn),
       ...lines,

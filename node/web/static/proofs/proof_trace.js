@@ -1,91 +1,143 @@
-// Check a trace: the path from the decision of a common council down to one vote (docs/protocol.md, chapters 15.1 and
-// 15.5).
-import { compare, decode } from "../base/codec.js";
+// Check a trace: the path from the decision of a common council down to one vote (docs/protocol.md, 15.5). This refuses
+// all that protocol/light_client/trace.py refuses.
+import { encode, join } from "../base/codec.js";
 import { hex } from "../base/ids.js";
+import { verify } from "../base/key.js";
 import { hash } from "../base/operation.js";
-import { checkQuorum, digestOf, getProfile, hasOnly, insist, isAmong, isSame, listSigners, readOperation, readText } from "./proof_signatures.js";
+import { between, isAnything, isBoolean, isBytes, isCount, isKey, isSignature, isText, listOf, mapOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
+import { checkQuorum, digestOf, getProfile, insist, isAmong, isSame, readText } from "./proof_signatures.js";
+import { decodePart, decodeSignatures, keysOf, readEpochs, readTracedOperation } from "./proof_trace_keys.js";
 
 const VOTE_KINDS = ["ballot.cast", "motion.assent", "motion.move"];
+const MAX_BYTES = 1024 * 1024;
+const MAX_INSTRUCTIONS = 256;
+const MAX_CHOICE_BYTES = 2048;
 
-// Return a profile with its tellers as [key, node], ascending.
-function readTellers(profile, tellers) {
-  insist(new Set(tellers.map(({ key }) => hex(key))).size === getProfile(profile).tellers);
-  return { profile, pairs: tellers.map(({ key, node }) => [key, node]).sort(([a], [b]) => compare(a, b)) };
-}
-const keysOf = ({ pairs }) => pairs.map(([key]) => key);
+const isBallot = mapOf({ record: isBytes, signatures: isBytes, counted: listOf(rowOf(isKey, isKey, isCount), 500), opening: isBytes });
+const isLeg = mapOf({ founding: isBytes, epochs: listOf(rowOf(isBytes, isBytes, nullOr(isBytes)), 256), spoken: nullOr(isBytes), ballot: nullOr(isBallot) });
+const isTrace = mapOf({ version: isCount, sort: isText, legs: listOf(isLeg, 16), own: nullOr(isBytes) });
+const isDecision = mapWith({ version: between(1, 1), council: isKey, epoch: isCount, tellers: isKey, ballot: isKey, counted: isKey, people: isCount, voted: isCount });
+const isMandate = mapWith({ parent: isKey, delegates: listOf(mapOf({ person: isKey, device: isKey, grant: isSignature, possession: isSignature }), 8), since: isCount, until: isCount });
+const isPart = between(1, 1e6);
+const isPresent = (value) => value !== undefined;
+const isReason = (value) => isText(value) && [...value].length <= 280;
+const isInstruction = mapWith({ parent: isKey, ballot: isKey, split: optional(listOf(rowOf(isPart, isPart, isPresent), 8)), allowed: optional(listOf(isAnything, 16)), why: optional(isReason), alone: optional(isBoolean) });
 
-// Check that two thirds of the members signed an epoch that replaces their tellers. before: the epoch that it follows.
-async function checkReplacement(data, signatures, roll, before) {
-  const signers = await listSigners(data, signatures, "replacement"), rows = decode(roll);
-  const signed = rows.filter(([, , , devices]) => devices.some((device) => signers.includes(hex(device))));
-  insist(isSame(await hash(roll), before.roll) && rows.length && 3 * signed.length >= 2 * rows.length);
-}
-
-// Return a council's epochs from its founding on, each with the tellers after it.
-async function readEpochs({ id, body }, epochs) {
-  const chain = [{ number: 0, digest: id, effects: [], ...readTellers(body.charter.tellers, body.tellers), isSigned: true }];
-  for (const [data, signatures, roll, ...rest] of epochs) {
-    const record = decode(data), before = chain.at(-1), isNext = record.number === before.number + 1, isSigned = signatures.length > 0;
-    insist(!rest.length && isSame(record.council, id) && record.number > before.number);
-    insist(isNext ? isSame(record.previous, before.digest) : before.isSigned);
-    insist(roll === null || isSame(await hash(roll), record.roll));
-    const change = record.effects.findLast(({ kind }) => kind === "tellers");
-    const { profile, pairs } = change && isSigned ? readTellers(change.profile, change.tellers) : before;
-    if (isSigned && record.effects.length === 1 && change?.by === "members") {
-      insist(isNext);
-      await checkReplacement(data, decode(signatures), roll, before.number ? before : record);
-    } else if (isSigned) await checkQuorum(data, decode(signatures), "epoch", keysOf(before), before.profile);
-    insist(!isSigned || isSame(await digestOf([profile, pairs]), record.tellers));
-    chain.push({ ...record, digest: await hash(data), profile, pairs, isSigned });
-  }
-  insist(chain.at(-1).isSigned);
-  return chain;
-}
-
-async function readBallot({ record: data, signatures, counted, opening: envelope, ...rest }, council, epochs) {
-  const record = decode(data), epoch = epochs.findLast(({ number }) => number <= record.epoch), tellers = keysOf(epoch);
-  const opening = await readOperation(envelope, "ballot.open", "assembly.open"), signed = await checkQuorum(data, decode(signatures), "decision", tellers, epoch.profile);
+async function readBallot({ record: data, signatures, counted, opening: envelope }, council, epochs) {
+  const record = decodePart(data, isDecision);
+  const epoch = epochs.findLast(({ number }) => number <= record.epoch);
+  const tellers = keysOf(epoch);
+  const opening = await readTracedOperation(envelope, "ballot.open", "assembly.open");
+  const signed = await checkQuorum(data, decodeSignatures(signatures), "decision", tellers, epoch.profile);
   const expected = [council, opening.id, await digestOf([epoch.profile, tellers]), await digestOf(counted)];
-  insist(hasOnly(rest, []) && isSame(expected, [record.council, record.ballot, record.tellers, record.counted]));
+  insist(isSame(expected, [record.council, record.ballot, record.tellers, record.counted]));
+  insist(["decided", "no quorum", "lapsed"].includes(record.outcome), "unfinished");
   return { record, opening, signed, tellers, counted, digest: await hash(data), title: readText(opening, opening.body.title) };
 }
 
 // Return the choice in a vote or an assent, after checking that it counted in a step of the trace.
 async function readCounted(envelope, step) {
-  const { id, author, kind, body } = await readOperation(envelope, ...VOTE_KINDS);
+  const { id, author, kind, body } = await readTracedOperation(envelope, ...VOTE_KINDS);
   insist(isAmong(id, step.voices));
-  return { author, choice: kind === "ballot.cast" ? (body.choice ?? null) : "yes" };
+  return { id, author, choice: kind === "ballot.cast" ? (body.choice ?? null) : "yes" };
 }
 
-// Return how a council's seat voted in the step above: split, as [a, b, choice] for each share; and the effect by which
-// the council decided that, or chose its delegate.
-async function readSeat(spoken, epochs, above) {
-  if (spoken !== null) {
-    const { author, choice } = await readCounted(spoken, above);
-    const isMandate = ({ kind, parent, delegates }) => kind === "mandate" && isSame(parent, above.council) && delegates.some(({ device }) => isSame(device, author));
-    return { effect: epochs.flatMap(({ effects }) => effects).findLast(isMandate), split: [[1, 1, choice]], isByDelegate: true };
+// Return whether the owner of the device `author` has agreed to represent `council` by this mandate.
+async function hasDelegate({ parent, delegates }, council, author) {
+  for (const { person, device, grant, possession } of delegates.filter((one) => isSame(one.device, author))) {
+    const message = encode([join(council, parent), person, device]);
+    if ((await verify(person, "enrolment", message, grant)) && (await verify(device, "possession", message, possession))) return true;
   }
-  const last = epochs.at(-1), instructs = ({ kind, ballot }) => kind === "instruct" && isSame(ballot, above.vote.opening.id);
-  const rows = await Promise.all(above.vote.counted.map(async ([, seat]) => [await digestOf([seat, last.digest]), seat, last.number]));
-  const epoch = epochs.findLast(({ effects }) => effects.some(instructs)), effect = epoch.effects.findLast(instructs);
-  insist(rows.some((row, index) => isSame(row, above.vote.counted[index])) && effect.split?.length);
-  insist(epochs.length - 1 - epochs.indexOf(epoch) === last.number - epoch.number);
-  return { effect, split: effect.split };
+  return false;
+}
+
+// Return whether the step above shows that it counted the vote `id` for `council`. That of a motion cannot.
+function isCountedFor(above, id, council) {
+  const row = above.vote?.counted.findLast(([cast]) => isSame(cast, id));
+  const showsSeat = ({ kind, seat, child }) => ["seat", "carried"].includes(kind) && isSame([seat, child], [row[1], council]);
+  return Boolean(row) && above.history.some(({ effects }) => effects.some(showsSeat));
+}
+
+// `readDelegateVote` and `readInstruction` return how a council's seat voted in the step above: split, as [a, b, choice]
+// for each share; the effect by which the council chose its delegate, or decided that; and the number of the last epoch
+// on which this rests.
+async function readDelegateVote(spoken, council, epochs, above) {
+  const { id, author, choice } = await readCounted(spoken, above);
+  for (const { number, effects } of [...epochs].reverse()) {
+    for (const effect of effects.filter((one) => one.kind === "mandate" && isMandate(one) && isSame(one.parent, above.council))) {
+      if (await hasDelegate(effect, council, author)) return { effect, number, split: [[1, 1, choice]], isByDelegate: true, isBound: isCountedFor(above, id, council) };
+    }
+  }
+  return insist(false);
+}
+
+// Return whether a parent council would accept this effect as an instruction (15.4).
+function isValidInstruction(effect) {
+  if (effect.kind !== "instruct" || !isInstruction(effect)) return false;
+  const { split = [], allowed = [] } = effect;
+  const whole = split.reduce((product, [, b]) => product * BigInt(b), 1n);
+  const given = split.reduce((sum, [a, b]) => sum + (BigInt(a) * whole) / BigInt(b), 0n);
+  return !split.length !== !allowed.length && given <= whole && encode([split, allowed]).length <= MAX_CHOICE_BYTES;
+}
+
+async function readInstruction(epochs, above) {
+  insist(above.vote && epochs.length > 1);
+  const last = epochs.at(-1);
+  const rows = new Map(above.vote.counted.map(([id, seat, number]) => [hex(id), { id, seat, number }]));
+  const matches = await Promise.all([...rows.values()].map(async ({ id, seat, number }) => number === last.number && isSame(id, await digestOf([seat, last.digest]))));
+  insist(matches.includes(true));
+
+  const instructs = (effect) => isValidInstruction(effect) && isSame([effect.parent, effect.ballot], [above.council, above.vote.opening.id]);
+  const start = epochs.findLastIndex(({ effects }) => effects.some(instructs));
+  insist(start > 0);
+  const since = epochs.slice(start);
+  const effect = since[0].effects.findLast(instructs);
+  insist(effect.split?.length && since.length === last.number - since[0].number + 1);
+  // A parent forgets the oldest instructions.
+  const subjects = since.flatMap(({ effects }) => effects.filter(isValidInstruction)).map(({ parent, ballot }) => hex(join(parent, ballot)));
+  insist(new Set(subjects).size <= MAX_INSTRUCTIONS);
+  return { effect, number: last.number, split: effect.split, isBound: true };
+}
+
+// Return the ids of the votes or assents that counted, each once.
+function listVoices(vote, seat) {
+  const ids = vote ? vote.counted.map(([cast]) => cast) : seat.effect.assents.filter(isBytes);
+  return [...new Map(ids.map((id) => [hex(id), id])).values()];
+}
+
+// above: the step of the parent council, if this is not the first leg.
+async function readLeg({ founding: envelope, epochs: listed, spoken, ballot }, above) {
+  insist(above || (ballot && !spoken));
+  const founding = await readTracedOperation(envelope, "council.found");
+  const council = founding.id;
+  const epochs = await readEpochs(founding, listed);
+  const vote = ballot && (await readBallot(ballot, council, epochs));
+  let seat;
+  if (above) {
+    seat = await (spoken ? readDelegateVote(spoken, council, epochs, above) : readInstruction(epochs, above));
+    insist(vote ? isSame(seat.effect.record, vote.digest) : Array.isArray(seat.effect.assents));
+  }
+  // Anyone can add later epochs, so they say nothing about this decision.
+  const history = epochs.filter(({ number }) => number <= (vote?.record.epoch ?? 0) || number <= (seat?.number ?? 0));
+  return {
+    council,
+    name: founding.body.charter.name,
+    vote,
+    seat,
+    voices: listVoices(vote, seat),
+    epochs,
+    history,
+    isReplaced: history.some(({ isByMembers }) => isByMembers),
+    hadSoleTeller: history.some(({ profile }) => !getProfile(profile).liars),
+  };
 }
 
 // Return what a trace proves: a step for each council from the top down, and the vote with which it ends, if it has one.
 // A step has no `vote` if members decided by agreeing to a motion. file: the trace's decoded fields.
-export async function checkTrace({ version, sort, legs, own, ...rest }) {
-  insist(version === 1, "newer");
-  insist(hasOnly(rest, []) && legs.length);
+export async function checkTrace(file) {
+  insist(file.version === 1, "newer");
+  insist(isTrace(file) && file.legs.length && encode(file).length <= MAX_BYTES);
   const steps = [];
-  for (const { founding: envelope, epochs: listed, spoken, ballot, ...more } of legs) {
-    const founding = await readOperation(envelope, "council.found"), epochs = await readEpochs(founding, listed), above = steps.at(-1);
-    const vote = ballot === null ? null : await readBallot(ballot, founding.id, epochs), seat = above && (await readSeat(spoken, epochs, above));
-    insist(hasOnly(more, []) && !founding.deps.length && (above ? seat.effect : vote && spoken === null));
-    insist(!above || (vote ? isSame(seat.effect.record, vote.digest) : seat.effect.assents));
-    const voices = vote ? vote.counted.map(([cast]) => cast) : seat.effect.assents;
-    steps.push({ council: founding.id, name: founding.body.charter.name, vote, seat, voices, epochs });
-  }
-  return { steps, own: own === null ? null : await readCounted(own, steps.at(-1)) };
+  for (const leg of file.legs) steps.push(await readLeg(leg, steps.at(-1)));
+  return { steps, own: file.own && (await readCounted(file.own, steps.at(-1))) };
 }
