@@ -75,6 +75,11 @@ def read_certificate_file(data: bytes) -> Certificate:
             one | {"words": describe_outcome(asked, result)}
             for one, asked in zip(descriptions, questions, strict=False)
         ]
+    if not certificate.has_evidence() and certificate.closes is not None and _read_opening(certificate).secret:
+        # Earlier versions listed the sealed votes of a ballot that opened none, without the keys to check them.
+        casts = _describe_casts(certificate, question)
+        if casts is not None and all(cast["words"] is None for cast in casts):
+            descriptions.append(description | {"casts": casts})
     if not any(say_the_same(value.get("reads"), json.loads(json.dumps(one))) for one in descriptions):
         raise Malformed("certificate-reads", "The readable part of this file does not match the certificate in it.")
     return certificate
@@ -124,7 +129,7 @@ def get_title_and_text(certificate: Certificate) -> tuple[str | None, str | None
 
 
 def describe_certificate(certificate: Certificate, *, as_ranking: bool = False) -> dict[str, Any]:
-    """Return the content of a certificate in readable form.
+    """Return the content of a certificate in readable form. This checks nothing, so a check passes what it verified.
 
     Raises `Malformed` if it breaks a format, and `UnknownRules` if its council has newer rules.
 
@@ -206,7 +211,7 @@ def _build_description(certificate: Certificate, as_ranking: bool) -> dict[str, 
         "tellers": [{"key": format_did_key(key), "signed": key in signed} for key in certificate.tellers],
         "needed": profile.q,
         "record": digest(certificate.record).hex(),
-        "casts": _describe_casts(certificate, question),
+        "casts": _describe_casts(certificate, question) if certificate.has_evidence() else None,
         **_describe_secret_votes(certificate, body, question),
     }
 

@@ -3,13 +3,14 @@
 import re
 import unicodedata
 from collections.abc import Collection, Iterable, Set
+from dataclasses import replace
 from typing import Final
 
 from node.errors import Refused
 from node.formats.documents.certificate_file import get_title_and_text
 from node.formats.parsing.opened_ballots import list_candidates
 from protocol.council.assembly.agenda import AgendaItem
-from protocol.council.assembly.evidence import ONLY_VOTE, read_announced_item
+from protocol.council.assembly.evidence import read_announced_item
 from protocol.council.operations.assemblies import OpenItem
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import parse_body
@@ -92,19 +93,15 @@ def add_next_steps(unproved: Iterable[str]) -> list[str]:
 
 
 def complete_findings(
-    certificate: Certificate,
-    findings: CertificateFindings,
-    seals: Set[str],
-    *,
-    in_assembly_file: bool = False,
-    item: AgendaItem | None = None,
+    findings: CertificateFindings, seals: Set[str], *, in_assembly_file: bool = False, item: AgendaItem | None = None
 ) -> CertificateFindings:
     """Return what `verify_certificate` found, with the comparison of seals and the limits that every file has.
 
     seals: those that the reader typed, if any. The result is a refusal if the certificate has none of them.
     item: what the invitation announced, if the file of an assembly was verified.
     """
-    if findings.refusal is not None:
+    certificate = findings.verified
+    if certificate is None:
         return findings
     record = certificate.fields()
     if seals and compute_seal(record["council"], record["tellers"]) not in seals:
@@ -114,7 +111,7 @@ def complete_findings(
     result = record.get("result") or {}
     has_lots = bool(result) and (body.question.rule == "sortition/1" or (result.get("ties") or {}).get("lots"))
     has_text = body.pins or body.endorses or (body.effect or {}).get("kind") == "adopt"
-    if item is None and isinstance(body, OpenItem) and certificate.assembly and ONLY_VOTE in findings.unproved:
+    if item is None and isinstance(body, OpenItem) and certificate.assembly:
         item = read_announced_item(certificate.assembly, body)
     call = None if certificate.assembly is None else decode_envelope(certificate.assembly.call).operation
     is_convened = call is not None and call.kind == "assembly.convene"
@@ -138,15 +135,16 @@ def complete_findings(
         EFFECT_LIMIT: True,
     }
     texts = " and the ".join(name for name, one in (("title", title), ("text of the question", text)) if one)
-    return CertificateFindings(
-        (
+    return replace(
+        findings,
+        proved=(
             *findings.proved,
             *_identify_winners(body, result.get("elected", ())),
             *([] if item is None else _describe_item(item)),
             *([f"What was put to the vote had the {texts} shown here."] if texts else []),
             *([SEAL_MATCHES] if seals else []),
         ),
-        (
+        unproved=(
             *(claim for claim in findings.unproved if not (seals and claim == WHOSE_TELLERS)),
             *(claim for claim, applies in limits.items() if applies),
         ),

@@ -123,7 +123,8 @@ def check_evidence(
     """
     call, rules = decode_envelope(evidence.call).operation, charter.assembly
     call_body = parse_body(call)
-    if rules is None or not isinstance(call_body, CallAssembly) or call.id != body.call or not call.signed():
+    is_named = call.id == body.call and call.council == opening.operation.council
+    if rules is None or not isinstance(call_body, CallAssembly) or not is_named or not call.signed():
         return Refusal("certificate-call", "the invitation in the file is not the one that the vote names.")
     if len(call_body.titles) != len(call_body.items) or body.item >= len(call_body.items):
         return Refusal("item-agenda", "the agenda has no such item.")

@@ -6,7 +6,7 @@ signed.
 """
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Final
 
 import msgspec
@@ -34,12 +34,15 @@ from .certificate_format import (
     convert_tuples,
     read_certificate,
 )
-from .certificate_recount import add_members_without_vote, count_again, is_enrolment_of, list_supported_casts
+from .certificate_recount import count_again, list_supported_casts
+from .certificate_voters import RecountDoubts, add_members_without_vote, is_enrolment_of
 from .decision_record import compute_voters_digest, decision_message, read_decision
 
 __all__ = [
+    "ALL_VOTES_LISTED",
     "MAX_CERTIFICATE",
     "NO_VOTES",
+    "VOTERS_ARE_MEMBERS",
     "WHOSE_TELLERS",
     "Certificate",
     "CertificateFindings",
@@ -51,6 +54,14 @@ __all__ = [
 WHOSE_TELLERS: Final = "That the computers that signed this result belong to this council. Ask a member whom you trust."
 """The finding for a reader who does not know the tellers' keys."""
 NO_VOTES: Final = "That the votes add up to this result, because they are not in the file."
+ALL_VOTES_LISTED: Final = (
+    "That the counting computers listed every vote that they received: only each voter can check that."
+)
+"""A limit of every certificate with votes."""
+VOTERS_ARE_MEMBERS: Final = (
+    "That the voters in the file are the council's members: its log shows who was a member when the vote was opened."
+)
+"""A limit of every certificate with votes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,11 +70,16 @@ class CertificateFindings:
 
     proved, unproved: sentences that state what the check did and did not prove.
     refusal: why the check fails, or None.
+    verified: the certificate without the evidence that was not checked, or None if it was refused. Report from this,
+        never from the file.
+    doubts: what the recount took on the tellers' word. `unproved` has a sentence for each.
     """
 
     proved: tuple[str, ...]
     unproved: tuple[str, ...]
     refusal: Refusal | None = None
+    verified: Certificate | None = field(default=None, compare=False, repr=False)
+    doubts: RecountDoubts = field(default_factory=RecountDoubts)
 
 
 # --- building and reading ---------------------------------------------------------------------
@@ -135,7 +151,10 @@ def _list_later_devices(
     ballot: Ballot, terms: BallotTerms, casts: Iterable[bytes], load: Callable[[bytes], Envelope]
 ) -> list[tuple[bytes, bytes, bytes | None]]:
     enrolments: dict[tuple[bytes, bytes], bytes | None] = {}
-    signers = add_members_without_vote(ballot.whole, terms.roll)
+    # The devices of voters who left are listed too, so that a reader sees why their votes do not count. A reader of a
+    # committee's ballot would refuse them, since it only knows the final voters.
+    at_opening = {} if ballot.voters is not None or ballot.electorate is None else ballot.electorate.roll
+    signers = add_members_without_vote(ballot.whole, {**at_opening, **terms.roll})
     for id in casts:
         cast = ballot.cast(id)
         is_asked = ballot.electorate is None or ballot.electorate.place(Membership(cast.voter)) in signers
@@ -192,17 +211,15 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
     if "committee" in fields:
         name, remit = fields["committee"]
         proved.append(f"The committee '{name}' decided this, not the council. Its remit: {join_lines(remit)}")
-    if "votes" in fields:
-        if certificate.votes is None or digest(encode(certificate.votes)) != fields["votes"]:
-            return CertificateFindings(
-                (), (), Refusal("certificate-votes", "the opened votes are not those that were signed.")
-            )
+    if certificate.votes is not None:
         proved.append(
             f"The {len(certificate.votes)} votes in the file are those that were opened together, without names."
         )
     if isinstance(charter, UnknownRules):
         rules_caveat = f"That the votes add up to this result: they follow rules that this program does not support ({charter}). Install the latest version to count them again."
-        return CertificateFindings(tuple(proved), (*([WHOSE_TELLERS] if known is None else []), rules_caveat))
+        signed = msgspec.structs.replace(certificate.without_evidence(), assembly=None)
+        caveats = (*([WHOSE_TELLERS] if known is None else []), rules_caveat)
+        return CertificateFindings(tuple(proved), caveats, verified=signed)
     assert isinstance(body, OpenBallot)
     if isinstance(body, OpenItem) is (certificate.assembly is None):
         refusal = Refusal(
@@ -218,15 +235,12 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
         unproved += findings.unproved
     if known is None:
         unproved.append(WHOSE_TELLERS)
-    # Earlier versions left the keys out if nothing was opened. Without them no one can tell which votes are valid.
-    lacks_keys = bool(body.secret) and certificate.keys is None and "votes" not in fields
-    if certificate.casts is None or certificate.closes is None or certificate.roll is None or lacks_keys:
-        unproved.append(NO_VOTES)
-        return CertificateFindings(tuple(proved), tuple(unproved))
-    refusal = count_again(certificate, charter, body, opening)
-    if refusal is not None:
-        return CertificateFindings((), (), refusal)
-    if certificate.turns:
+    if not certificate.has_evidence():
+        return CertificateFindings(tuple(proved), (*unproved, NO_VOTES), verified=certificate.without_evidence())
+    doubts = count_again(certificate, charter, body, opening)
+    if isinstance(doubts, Refusal):
+        return CertificateFindings((), (), doubts)
+    if "votes" in fields:
         proved.append(
             f"{fields['voted']} sealed votes, each signed by its voter's phone or computer, were shuffled, opened with valid "
             "proofs, and counted again, with the same result. Nothing here says who voted how."
@@ -235,26 +249,41 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
         proved.append(
             f"{fields['voted']} votes, each signed by its voter's phone or computer, were counted again, with the same result."
         )
-    proved.append("These are exactly the votes that the counting computers listed as having arrived in time.")
-    unproved.append("That the counting computers listed every vote that they received: only each voter can check that.")
-    unproved.append(
-        "That the voters in the file are the council's members: its log shows who was a member when the vote was opened."
-    )
+    left_out = _describe_left_out_votes(doubts, names_voters=certificate.voters is not None)
+    if not left_out:
+        proved.append("These are exactly the votes that the counting computers listed as having arrived in time.")
+    unproved += [ALL_VOTES_LISTED, VOTERS_ARE_MEMBERS, *left_out]
     if certificate.voters is not None:
-        asked = f"{fields['people']} of the {len(certificate.roll)} members"
+        asked = f"{fields['people']} of the {len(certificate.roll or ())} members"
         unproved.append(f"That this vote was for {asked}, and for no one else: the council's log shows why.")
-    rekeyed_count = sum(1 for _, _, grant in certificate.devices or [] if grant is None)
-    if rekeyed_count:
+    if doubts.ungranted:
         unproved.append(
-            f"That {rekeyed_count} of the keys belong to their voters: the council gave these people new keys, as its log shows."
+            f"That {doubts.ungranted} of the keys belong to their voters: the council gave these people new keys, as its log shows."
         )
-    return CertificateFindings(tuple(proved), tuple(unproved))
+    return CertificateFindings(tuple(proved), tuple(unproved), verified=certificate, doubts=doubts)
+
+
+def _describe_left_out_votes(doubts: RecountDoubts, *, names_voters: bool) -> list[str]:
+    """Return a warning for each reason for which listed votes were not counted, unless the file proves the reason.
+
+    names_voters: whether the certificate has `voters`, which gets a warning of its own about who was asked.
+    """
+    reasons = {
+        "the file does not say whose they are": doubts.unowned,
+        "only the counting computers say that these people had no vote": 0 if names_voters else doubts.unasked,
+        "they were hidden, and the counting computers did not show a valid choice for them": doubts.unopened,
+    }
+    return [
+        f"That it was right to leave out {count} of the listed votes: {reason}."
+        for reason, count in reasons.items()
+        if count
+    ]
 
 
 def _check_digests(certificate: Certificate, profile: str, result: dict[str, Any]) -> Refusal | None:
     """Return why a certificate file does not match the signed result in it, or None.
 
-    Its tellers, charter, voters and shares must be those that the result names.
+    Its tellers, charter, voters, shares and opened votes must be those that the result names.
 
     profile: a key of `TELLER_PROFILES`, which sets the number of tellers and their quorum.
     """
@@ -268,6 +297,9 @@ def _check_digests(certificate: Certificate, profile: str, result: dict[str, Any
     shares_digest = None if certificate.shares is None else digest(encode(convert_tuples(certificate.shares)))
     if shares_digest != result.get("shares", [None])[0]:
         return Refusal("certificate-shares", "the members' shares in the file are not those in the decision.")
+    votes_digest = None if certificate.votes is None else digest(encode(certificate.votes))
+    if votes_digest != result.get("votes"):
+        return Refusal("certificate-votes", "the opened votes are not those that were signed.")
     if result["outcome"] in ("extended", "sealed"):
         return Refusal("certificate-extended", "the vote was only extended, so nothing is decided yet.")
     return None

@@ -6,6 +6,7 @@ import msgspec
 
 from ...codec import decode, encode
 from ...errors import Malformed
+from ...log.operation import decode_envelope
 from ..assembly.evidence import AssemblyEvidence
 from ..operations.base import Bytes32, Signature
 from .decision_record import read_decision
@@ -70,6 +71,19 @@ class Certificate(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_
     def fields(self) -> dict[str, Any]:
         """Return the signed result (`record`) as a dictionary, with keys such as `ballot`, `voted` and `outcome`."""
         return read_decision(self.record)
+
+    def has_evidence(self) -> bool:
+        """Return whether it has everything that a recount needs."""
+        # Earlier versions left the keys out if nothing was opened. Without them no one can tell which votes are valid.
+        is_secret = bool(decode_envelope(self.opening).operation.body.get("secret"))
+        lacks_keys = is_secret and self.keys is None and "votes" not in self.fields()
+        return not (self.casts is None or self.closes is None or self.roll is None or lacks_keys)
+
+    def without_evidence(self) -> "Certificate":
+        """Return it without the fields that only a recount checks."""
+        assembly = None if self.assembly is None else msgspec.structs.replace(self.assembly, gives=None)
+        evidence = dict.fromkeys(("roll", "closes", "casts", "devices", "keys", "turns", "back"))
+        return msgspec.structs.replace(self, assembly=assembly, **evidence)
 
 
 def convert_tuples(value: Any) -> Any:

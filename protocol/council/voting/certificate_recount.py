@@ -1,41 +1,96 @@
 """Verify a ballot's certificate (its signed result) by recounting the signed votes that it contains."""
 
 from collections.abc import Iterable, Mapping
-from typing import Any
+from itertools import pairwise
+from typing import Any, Final
 
 import msgspec
 
 from ...codec import encode
 from ...errors import Refusal
 from ...ids import Membership, digest
-from ...keys import ENROLMENT_DOMAIN, verify
 from ...log.operation import Envelope, decode_envelope
 from ...tellers.ballot_close import CountedCasts, compute_close_value
 from ..assembly.evidence import add_proxies, read_announced_item
 from ..assembly.item_ballot import ItemBallot, Proxies, build_proxy_vote
 from ..charter import Charter
-from ..membership.persons import Persons
 from ..membership.roll import Member, NodeListing, Teller
 from ..operations.assemblies import CastProxy, OpenItem
 from ..operations.ballots import CastBody, CloseBody, OpenBallot
-from ..operations.kinds import EnrolDevice, enrolment_message, parse_body
+from ..operations.kinds import parse_body
 from .ballot import Ballot
 from .ballot_terms import check_opening
 from .certificate_format import Certificate, RollRow, convert_tuples
+from .certificate_voters import (
+    RecountDoubts,
+    count_unappointed_votes,
+    count_unasked_votes,
+    read_device_owners,
+    read_persons,
+)
 from .electorate import Electorate
 from .opening_secret_votes import read_ballot_keys, replay_turns
 from .teller_lists import unpack_lists, unpack_openings
 
-__all__ = ["add_members_without_vote", "count_again", "is_enrolment_of", "list_supported_casts"]
+__all__ = ["count_again", "list_supported_casts"]
+
+_FOREIGN_CAST: Final = Refusal(
+    "certificate-cast", "a vote in the certificate belongs to another ballot, or is not signed."
+)
 
 
-def count_again(certificate: Certificate, charter: Charter, body: OpenBallot, opening: Envelope) -> Refusal | None:
-    """Recount the votes in a ballot's certificate. Return why they do not give its signed result, or None if they do.
+def count_again(
+    certificate: Certificate, charter: Charter, body: OpenBallot, opening: Envelope
+) -> RecountDoubts | Refusal:
+    """Recount the votes in a certificate. Return why they do not give its signed result, or else what stays in doubt.
 
     Raises `Malformed` if an operation in the certificate breaks the format.
 
     body, opening: the fields of the operation that opened the ballot, and that operation itself.
     """
+    fields = certificate.fields()
+    ballot = _build_ballot(certificate, charter, body, opening)
+    if isinstance(ballot, Refusal):
+        return ballot
+    owners = read_device_owners(certificate, ballot)
+    if isinstance(owners, Refusal):
+        return owners
+    casts = [decode_envelope(data) for data in certificate.casts or []]
+    gives: list[Envelope] = []
+    skipped = set[bytes]()  # under newer rules, votes of people who were not asked, or had left, may be listed
+    if isinstance(ballot, ItemBallot) and certificate.assembly is not None:
+        ballot.agenda_item = read_announced_item(certificate.assembly, ballot.body)
+        gives = [decode_envelope(data) for data in certificate.assembly.gives or []]
+        skipped |= add_proxies(ballot, certificate.assembly.gives or [], owners.members)
+    for envelope in casts:
+        voter = owners.members.get(envelope.operation.author)
+        if (refusal := _add_cast(ballot, envelope, voter)) is not None:
+            return refusal
+        if voter is None:
+            skipped.add(envelope.operation.id)
+    closes = [decode_envelope(data) for data in certificate.closes or []]
+    if (refusal := _check_closes(closes, ballot, fields, skipped)) is not None:
+        return refusal
+    if not _is_ascending(casts) or not _is_ascending(gives):
+        return Refusal("certificate-order", "a vote in the certificate occurs twice, or the votes are out of order.")
+    instance, value = ballot.instances[fields["instance"]], fields["value"]
+    last_turn = replay_turns(ballot, instance.number, value, certificate.turns or [])
+    if ballot.record(instance, value, last_turn) != certificate.record:
+        return Refusal("certificate-recount", "a recount of the votes does not match the result that was signed.")
+    outcome = instance.outcome(value)
+    unopened = set[bytes]()
+    if body.hidden and isinstance(outcome, CountedCasts):
+        unopened = list_supported_casts(ballot, closes, needs_opening=False) - outcome.casts - skipped
+    return RecountDoubts(
+        unowned=len(skipped) + (count_unappointed_votes(ballot) if isinstance(ballot, ItemBallot) else 0),
+        unasked=count_unasked_votes(ballot, ballot.terms(instance, value).roll),
+        unopened=len(unopened),
+        ungranted=len(owners.ungranted & {envelope.operation.author for envelope in (*casts, *gives)}),
+    )
+
+
+def _build_ballot(certificate: Certificate, charter: Charter, body: OpenBallot, opening: Envelope) -> Ballot | Refusal:
+    """Return the ballot of a certificate as it was opened, with its attempts to close but without votes."""
     fields = certificate.fields()
     if digest(encode(convert_tuples(certificate.roll))) != fields["roll"]:
         return Refusal("certificate-roll", "the roll in the certificate is not the one that was voted on.")
@@ -62,76 +117,50 @@ def count_again(certificate: Certificate, charter: Charter, body: OpenBallot, op
         if isinstance(body, OpenItem)
         else Ballot(*identity, *terms, remit, keys=keys)
     )
-    roll, later_members = add_members_without_vote(full_roll, ballot.roll), frozenset[bytes]()
     if charter.behaviour.ballots_follow_roll:
-        later_members = listed_voters | {who for who, _ in certificate.back or []}
-        ballot.electorate = Electorate(0, full_roll, ballot.roll, _read_persons(certificate.back or []))
-    devices = {device: membership for membership, member in roll.items() for device in member.devices}
-    for device, membership, grant in certificate.devices or []:
-        member = roll.get(Membership(membership))
-        if member is None and membership in later_members and grant is None:
-            devices[device] = Membership(membership)
-            continue
-        if member is None or (grant is not None and not is_enrolment_of(decode_envelope(grant), device, member)):
-            return Refusal("certificate-device", "a device in the certificate was not enrolled by its voter.")
-        devices[device] = member.membership
-    skipped = set[bytes]()  # under newer rules, votes of people who were not asked, or had left, may be listed
-    if isinstance(ballot, ItemBallot) and certificate.assembly is not None:
-        ballot.agenda_item = read_announced_item(certificate.assembly, ballot.body)
-        skipped |= add_proxies(ballot, certificate.assembly.gives or [], devices)
-    for data in certificate.casts or []:
-        envelope = decode_envelope(data)
-        operation, cast = envelope.operation, parse_body(envelope.operation)
-        voter = devices.get(operation.author)
-        if not isinstance(cast, CastBody) or cast.ballot != ballot.id or not operation.signed():
-            return Refusal("certificate-cast", "a vote in the certificate belongs to another ballot, or is not signed.")
-        if voter is None and charter.behaviour.ballots_follow_roll:
-            skipped.add(operation.id)
-            continue
-        if voter is None:
-            return Refusal("certificate-device", "a vote was signed by a device that belonged to no member.")
-        sealed = b"" if isinstance(cast.sealed, msgspec.UnsetType) else _list_contents(envelope)[cast.sealed]
-        if ballot.secret and ballot.judge_sealed(sealed) is not None:
-            return Refusal("certificate-cast", "a vote in the certificate belongs to another ballot, or is not signed.")
-        if isinstance(ballot, ItemBallot) and (
-            refusal := ballot.judge_choice(cast) or ballot.check_item_vote(cast, voter)
-        ):
-            return refusal
-        if isinstance(ballot, ItemBallot) and isinstance(cast, CastProxy):
-            ballot.add_proxy_vote(build_proxy_vote(operation, cast, voter), sealed)
-        else:
-            ballot.add_cast(operation.id, cast, voter, operation.author, operation.time, sealed)
+        persons = read_persons(certificate, full_roll)
+        if isinstance(persons, Refusal):
+            return persons
+        ballot.electorate = Electorate(0, full_roll, ballot.roll, persons)
     while len(ballot.instances) <= fields["instance"]:
         ballot.instances.append(ballot.begin_instance(len(ballot.instances), 0))
-    refusal = _check_closes(certificate, ballot, fields, skipped)
-    if refusal is not None:
+    return ballot
+
+
+def _add_cast(ballot: Ballot, envelope: Envelope, voter: Membership | None) -> Refusal | None:
+    """Add a vote to the ballot, or return why no teller could have listed it. One without a `voter` is only checked."""
+    operation, cast = envelope.operation, parse_body(envelope.operation)
+    if not isinstance(cast, CastBody) or cast.ballot != ballot.id or not operation.signed():
+        return _FOREIGN_CAST
+    if isinstance(cast, CastProxy) and not isinstance(ballot, ItemBallot):
+        return _FOREIGN_CAST
+    if ballot.electorate is None and voter not in ballot.roll:
+        return Refusal("certificate-device", "a vote was signed by a device that belonged to no member.")
+    sealed = b"" if isinstance(cast.sealed, msgspec.UnsetType) else _list_contents(envelope)[cast.sealed]
+    if ballot.secret and ballot.judge_sealed(sealed) is not None:
+        return _FOREIGN_CAST
+    refusal = ballot.judge_choice(cast)
+    if refusal is not None or voter is None:
         return refusal
-    last_turn = replay_turns(ballot, fields["instance"], fields["value"], certificate.turns or [])
-    if ballot.record(ballot.instances[fields["instance"]], fields["value"], last_turn) != certificate.record:
-        return Refusal("certificate-recount", "a recount of the votes does not match the result that was signed.")
+    if isinstance(ballot, ItemBallot) and (refusal := ballot.check_item_vote(cast, voter)):
+        return refusal
+    if isinstance(ballot, ItemBallot) and isinstance(cast, CastProxy):
+        ballot.add_proxy_vote(build_proxy_vote(operation, cast, voter), sealed)
+    else:
+        ballot.add_cast(operation.id, cast, voter, operation.author, operation.time, sealed)
     return None
 
 
-def _read_persons(returned: Iterable[tuple[bytes, bytes]]) -> Persons:
-    """Return which memberships belong to the same person, according to a ballot's certificate.
-
-    returned: `(new membership, original membership)` for each voter who left the council and joined again.
-    """
-    persons = Persons()
-    for later, original in returned:
-        persons.add(Membership(original), Membership(original))
-        persons.add(Membership(later), Membership(original))
-    return persons
+def _is_ascending(envelopes: Iterable[Envelope]) -> bool:
+    return all(first.operation.id < second.operation.id for first, second in pairwise(envelopes))
 
 
 def _check_closes(
-    certificate: Certificate, ballot: Ballot, fields: dict[str, Any], skipped: set[bytes]
+    closes: list[Envelope], ballot: Ballot, fields: dict[str, Any], skipped: set[bytes]
 ) -> Refusal | None:
     instance = ballot.instances[fields["instance"]]
     known = ballot.list_votes() | (ballot.proxies.kept.keys() if isinstance(ballot, ItemBallot) else set())
-    closes = []
-    for data in certificate.closes or []:
-        envelope = decode_envelope(data)
+    for envelope in closes:
         close, operation = parse_body(envelope.operation), envelope.operation
         if not isinstance(close, CloseBody) or close.ballot != ballot.id or close.instance != instance.number:
             return Refusal(
@@ -146,7 +175,6 @@ def _check_closes(
         openings = [] if close.openings is None else unpack_openings(parts[close.openings])
         present = [cast for cast in casts if cast in known]
         ballot.add_close(operation.id, operation.author, close, present, openings, people)
-        closes.append(envelope)
     ids = [envelope.operation.id for envelope in closes]
     if compute_close_value(ids) != fields["value"]:
         return Refusal(
@@ -177,25 +205,25 @@ def _build_roll(rows: list[RollRow], shares: Mapping[bytes, int]) -> dict[Member
     return roll
 
 
-def list_supported_casts(ballot: Ballot, closes: Iterable[Envelope]) -> set[bytes]:
+def list_supported_casts(ballot: Ballot, closes: Iterable[Envelope], *, needs_opening: bool = True) -> set[bytes]:
     """Return the ids of the votes that enough tellers list as on time in their closes (lists of votes).
 
-    In a hidden ballot, a teller lists a vote by publishing its choice, whether or not that is the correct one.
+    needs_opening: whether a hidden vote is only listed if the teller publishes a choice for it, be it the wrong one.
     """
     listed: dict[bytes, set[bytes]] = {}
     for envelope in closes:
-        for cast in _list_casts(envelope, ballot):
+        for cast in _list_casts(envelope, ballot, needs_opening and ballot.body.hidden):
             listed.setdefault(cast, set()).add(envelope.operation.author)
     return {cast for cast, tellers in listed.items() if ballot.secret or len(tellers) > ballot.profile.f}
 
 
-def _list_casts(envelope: Envelope, ballot: Ballot) -> list[bytes]:
+def _list_casts(envelope: Envelope, ballot: Ballot, needs_opening: bool) -> list[bytes]:
     close = parse_body(envelope.operation)
     assert isinstance(close, CloseBody)
     parts = _list_contents(envelope)
     casts = _unpack_close(ballot, parts[close.casts])[0]
     openings = [] if close.openings is None else unpack_openings(parts[close.openings])
-    return [cast for cast, _, _ in openings if cast in casts] if ballot.body.hidden else casts
+    return [cast for cast, _, _ in openings if cast in casts] if needs_opening else casts
 
 
 def _unpack_close(ballot: Ballot, part: bytes) -> tuple[list[bytes], list[bytes]]:
@@ -212,23 +240,3 @@ def _unpack_close(ballot: Ballot, part: bytes) -> tuple[list[bytes], list[bytes]
 
 def _list_contents(envelope: Envelope) -> dict[int, bytes]:
     return {index: content.data for index, content in enumerate(envelope.contents) if content is not None}
-
-
-def add_members_without_vote(
-    whole: Mapping[Membership, Member], asked: Mapping[Membership, Member]
-) -> Mapping[Membership, Member]:
-    """Return everyone who may sign a vote: the ballot's voters, plus members without shares, who can act as proxies.
-
-    whole: all members of the council.
-    asked: the members who have a vote in the ballot.
-    """
-    return {**{who: member for who, member in whole.items() if not member.has_vote}, **asked}
-
-
-def is_enrolment_of(envelope: Envelope, device: bytes, member: Member) -> bool:
-    """Return whether `envelope` is a `device.enrol` for `device` with a valid signature by the member's person key."""
-    body = parse_body(envelope.operation)
-    if not isinstance(body, EnrolDevice) or (body.membership, body.device) != (member.membership, device):
-        return False
-    message = enrolment_message(member.membership, member.person, device)
-    return verify(member.person, ENROLMENT_DOMAIN, message, body.grant)

@@ -16,6 +16,7 @@ from protocol.codec import encode
 from protocol.council.assembly.assembly_file import is_assembly_file
 
 _CHUNK_BYTES: Final = 1 << 16
+_FIRST_CERTIFICATE_FIELDS: Final = tuple(map(encode, ("back", "keys", "roll", "sort")))
 _KINDS: Final = "a council's log, the proof of a vote or an assembly, or a trace"
 
 
@@ -66,7 +67,7 @@ def _guess_kind(beginning: bytes) -> FileKind:
         return "assembly"
     if beginning[1:].startswith(encode("own")):
         return "trace"
-    if beginning.lstrip()[:1] == b"{" or beginning[1:].startswith((encode("keys"), encode("roll"), encode("sort"))):
+    if beginning.lstrip()[:1] == b"{" or beginning[1:].startswith(_FIRST_CERTIFICATE_FIELDS):
         return "certificate"
     raise Refused("archive", f"This is not a file that Folkmoot can check. Name {_KINDS}.")
 

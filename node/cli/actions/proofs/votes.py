@@ -68,27 +68,25 @@ def _refuse(refusal: Refused, findings: CertificateFindings = _NO_FINDINGS) -> P
     )
 
 
-def _check_certificate(certificate: Certificate, seals: Set[str], tellers: frozenset[bytes] | None) -> ProofReport:
-    summary: dict[str, Any] | UnknownRules
+def _check_certificate(file: Certificate, seals: Set[str], tellers: frozenset[bytes] | None) -> ProofReport:
+    findings = complete_findings(verify_certificate(file, tellers), seals)
+    if findings.refusal is not None:
+        report = _refuse(Refused(findings.refusal.rule, f"This certificate proves nothing: {findings.refusal.message}"))
+        return replace(report, fields=_to_json(findings, None))
+    certificate = findings.verified
+    assert certificate is not None
     try:
         summary = describe_certificate(certificate)
     except UnknownRules as rules:
-        summary = rules
-    findings = complete_findings(certificate, verify_certificate(certificate, tellers), seals)
-    if findings.refusal is not None:
-        report = _refuse(Refused(findings.refusal.rule, f"This certificate proves nothing: {findings.refusal.message}"))
-        return report if isinstance(summary, UnknownRules) else replace(report, fields=_to_json(findings, summary))
-    if isinstance(summary, UnknownRules):
-        return _refuse(refuse_unknown_rules(str(summary)), findings)
+        return _refuse(refuse_unknown_rules(str(rules)), findings)
     if certificate.assembly is None:
         conditions = [f"Voting was to end on {format_long_time(summary['deadline'])}."]
     else:
         conditions = list(describe_conditions(certificate))
-    recount = "it has no votes to count again" if NO_VOTES in findings.unproved else "its votes give this result"
     return ProofReport(
         "certificate",
         _to_json(findings, summary),
-        summary=[f"This is the proof of one vote. Its signatures are valid, and {recount}."],
+        summary=[f"This is the proof of one vote. Its signatures are valid, and {_describe_recount(findings)}."],
         seals=_list_seals([certificate]),
         whose=_describe_council([certificate], summary, seals),
         decided=[*_describe_result(summary), *(f"  {line}" for line in conditions), *_describe_wording(summary)],
@@ -99,24 +97,31 @@ def _check_certificate(certificate: Certificate, seals: Set[str], tellers: froze
     )
 
 
+def _describe_recount(findings: CertificateFindings) -> str:
+    if NO_VOTES in findings.unproved:
+        return "it has no votes to count again"
+    doubts = findings.doubts
+    if doubts.unowned or doubts.unasked or doubts.unopened:
+        return "the votes that were counted give this result, but some of the listed votes were left out"
+    return "its votes give this result"
+
+
 def _check_assembly(
     data: bytes, seals: Set[str], tellers: frozenset[bytes] | None, repeats_findings: bool
 ) -> ProofReport:
-    file = read_assembly_file(data)
-    findings = verify_assembly(file, tellers)
+    findings = verify_assembly(read_assembly_file(data), tellers)
     votes, problems = [], list(findings.problems)
     unfinished = {doubt.item for doubt in findings.doubts if doubt.kind == "later"}
     for vote in findings.votes:
-        completed = complete_findings(
-            vote.certificate, vote.findings, seals, in_assembly_file=True, item=vote.agenda_item
-        )
+        completed = complete_findings(vote.findings, seals, in_assembly_file=True, item=vote.agenda_item)
         if vote.item in unfinished and completed.refusal is None:
             completed = replace(completed, unproved=(_UNFINISHED, *completed.unproved))
         if completed.refusal is not None and vote.findings.refusal is None:
             problems.append(f"Item {vote.item + 1}: {completed.refusal.message}")
-        votes.append((replace(vote, findings=completed), describe_certificate(vote.certificate)))
+        summary = None if completed.verified is None else describe_certificate(completed.verified)
+        votes.append((replace(vote, findings=completed), summary))
     valid = [vote for vote, _ in votes if vote.findings.refusal is None]
-    summaries = [summary for vote, summary in votes if vote.findings.refusal is None]
+    summaries = [summary for _, summary in votes if summary is not None]
     titles = list_agenda_titles(valid[0].certificate) if valid else []
     unvoted = sorted(set(range(len(titles))) - {vote.item for vote, _ in votes})
     proved = _list_shared([vote.findings.proved for vote in valid])
@@ -126,7 +131,7 @@ def _check_assembly(
     for item in unvoted:
         title = one_line(titles[item] or NO_TITLE, MAX_TITLE)
         decided += [f"Item {item + 1}", title, "  The file has no vote on this item."]
-    rows = [_vote_to_json(vote, summary, findings.votes) for vote, summary in votes]
+    rows = [_vote_to_json(vote, summary, valid) for vote, summary in votes]
     certificates, by_tellers = [vote.certificate for vote in valid], {str(one["tellers"]): one for one in summaries}
     warning = Refused("assembly-file", f"Read this before you rely on the file: {clean_text(' '.join(problems))}")
     verdict = (
@@ -141,7 +146,7 @@ def _check_assembly(
         decided=decided,
         proved=proved,
         unproved=unproved,
-        checked=file if valid and len(valid) == len(votes) else None,
+        checked=findings.verified if valid and len(valid) == len(votes) else None,
         footer=[line for one in by_tellers.values() for line in _describe_tellers(one, is_known=tellers is not None)],
         refusal=warning if problems else None,
     )
@@ -168,15 +173,16 @@ def _describe_council(certificates: Sequence[Certificate], summary: dict[str, An
 
 
 def _describe_vote(
-    vote: AssemblyVote, summary: dict[str, Any], votes: Sequence[AssemblyVote], shared: Set[str]
+    vote: AssemblyVote, summary: dict[str, Any] | None, votes: Sequence[AssemblyVote], shared: Set[str]
 ) -> list[str]:
     """Describe one vote of an assembly.
 
+    summary: None if its certificate was refused.
     votes: all in its file that have a valid certificate.
     shared: the findings to leave out, because they are stated once for all votes.
     """
     item, heading = vote.agenda_item, f"Item {vote.item + 1}"
-    if vote.findings.refusal is not None:
+    if summary is None:
         return [heading, "  The certificate of this vote proves nothing."]
     has_others = sum(other.item == vote.item for other in votes) > 1
     if has_others and (summary["outcome"] != "decided" or (vote.lapsed and vote.step is None)):
@@ -238,12 +244,12 @@ def _describe_tellers(summary: dict[str, Any], *, is_known: bool) -> list[str]:
     ]
 
 
-def _vote_to_json(vote: AssemblyVote, summary: dict[str, Any], votes: Sequence[AssemblyVote]) -> dict[str, Any]:
+def _vote_to_json(vote: AssemblyVote, summary: dict[str, Any] | None, votes: Sequence[AssemblyVote]) -> dict[str, Any]:
     needed = None if vote.findings.refusal else count_needed_turnout(vote.certificate, votes)._asdict()
     return {"item": vote.item, "lapsed": vote.lapsed, "needed": needed, **_to_json(vote.findings, summary)}
 
 
-def _to_json(findings: CertificateFindings, summary: dict[str, Any]) -> dict[str, Any]:
+def _to_json(findings: CertificateFindings, summary: dict[str, Any] | None) -> dict[str, Any]:
     refusal = findings.refusal
     return {
         "ok": refusal is None,

@@ -14,6 +14,17 @@ const CBOR_MAP = 5;  // the major type with which all proofs begin
 const decodeText = (bytes) => new TextDecoder().decode(bytes);
 const compact = (text) => text?.replace(/[\s\p{Cc}]/gu, "") ?? null;
 
+// Return the voter, revision, choice and owner of each vote in a valid certificate, as its readable part has to list them.
+function listCasts({ casts, roll }) {
+  if (!casts) return null;
+  const people = new Map(roll.flatMap(([, person, , devices]) => devices.map((device) => [hex(device), personText(person)])));
+  const members = new Map(roll.map(([member, person]) => [hex(member), personText(person)]));
+  return casts.map((envelope) => {
+    const [, , author, , , , , body] = decode(decode(envelope)[0]);
+    return [people.get(hex(author)), body.revision, body.choice, members.get(hex(body.for ?? []))];
+  });
+}
+
 // Return pairs of what the readable part of a JSON certificate says, and what its signed part proves. Sentences that
 // explain the count are not among them.
 function listClaims(reads, vote) {
@@ -22,14 +33,16 @@ function listClaims(reads, vote) {
   const isNoOne = (option) => isTickedElection(opening.body) && option === options.length - 1 && !reads.elected.length;
   const elected = options.length ? (record.result?.elected ?? []).filter((option) => !isNoOne(option)).map((option) => options[option]) : [];
   const signers = file.signatures.map(([key]) => hex(key)), answers = record.result?.rounds?.[0]?.answers;
-  const choices = file.casts?.map((envelope) => decode(decode(envelope)[0])[7].choice ?? null) ?? null;
   const claims = [
     [[reads.council, reads.ballot, reads.record], [operationText(record.council), operationText(record.ballot), hex(vote.digest)]],
     [[reads.title, reads.text].map(compact), [vote.title, readText(opening, text)].map(compact)],
     [[reads.question.rule, reads.question.options, reads.deadline], [question.rule, options, Number(deadline)]],
     [[reads.outcome, reads.people, reads.voted, reads.elected], [record.outcome, record.people, record.voted, elected]],
     [reads.tellers.map(({ key, signed }) => [key, signed]), vote.tellers.map((key) => [personText(key), signers.includes(hex(key))])],
-    [reads.casts?.map(({ choice }) => choice) ?? null, choices],
+    [[reads.epoch, reads.round, reads.needed, reads.hidden], [record.epoch, file.round, vote.profile.quorum, Boolean(opening.body.hidden)]],
+    [[reads.committee, reads.remit], record.committee ?? [null, null]],
+    [[Boolean(reads.secret), reads.votes?.length ?? 0], [Boolean(opening.body.secret), file.votes?.length ?? 0]],
+    [reads.casts?.map(({ voter, revision, choice, owner }) => [voter, revision, choice, owner]) ?? null, listCasts(file)],
   ];
   // The sentence about an endorsement only describes the votes by weight. So do files of earlier versions.
   if (!winsOnlyByChosenWeights(vote)) claims.push([reads.words.startsWith("Adopted"), Boolean(answers && (opening.body.endorses ? record.result.elected.length : isAdopted(vote)))]);
@@ -58,7 +71,7 @@ async function checkAnyKind(data) {
   insist(data[0] >> 5 === CBOR_MAP, "other");
   const file = decode(data);
   if (file.sort === "folkmoot trace") return checkTrace(file);
-  if (file.sort === "folkmoot assembly") return { votes: await checkAssembly(file), epochs: file.epochs, isAssembly: true };
+  if (file.sort === "folkmoot assembly") return { ...(await checkAssembly(file)), isAssembly: true };
   insist(file.sort === "folkmoot certificate", "other");
   return { votes: [await checkCertificate(data)] };
 }
