@@ -13,15 +13,17 @@ __all__ = ["is_out_of_term", "lacks_acceptance_in_term", "list_acceptances"]
 
 
 def is_out_of_term(council: CoreCouncil, ballot: Ballot) -> bool:
-    """Return whether an uncounted ballot takes no votes, because it has earlier tellers who did not accept it in term.
+    """Return whether a ballot takes no votes, because it has earlier tellers who did not accept it in term.
 
     `Ballot.is_past_term` says to which ballots this applies. Phones check the same in `ballot_term.js`.
     """
-    if ballot.certified or not ballot.is_past_term():
+    if not ballot.is_past_term():
         return False
-    if council.charter.behaviour.one_door:
-        return not is_accepted_in_term(council.head, ballot.id)
-    return lacks_acceptance_in_term(council, ballot)
+    if not council.charter.behaviour.one_door:
+        return lacks_acceptance_in_term(council, ballot)
+    if ballot.id in council.head.decided:  # The state has dropped its acceptances.
+        return _count_acceptances_in_term(council, ballot) < ballot.profile.q
+    return not is_accepted_in_term(council.head, ballot.id)
 
 
 def lacks_acceptance_in_term(council: CoreCouncil, ballot: Ballot) -> bool:
@@ -31,10 +33,13 @@ def lacks_acceptance_in_term(council: CoreCouncil, ballot: Ballot) -> bool:
     """
     if council.charter.behaviour.one_door or ballot.epoch < council.head.replaced:
         return False
+    return _count_acceptances_in_term(council, ballot) < ballot.profile.q
+
+
+def _count_acceptances_in_term(council: CoreCouncil, ballot: Ballot) -> int:
     tellers = set(ballot.tellers)
     acceptances = list_acceptances(council, ballot)
-    in_term = {author for author, link in acceptances if {teller.key for teller in link.tellers} == tellers}
-    return len(in_term) < ballot.profile.q
+    return len({author for author, link in acceptances if {teller.key for teller in link.tellers} == tellers})
 
 
 def list_acceptances(council: CoreCouncil, ballot: Ballot) -> list[tuple[bytes, BranchEpoch]]:

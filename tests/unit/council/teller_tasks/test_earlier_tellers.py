@@ -7,6 +7,7 @@ from node.views.messages.failure_reasons import BALLOT_OUT_OF_TERM
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import build_ballot_answer, build_vote_draft
 from protocol.council import lapse_reasons
+from protocol.council.teller_tasks.earlier_tellers import is_out_of_term
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import read_decision
 from protocol.secret_ballots.elliptic_curve_group import decode_point, multiply_point, subtract_points
@@ -115,6 +116,7 @@ def test_a_secret_ballot_that_began_before_the_tellers_changed_is_counted(versio
     lane.run(3600)
     assert read_decision(ballot.final.record)["voted"] == 4
     assert get_entry(lane, ballot)["kind"] == "decision"
+    assert not is_out_of_term(lane.council, ballot), "a late voter must not be told to ask again"
 
 
 def test_under_older_rules_a_ballot_that_crosses_an_exchange_of_tellers_stays_open():
@@ -137,7 +139,7 @@ def test_under_older_rules_a_ballot_that_crosses_an_exchange_of_tellers_stays_op
     assert get_entry(lane, ballot)["kind"] == "decision"
 
 
-def test_a_result_that_lapses_out_of_term_does_not_blame_the_members():
+def test_a_ballot_with_a_result_stays_out_of_term_and_its_lapse_does_not_blame_the_members():
     lane = ChangingCouncil("1")
     lane.change_tellers(1, "4")
     id = lane.open_in_old_copy("plain")
@@ -148,7 +150,10 @@ def test_a_result_that_lapses_out_of_term_does_not_blame_the_members():
     run_tellers(lane.old, former, 2 * DAY_SECONDS, "teller.certify")
     lane.world.clock = lane.old.clock
     ballot = lane.publish_old_copy(id)
+    # Otherwise the former teller could sign a result to make servers pass on the votes that phones have queued.
+    assert is_out_of_term(lane.council, ballot)
     lane.world.epoch()
+    assert is_out_of_term(lane.council, ballot)
 
     assert get_entry(lane, ballot)["why"] == lapse_reasons.TELLERS_REPLACED
     answer = build_ballot_answer(MemoryService(lane.world), lane.council, ballot)
