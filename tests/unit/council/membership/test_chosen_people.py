@@ -97,7 +97,13 @@ def test_only_the_chosen_person_can_answer(group: World) -> None:
     message = enrolment_message(ELSEWHERE, BEN.key, DOV.device())
     held = sign(DOV.device_seed(), POSSESSION_DOMAIN, enrolment_message(choice, BEN.key, DOV.device()))
     forged = {"person": BEN.key, "grant": sign(DOV.seed, ENROLMENT_DOMAIN, message), "possession": held}
+    valid = sign_acceptance(group, choice, BEN)
+    # The choice has to be the first of the sorted deps, or the answer would be refused for that reason.
+    later = next(id for id in iter(lambda: group.say(ADA, "merge", {}), None) if id > choice)
     wrong = [
+        group.draft(
+            BEN.device_seed(), "council.accept", valid.operation.body, deps=(choice, later), contents=valid.contents
+        ),
         sign_acceptance(group, choice, CYD),
         sign_acceptance(group, choice, BEN, author=CYD),
         sign_acceptance(group, choice, DOV, **forged),

@@ -36,6 +36,17 @@ def test_each_role_of_a_key_ends_independently() -> None:
     assert standings.end(ANN, "device", 4) == device.number
 
 
+def test_a_key_has_only_the_rights_of_its_current_roles() -> None:
+    standings = Standings()
+    device = standings.begin(ANN, "device", MEMBER, 0)
+    assert standings.carrier(ANN, 0) is None
+    carrier = standings.begin(ANN, "carrier", None, 1)
+    assert standings.carrier(ANN, 1) is carrier
+    standings.end(ANN, "carrier", 2)
+    assert standings.carrier(ANN, 2) is None
+    assert standings.at(ANN, 2) is device
+
+
 def test_an_invitations_key_can_only_sign_requests() -> None:
     standings = Standings()
     invited = standings.invitation(BEN, 3)
