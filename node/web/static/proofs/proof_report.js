@@ -11,7 +11,11 @@ const UNENDED = "unended";  // a doubt that is no warning, since an assembly may
 const LAPSES = { [TOO_FEW]: "thinner", [ITEM_DECIDED]: "superseded", [TOO_FEW_ASKED]: "unasked", [TOO_FEW_AGREED]: "unagreed", [NO_WINNER_BACKED]: "unbacked" };
 const WEIGHTY_EFFECTS = ["admit", "charter", "rekey", "remove", "shares", "tellers"];  // a majority of the voters may not be enough
 const TRUSTED_PROFILES = ["1", "3-absence"];  // those that tolerate no dishonest teller
+const UNPROVEN = { unowned: "unowned", unasked: "ineligible", unopened: "unopened", ungranted: "ungranted" };  // a doubt of a recount -> its sentence
 const PLEDGE_OPTIONS = /(^|: )(Easy|More, if that is not enough|Still more, at most)( \(1 = \d+\))?$/;
+
+// Return the doubts of a recount that are not 0, each as the name of its sentence and its number.
+const listUnproven = ({ unproven = {} }) => Object.entries(UNPROVEN).filter(([doubt]) => unproven[doubt]).map(([doubt, name]) => [name, unproven[doubt]]);
 
 // texts: the page's sentences by name, and its `language`.
 export class Report {
@@ -112,7 +116,7 @@ export class Report {
       body.again && this.say("again"),
       instance && this.say("extended"),
       vote.proxies && this.say("proxies", { number: vote.proxies }),
-      vote.hasVotes && voted && this.say("listed"),
+      vote.hasVotes && voted && !vote.unproven.unopened && this.say("listed"),
       vote.isAddedUp && this.say("counted"),
       this.say("signed", { number: vote.signed, all: vote.tellers.length }),
     ];
@@ -120,6 +124,7 @@ export class Report {
     return [
       ["result", [...this.describeOutcome(vote)].filter(Boolean).join(" ")],
       ...(unseated.length ? [["warning", this.say("unseated", { names: this.formatList(unseated) })]] : []),
+      ...listUnproven(vote).map(([name, number]) => ["warning", this.say(name, { number })]),
       ...(turnout ? [["plain", turnout]] : []),
       ...(vote.record.result && !isApplied ? [["result", this.say("unproved")]] : []),
       ...this.identifyWinners(vote),
@@ -221,13 +226,13 @@ export class Report {
   // Return the names of the sentences about what was not checked.
   listLimits({ votes, steps, isReadable, isAssembly, isSealed }, isOwn) {
     if (steps) return [...(isOwn ? [] : ["founded"]), "absent", "honest", ...(steps.some(({ hadSoleTeller }) => hadSoleTeller) ? ["alone"] : []), "later"];
-    const any = (has) => votes.some(has), isCounted = ({ hasVotes, record }) => hasVotes && record.result;
+    const any = (has) => votes.some(has);
     const limits = {
       whose: !isSealed && !isOwn,
       sentences: isReadable,
       absent: any(({ hasVotes, record }) => !hasVotes && record.voted),
       shuffled: any(({ record }) => record.votes),
-      rule: any((vote) => isCounted(vote) && vote.record.voted),
+      rule: any(({ hasVotes, record }) => hasVotes && (record.voted || record.outcome === "lapsed")),
       lot: any(({ record, opening }) => record.result && (record.result.ties?.lots.length || opening.body.question.rule === "sortition/1")),
       allowed: any(({ hasVotes }) => hasVotes),
       members: any(({ hasVotes }) => hasVotes),
@@ -246,7 +251,7 @@ export class Report {
   // Return the lines of the report about a file.
   // proof: what `checkFile` returned for it. comparison: from `compareClaims`.
   describe(proof, comparison = { lines: [] }) {
-    const { votes, steps, isReadable, isAssembly } = proof, hasWarnings = votes?.some(({ doubts }) => doubts?.some((name) => name !== UNENDED));
+    const { votes, steps, isReadable, isAssembly } = proof, hasWarnings = votes?.some((vote) => listUnproven(vote).length || vote.doubts?.some((name) => name !== UNENDED));
     const isWeakTrace = steps?.some(({ seat, isReplaced }) => isReplaced || seat?.isBound === false);
     const lines = steps ? this.describeTrace(proof) : votes[0].item ? this.describeAssembly(votes, isAssembly) : this.describeBallot(votes[0]);
     const keys = new Map(votes?.flatMap(({ tellers }) => tellers.map((key) => [hex(key), personText(key)])));
