@@ -20,28 +20,27 @@ const VOTE_KINDS = ["ballot.cast", "motion.assent", "motion.move"];
 export const linksOf = ({ founding, epochs }) => {
   require(Array.isArray(epochs) && epochs.length <= 256, "trace-epochs");
   const links = [{ ...foundingLink(readEnvelope(founding)), effects: [] }];
-  let unsigned = null; // an epoch without signatures, which its successor vouches for
+  let signedLink = links[0];
   for (const [data, seals, roll] of epochs) {
     const record = readRecord(data);
     const last = links.at(-1);
-    require(record.number > (unsigned ?? last).number && same(record.council, last.council), "trace-epochs");
-    require(unsigned === null || (record.number === unsigned.number + 1 && same(record.previous, unsigned.digest)), "trace-epochs");
+    const isNext = record.number === last.number + 1;
+    require(record.number > last.number && same(record.council, last.council), "trace-epochs");
+    // An epoch without signatures is vouched for by its successor.
+    require(isNext ? same(record.previous, last.digest) : last === signedLink, "trace-epochs");
     if (seals.length === 0) {
-      require(unsigned === null, "trace-epochs");
-      unsigned = record;
+      links.push({ ...last, number: record.number, digest: record.digest, effects: record.effects, isByMembers: false });
       continue;
     }
+    const isByMembers = record.effects.length === 1 && record.effects[0].kind === "tellers" && record.effects[0].by === "members";
+    require(!isByMembers || (isNext && last === signedLink), "trace-epochs");
     // Epochs may be skipped, so treat this one as the direct successor of the last.
-    const isNext = record.number === last.number + 1;
-    const from = isNext ? last : { ...last, number: record.number - 1, digest: record.previous, roll: unsigned?.roll ?? last.roll };
-    const members = record.effects.length === 1 && record.effects[0].by === "members";
-    require(!members || isNext || unsigned !== null, "trace-epochs");
+    const from = { ...signedLink, number: record.number - 1, digest: record.previous };
     const link = follow(from, record, readSignatures(seals), roll === null ? null : readRoll(roll));
-    if (unsigned !== null) links.push({ ...last, number: unsigned.number, digest: unsigned.digest, roll: unsigned.roll, effects: unsigned.effects });
-    links.push({ ...link, effects: record.effects });
-    unsigned = null;
+    signedLink = { ...link, effects: record.effects, isByMembers };
+    links.push(signedLink);
   }
-  require(unsigned === null, "trace-epochs");
+  require(links.at(-1) === signedLink, "trace-epochs");
   return links;
 };
 
@@ -66,7 +65,7 @@ const ballotOf = (ballot, links) => {
   const { record: data, counted } = ballot;
   const { record, opened } = decisionOf(ballot, links);
   require(same(hash(encode(counted)), record.counted), "trace-counted");
-  return { id: opened.id, record: hash(data), rows: counted, voices: counted.map(([cast]) => hex(cast)) };
+  return { id: opened.id, epoch: record.epoch, record: hash(data), rows: counted, voices: counted.map(([cast]) => hex(cast)) };
 };
 
 /**
@@ -78,11 +77,12 @@ const wordOf = (links, spoken, above) => {
   if (spoken === null) {
     const row = (above.rows ?? []).find(([id, seat, number]) => same(id, hash(encode([seat, last.digest]))) && number === last.number);
     require(row !== undefined, "trace-seat");
-    const start = links.findLastIndex(({ effects }) => effects.some((effect) => effect.kind === "instruct" && hex(effect.ballot) === above.id));
+    const instructs = ({ kind, parent, ballot }) => kind === "instruct" && hex(parent) === above.council && hex(ballot) === above.id;
+    const start = links.findLastIndex(({ effects }) => effects.some(instructs));
     require(start >= 0 && links.slice(start).every((link, offset) => link.number === links[start].number + offset), "trace-seat");
-    const effect = links[start].effects.findLast((entry) => entry.kind === "instruct" && hex(entry.ballot) === above.id);
+    const effect = links[start].effects.findLast(instructs);
     require(effect.split !== undefined, "trace-seat");
-    return { effect, said: effect.split.map(([a, b, choice]) => [written(fraction(a, b)).replace(/\/1$/, ""), choice]), delegate: null };
+    return { effect, number: last.number, isBound: true, said: effect.split.map(([a, b, choice]) => [written(fraction(a, b)).replace(/\/1$/, ""), choice]), delegate: null };
   }
   const operation = readEnvelope(spoken);
   require(signed(operation) && VOTE_KINDS.includes(operation.kind) && above.voices.includes(operation.id), "trace-voice");
@@ -93,16 +93,21 @@ const wordOf = (links, spoken, above) => {
   );
   require(effect !== undefined, "trace-mandate");
   const { person } = effect.delegates.find(isAuthor);
-  return { effect, said: [["1", operation.kind === "ballot.cast" ? operation.body.choice : "yes"]], delegate: hex(person) };
+  const { number } = links.find(({ effects }) => effects.includes(effect));
+  const voter = above.rows?.find(([id]) => hex(id) === operation.id)[1];
+  const namesSeat = ({ kind, seat, child }) => ["seat", "carried"].includes(kind) && same(seat, voter) && same(child, last.council);
+  const isBound = voter !== undefined && above.history.some(({ effects }) => effects.some(namesSeat));
+  return { effect, number, isBound, said: [["1", operation.kind === "ballot.cast" ? operation.body.choice : "yes"]], delegate: hex(person) };
 };
 
-/** Verify a trace, and return its steps from the top down. */
+/** Verify a trace, and return its steps from the top down, and the warnings about each. */
 export const readTrace = (data) => {
   const trace = decode(data, MAX_BYTES);
   require(isMap(trace) && trace.version === 1 && trace.sort === "folkmoot trace", "trace-version");
   const { legs, own } = trace;
   require(Array.isArray(legs) && legs.length >= 1 && legs.length <= 16 && (own === null || isBytes(own)), "trace");
   const steps = [];
+  const warnings = [];
   let above = null;
   for (const leg of legs) {
     const links = linksOf(leg);
@@ -114,16 +119,22 @@ export const readTrace = (data) => {
     else require(Array.isArray(word.effect.assents), "trace-decision");
     const voices = ballot?.voices ?? word.effect.assents.map(hex);
     steps.push({ council, ballot: ballot && ballot.id, counted: voices.length, said: word && word.said, delegate: word && word.delegate });
-    above = { council, id: ballot?.id, rows: ballot?.rows, voices };
+    const history = links.filter(({ number }) => number <= Math.max(ballot?.epoch ?? 0, word?.number ?? 0));
+    warnings.push([history.some(({ isByMembers }) => isByMembers) && "replaced", word?.isBound === false && "unbound"].filter(Boolean));
+    above = { council, id: ballot?.id, rows: ballot?.rows, voices, history };
   }
   const last = own === null ? null : readEnvelope(own);
   require(last === null || (signed(last) && VOTE_KINDS.includes(last.kind) && above.voices.includes(last.id)), "trace-voice");
-  return { steps, own: last && last.author };
+  return { steps, own: last && last.author, warnings };
 };
 
 /** Check the test vectors for traces. */
 export const checkTraces = ({ traces, refused }) => {
-  for (const { data, says } of traces) equal(readTrace(unhex(data)), says);
+  for (const trace of traces) {
+    const { warnings, ...says } = readTrace(unhex(trace.data));
+    equal(says, trace.says);
+    if (trace.warnings) equal(warnings, trace.warnings);
+  }
   for (const { why, data } of refused) throws(() => readTrace(unhex(data)), (error) => error instanceof Refused, why);
   return { traces: traces.length, refused: refused.length };
 };

@@ -1,0 +1,124 @@
+"""Traces of councils that a stranger has founded at home, so that she can sign any field with any value."""
+
+from protocol.codec import encode
+from protocol.council.voting.decision_record import decision_message
+from protocol.ids import digest
+from protocol.keys import (
+    DECISION_DOMAIN,
+    ENROLMENT_DOMAIN,
+    EPOCH_DOMAIN,
+    OPERATION_DOMAIN,
+    POSSESSION_DOMAIN,
+    REPLACEMENT_DOMAIN,
+    sign,
+)
+from protocol.light_client.mandate import delegate_message
+from protocol.tellers.signatures import epoch_message
+from tests.support.councils.small_councils import seed
+from tests.support.federations.made_up_traces import HER_TELLER, STRANGER
+
+__all__ = ["build_home_made_trace"]
+
+_SEAT = seed("seat")
+
+
+def build_home_made_trace(edit=lambda name, value: value, *, by_delegate=False):
+    """Return a valid trace through two councils, the lower of which has replaced its teller.
+
+    edit: gets the name and value of each part before it is hashed or signed, and returns the value to use.
+    """
+    parent, parents_founding = _found(seed("parent"), lambda name, value: value)
+    child, founding = _found(seed("child"), edit)
+    question = {"title": 0, "deadline": 0, "question": {"rule": "majority-simple/1"}}
+    ballot, opening = _sign_operation(_build_header(parent, "ballot.open", question))
+    cast, spoken = _sign_operation(_build_header(parent, "ballot.cast", {"ballot": ballot, "choice": "no"}))
+
+    roll = encode(edit("roll", [[_SEAT, STRANGER.key, 0, [STRANGER.device()], [[_SEAT, ["here"]]], False]]))
+    first = encode(edit("epoch", _build_epoch(child, 1, child, roll, [])))
+    change = edit("change", {"kind": "tellers", "by": "members", "profile": "1", "tellers": [_show_teller(child)]})
+    second = encode(_build_epoch(child, 2, digest(first), roll, [change]))
+    replacement = sign(STRANGER.device_seed(), REPLACEMENT_DOMAIN, digest(second))
+    effect = _build_mandate(child, parent) if by_delegate else _build_instruction(parent, ballot)
+    third = encode(_build_epoch(child, 3, digest(second), roll, [edit("effect", {**effect, "assents": [cast]})]))
+    epochs = [
+        [first, encode(edit("signatures", _sign_as_teller(EPOCH_DOMAIN, epoch_message(digest(first), 0)))), None],
+        [second, encode({"round": 0, "signatures": [[STRANGER.device(), replacement]]}), roll],
+        [third, encode(_sign_as_teller(EPOCH_DOMAIN, epoch_message(digest(third), 0))), None],
+    ]
+
+    counted = edit("counted", [[cast, _SEAT, 0] if by_delegate else [digest(encode([_SEAT, digest(third)])), _SEAT, 3]])
+    record = encode(edit("decision", _build_decision(parent, ballot, counted)))
+    signatures = encode(_sign_as_teller(DECISION_DOMAIN, decision_message(record, 0)))
+    shown = {"record": record, "signatures": signatures, "counted": counted, "opening": opening}
+    legs = [
+        {"founding": parents_founding, "epochs": [], "spoken": None, "ballot": shown},
+        {"founding": founding, "epochs": epochs, "spoken": spoken if by_delegate else None, "ballot": None},
+    ]
+    return encode(edit("file", {"version": 1, "sort": "folkmoot trace", "legs": legs, "own": None}))
+
+
+def _build_header(council, kind, body):
+    deps = [council] if council else []
+    return [1, council, STRANGER.device(), len(deps), deps, 0, kind, body, []]
+
+
+def _sign_operation(fields):
+    header = encode(fields)
+    return digest(header), encode([header, sign(STRANGER.device_seed(), OPERATION_DOMAIN, header), []])
+
+
+def _show_teller(context):
+    return {name: HER_TELLER.keys(context)[name] for name in ("key", "node", "possession")}
+
+
+def _found(nonce, edit):
+    body = {
+        "nonce": nonce,
+        "charter": {"name": "Home", "tellers": "1"},
+        "person": STRANGER.key,
+        "grant": sign(STRANGER.seed, ENROLMENT_DOMAIN, encode([nonce, STRANGER.key, STRANGER.device()])),
+        "tellers": [_show_teller(nonce)],
+        "node": _SEAT,
+        "addresses": ["here"],
+    }
+    return _sign_operation(edit("founding", _build_header(b"", "council.found", body)))
+
+
+def _build_epoch(council, number, previous, roll, effects):
+    tellers = digest(encode(["1", [[HER_TELLER.key, _show_teller(council)["node"]]]]))
+    fields = {"version": 1, "council": council, "number": number, "previous": previous, "basis": [council]}
+    return {**fields, "effects": effects, "roll": digest(roll), "charter": bytes(32), "tellers": tellers}
+
+
+def _sign_as_teller(domain, message):
+    return {"round": 0, "signatures": [[HER_TELLER.key, sign(HER_TELLER.seed, domain, message)]]}
+
+
+def _build_mandate(child, parent):
+    message = delegate_message(child, parent, STRANGER.key, STRANGER.device())
+    delegate = {
+        "person": STRANGER.key,
+        "device": STRANGER.device(),
+        "grant": sign(STRANGER.seed, ENROLMENT_DOMAIN, message),
+        "possession": sign(STRANGER.device_seed(), POSSESSION_DOMAIN, message),
+    }
+    return {"kind": "mandate", "parent": parent, "delegates": [delegate], "since": 0, "until": 1}
+
+
+def _build_instruction(parent, ballot):
+    split = [[1, 2, "no"], [1, 2, "yes"]]
+    return {
+        "kind": "instruct",
+        "parent": parent,
+        "ballot": ballot,
+        "split": split,
+        "allowed": [],
+        "why": "",
+        "alone": False,
+    }
+
+
+def _build_decision(council, ballot, counted):
+    tellers = digest(encode(["1", [HER_TELLER.key]]))
+    fields = {"version": 1, "council": council, "epoch": 0, "tellers": tellers, "ballot": ballot}
+    return {**fields, "counted": digest(encode(counted)), "people": 3, "voted": 1, "outcome": "no quorum"}

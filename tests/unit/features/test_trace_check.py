@@ -1,0 +1,99 @@
+"""The page "Check a proof" accepts no trace that `verify_trace` refuses, and gives the same warnings."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+import tests.vectors
+from protocol.errors import Malformed, Refusal
+from protocol.light_client.trace import read_trace, verify_trace
+from tests.support.federations.home_made_traces import build_home_made_trace
+from tests.support.pages.proof_checker import check_files
+
+pytestmark = pytest.mark.slow
+
+VECTORS = [json.loads(file.read_text()) for file in sorted(Path(tests.vectors.__file__).parent.glob("traces*.json"))]
+WARNINGS = {"replaced": "replaced its counting computers", "unbound": "may have cast it for someone else"}
+OTHER_VALUES = (None, True, -1, 2, "1", b"", bytes(32), [])
+
+
+def is_report(text):
+    return "\n" in text  # A refusal is one word.
+
+
+def is_valid(data):
+    try:
+        return not isinstance(verify_trace(read_trace(data)), Refusal)
+    except Malformed:
+        return False
+
+
+def check_cases(folder, cases):
+    return zip(cases, check_files(folder, [bytes.fromhex(case["data"]) for case in cases]), strict=True)
+
+
+def test_page_refuses_every_trace_that_the_vectors_refuse(tmp_path):
+    cases = [case for vector in VECTORS for case in vector["refused"]]
+    assert [case["why"] for case, report in check_cases(tmp_path, cases) if is_report(report)] == []
+
+
+def test_page_accepts_the_valid_traces_with_their_warnings(tmp_path):
+    cases = [case for vector in VECTORS for case in vector["traces"]]
+    reports = {}
+    for case, report in check_cases(tmp_path, cases):
+        # Only the page refuses a false signature beside enough true ones.
+        assert is_report(report) is (case.get("from") != "q valid signatures and a false one")
+        if "warnings" in case:
+            expected = [name for leg in case["warnings"] for name in leg]
+            assert [name for name, words in WARNINGS.items() if words in report] == expected
+            assert ("read the warnings below" in report) is bool(expected)
+            reports[case["from"]] = report
+    instructed = reports["an instruction replaces another, before one for another parent"]
+    assert "No (1/2)" in instructed
+    assert "has, or had, one that could do so alone" in instructed
+    assert "could do so alone" not in reports["a delegate's vote, with the epoch that admitted the seat"]
+
+
+def list_variants(value):
+    """Yield copies of a value in which one item is missing, added, repeated or replaced."""
+    if isinstance(value, dict):
+        yield {**value, "more": 0}
+        for key, item in value.items():
+            yield {name: one for name, one in value.items() if name != key}
+            yield from ({**value, key: other} for other in list_variants(item))
+    elif isinstance(value, list):
+        yield from (value[:-1], [*value, 0], [*value, *value[-1:]])
+        for index, item in enumerate(value):
+            yield from ([*value[:index], other, *value[index + 1 :]] for other in list_variants(item))
+    else:
+        yield from (other for other in OTHER_VALUES if other is not value)
+        yield [value]
+        if isinstance(value, bytes):
+            yield from (bytes(len(value)), list(value[:64]))
+
+
+@pytest.mark.parametrize(
+    ("by_delegate", "names"),
+    [
+        (True, "effect"),
+        pytest.param(
+            False, "founding roll epoch signatures change effect counted decision file", marks=pytest.mark.long
+        ),
+    ],
+)
+def test_page_accepts_no_more_from_someone_who_signs_anything(tmp_path, by_delegate, names):
+    parts = {}
+    true = build_home_made_trace(parts.setdefault, by_delegate=by_delegate)
+    refused = {}
+    for name in names.split():
+        for variant in list_variants(parts[name]):
+            changed = {name: variant}
+            data = build_home_made_trace(changed.get, by_delegate=by_delegate)
+            if not is_valid(data):
+                refused[data] = changed
+    first, *reports = check_files(tmp_path, [true, *refused])
+    assert is_valid(true)
+    assert is_report(first)
+    assert len(refused) > 50
+    assert [edit for edit, report in zip(refused.values(), reports, strict=True) if is_report(report)] == []

@@ -1,0 +1,106 @@
+"""Tests of what a trace says when someone has added, repeated or borrowed parts of it."""
+
+import json
+from pathlib import Path
+
+import pytest
+from msgspec.structs import replace
+
+import tests.vectors
+from node.cli.actions.proofs.traces import check_trace, report_trace
+from node.formats.documents.trace_text import list_trace_limits
+from protocol.council.federation import trace_seats
+from protocol.council.federation.trace_seats import add_seat_epoch
+from protocol.errors import Refusal
+from protocol.light_client.trace import read_trace, verify_leg, verify_trace
+from tests.attacks.councils import new_tellers
+from tests.support.councils.small_councils import Teller
+from tests.support.federations.federations import decide
+from tests.support.federations.made_up_traces import get_epoch, let_delegate_vote, pack_trace
+from tests.support.federations.traced_decisions import ChainLevel, CouncilChain, require_valid_trace
+
+VECTOR = json.loads((Path(tests.vectors.__file__).parent / "traces-door-forged.json").read_text())
+
+
+@pytest.mark.parametrize("case", VECTOR["refused"], ids=lambda case: case["why"])
+def test_forged_trace_is_refused(case):
+    refusal = verify_trace(read_trace(bytes.fromhex(case["data"])))
+    assert isinstance(refusal, Refusal)
+    assert refusal.rule == case["rule"]
+
+
+@pytest.mark.parametrize("case", VECTOR["traces"], ids=lambda case: case["from"])
+def test_trace_gets_the_warnings_of_its_vector(case):
+    trace = require_valid_trace(read_trace(bytes.fromhex(case["data"])))
+    limits = [limit for limit in list_trace_limits(trace) if limit.kind in ("replaced", "unbound")]
+    found = [[limit.kind for limit in limits if limit.council == step.line.name] for step in trace.steps]
+    assert found == case["warnings"]
+
+
+def hand_over(floor, count):
+    """Give a council this number of new tellers."""
+    successors = tuple(Teller(f"inn {number}") for number in range(count))
+    change = new_tellers(floor.world.council, *successors, profile=str(count))
+    effect = decide(floor.world, floor.people, {"kind": "tellers", **change.data()})
+    assert effect["kind"] == "tellers"
+    floor.world.tellers = successors
+
+
+@pytest.mark.parametrize(("before", "after"), [(1, 4), (4, 1)])
+def test_later_change_of_tellers_changes_nothing_in_the_report(before, after):
+    chain = CouncilChain(ChainLevel("valley", before))
+    (valley,) = chain.floors
+    (leg,) = chain.legs(chain.decide()[0])
+    hand_over(valley, after)
+    longer = replace(leg, epochs=[get_epoch(valley, valley.world.council.head.number)])
+    true, edited = (check_trace(pack_trace(one)) for one in (leg, longer))
+    assert [limit.kind for limit in true.limits] == ["sole"] * (before == 1)
+    assert (edited.summary, edited.limits) == (true.summary, true.limits)
+    assert report_trace(edited).proved == report_trace(true).proved
+
+
+def test_former_sole_teller_is_told_from_a_present_one():
+    chain = CouncilChain(ChainLevel("valley"))
+    (valley,) = chain.floors
+    hand_over(valley, 4)
+    (limit,) = check_trace(chain.trace(chain.decide()[0]).encode()).limits
+    assert limit.kind == "former sole"
+    assert "Before it had 4 counting computers" in limit.explanation
+
+
+def test_epoch_of_the_seat_binds_a_delegates_vote(monkeypatch):
+    chain = CouncilChain(ChainLevel("valley"), ChainLevel("hill"))
+    valley, hill = chain.floors
+    decide(valley.world, valley.people, {"kind": "office", "office": "chair", "members": [valley.id]})
+    top, below = chain.legs(let_delegate_vote(chain))
+
+    def add(leg):
+        return add_seat_epoch(valley.world.council, valley.load, leg, verify_leg(None, leg), below.spoken)
+
+    def is_bound(leg):
+        return verify_leg(verify_leg(None, leg), below).word.is_bound
+
+    bound = add(top)
+    assert (is_bound(top), is_bound(bound)) == (False, True)
+    assert add(bound) == bound
+    later = replace(top, epochs=[get_epoch(valley, valley.world.council.head.number)])
+    assert add(later).epochs == [*bound.epochs, *later.epochs]
+
+    # The log on this node has another epoch with that number than the history in the trace.
+    foreign = hill.load(hill.world.council.branch.links[-1].operation)
+    assert add_seat_epoch(valley.world.council, lambda id: foreign, top, verify_leg(None, top), below.spoken) == top
+    monkeypatch.setattr(trace_seats, "MAX_EPOCHS", 1)
+    assert add(later) == later
+
+
+def test_epoch_after_the_ballot_does_not_bind_a_delegates_vote():
+    """Later tellers may be fewer, and the trace gives no warning about them."""
+    chain = CouncilChain(ChainLevel("valley"), ChainLevel("hill"))
+    valley, hill = chain.floors
+    top, below = chain.legs(let_delegate_vote(chain))
+    instruct = {"kind": "instruct", "parent": valley.id, "ballot": bytes(32), "split": [[1, 1, "no"]]}
+    decide(hill.world, hill.people, instruct)
+    chain.bring(valley, hill)
+    assert [effect["kind"] for effect in valley.world.council.branch.links[-1].effects] == ["carried"]
+    longer = replace(top, epochs=[get_epoch(valley, valley.world.council.head.number)])
+    assert not verify_leg(verify_leg(None, longer), below).word.is_bound
