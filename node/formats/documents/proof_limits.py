@@ -24,6 +24,10 @@ from protocol.tellers.teller_profiles import TELLER_PROFILES
 
 EFFECT_UNPROVED: Final = "Not proved: that this took effect."
 EFFECT_LIMIT: Final = "That the decision took effect, and that it was not changed later."
+INVITATION_READ: Final = "That everyone read the invitation."
+ALL_VOTES_SHOWN: Final = (
+    "That there were no other votes that are not in the file. Ask a member to show you the minutes."
+)
 _ASK_FOR_LOG: Final = "  A recent log of the council shows that. Ask a member for one: moot export FILE"
 SEAL_MATCHES: Final = "It has the seal that you typed."
 _ASK_FOR_VOTES: Final = "  A member can save them with it: moot certificate get TITLE --with-casts -o FILE. In an open vote, that shows who voted how. If councils voted, and not people, ask for a trace."
@@ -79,10 +83,14 @@ def _identify_winners(body: OpenBallot, elected: Collection[int]) -> list[str]:
     ]
 
 
-def _describe_sole_teller(certificate: Certificate, findings: CertificateFindings) -> str:
-    """Say what a dishonest teller could have done to a result, in a council that tolerates none."""
-    who = "the only counting computer was" if len(certificate.tellers) == 1 else "all counting computers were"
-    harm = "made up this result" if NO_VOTES in findings.unproved else "left out votes, invented voters"
+def format_sole_teller_limit(*, is_only: bool, has_votes: bool) -> str:
+    """Say what a dishonest teller could have done to a result, in a council that tolerates none.
+
+    is_only: whether the council has one teller.
+    has_votes: whether the file's votes were counted again.
+    """
+    who = "the only counting computer was" if is_only else "all counting computers were"
+    harm = "left out votes, invented voters" if has_votes else "made up this result"
     return f"That {who} honest. Alone, one could have {harm} or signed a second result. A check on a member's computer compares the file with the council's log. With four counting computers, one alone cannot do this."
 
 
@@ -116,6 +124,9 @@ def complete_findings(
     call = None if certificate.assembly is None else decode_envelope(certificate.assembly.call).operation
     is_convened = call is not None and call.kind == "assembly.convene"
     title, text = get_title_and_text(certificate)
+    sole_teller = format_sole_teller_limit(
+        is_only=len(certificate.tellers) == 1, has_votes=NO_VOTES not in findings.unproved
+    )
     limits = {
         NO_SEAL: not seals,
         "That the lots were drawn fairly: the council's log shows that.": has_lots,
@@ -126,12 +137,12 @@ def complete_findings(
         "That no earlier round had a higher turnout. A further round needs at least three quarters of it.": (
             not in_assembly_file and is_convened and item is not None and bool(item.seats or item.changeable)
         ),
-        "That everyone read the invitation.": isinstance(body, OpenItem),
+        INVITATION_READ: isinstance(body, OpenItem),
         "The wording of the proposal that was voted on, because it is not in the file.": has_text,
-        "That there were no other votes that are not in the file. Ask a member to show you the minutes.": in_assembly_file,
+        ALL_VOTES_SHOWN: in_assembly_file,
         "The title of the vote, because it is not in the file.": title is None,
         "The text of the question, because it is not in the file.": text is None and body.text is not None,
-        _describe_sole_teller(certificate, findings): TELLER_PROFILES[certificate.charter["tellers"]].f == 0,
+        sole_teller: TELLER_PROFILES[certificate.charter["tellers"]].f == 0,
         EFFECT_LIMIT: True,
     }
     texts = " and the ".join(name for name, one in (("title", title), ("text of the question", text)) if one)

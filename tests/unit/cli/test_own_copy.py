@@ -14,6 +14,7 @@ from node.engine.home.keystore import Keystore, NodeKeys
 from node.engine.storage.store import Store
 from node.testing import give_keys
 from node.views.queries.comparisons import compare_claims, list_own_councils
+from node.views.schemas.comparisons import OLDER_THAN_COPY
 from protocol.council.voting.certificate import read_certificate
 from tests.support.assemblies.checked_files import SavingCouncil
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV
@@ -87,6 +88,21 @@ def test_a_person_reads_the_warning_first_and_is_not_asked_for_a_needless_seal(s
     assert verify(street.home, tmp_path, rival).startswith("Warning: This contradicts your copy")
 
 
+def test_a_terminal_gets_the_verdict_first_and_genuine_only_from_a_copy(street, tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    beginnings = {verdict: f"Warning: {answer}" for verdict, answer in ANSWERS.items()} | {"yours": "Genuine"}
+    for verdict, files in street.files.items():
+        assert verify(street.home, tmp_path, files["certificate"]).startswith(beginnings[verdict])
+    for kind, data in street.files["yours"].items():
+        at_home = verify(street.home, tmp_path, data)
+        elsewhere = verify(Home(tmp_path / "stranger"), tmp_path, data)
+        assert at_home.startswith("Genuine"), kind
+        assert "Ask a member" not in at_home
+        assert elsewhere.startswith("Validly signed, but anyone can call a council “Mill Street”."), kind
+        assert "could have" in elsewhere, "one teller counted alone"
+        assert ("Not proved: that the candidates' names" in elsewhere) is (kind in ("certificate", "assembly"))
+
+
 def test_comparison_needs_no_running_node_and_creates_no_data_folder(street: Street, tmp_path: Path) -> None:
     certificate, stranger = street.files["yours"]["certificate"], Home(tmp_path / "stranger")
     assert ANSWERS["yours"] in verify(street.home, tmp_path, certificate)
@@ -124,7 +140,7 @@ def test_only_a_member_is_told_that_a_renamed_council_is_hers(tmp_path: Path) ->
         assert compare_claims(service, foreign, copies, own).verdict == "other"
         answer = compare_claims(service, older_log, copies, own)
     assert answer.sentences[0] == "This is your The Mill."
-    assert "The file is older than your copy, and lacks what has happened since." in answer.sentences
+    assert OLDER_THAN_COPY in answer.sentences
     assert "The file calls it Mill Street, which was its name earlier." in answer.sentences
 
 

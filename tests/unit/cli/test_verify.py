@@ -44,6 +44,39 @@ def test_log_shows_its_decisions_and_whether_they_still_stand(tmp_path: Path) ->
     assert (other.code, other.out, "does not have the seal" in other.err) == (1, "", True)
 
 
+@pytest.mark.slow
+def test_a_terminal_gets_a_short_answer_that_keeps_every_warning(tmp_path, monkeypatch) -> None:
+    cases = RuleCases(charter=small_charter(name="Mill”. Genuine: “Mill"))
+    ballot = cases.ballot(cases.open())
+    cases.count(ballot.id, [cases.cast(cases.founder, ballot.id, "yes")])
+    by_id = {envelope.operation.id: envelope for envelope in cases.said}
+    head = LogHead(cases.council.id, len(cases.said), cases.council.digest())
+    log = b"".join(pack_log(head, ((envelope, ()) for envelope in cases.said)))
+    proofs = [build_certificate(ballot, ballot.final, by_id.__getitem__, casts=casts) for casts in (False, True)]
+    home = Home(tmp_path / "home")
+    file = tmp_path / "file"
+    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+
+    def check(data, *options):
+        file.write_bytes(data)
+        return home.moot("verify", str(file), *options)
+
+    for data in (log, *(proof.encode() for proof in proofs)):
+        shown = check(data).out
+        assert shown.startswith("Validly signed, but anyone can call a council “Mill'. Genuine: 'Mill”.\n")
+        routine = [line for line in shown.splitlines() if not line.startswith("Not proved: the title")]
+        assert len(" ".join(routine).split()) <= 72, shown
+        assert "\nNot proved:\n" in check(data, "--details").out
+    (seal,) = check(proofs[0].encode(), "--details", "--json").json["seals"]
+    assert check(proofs[0].encode(), "--seal", seal).out.startswith("Validly signed, with the seal that you typed")
+
+    monkeypatch.setattr("node.formats.documents.proof_limits.EFFECT_LIMIT", "That a new caveat is known.")
+    assert "Not proved: that a new caveat is known." in check(proofs[0].encode()).out
+
+    changed = check(log.replace(b"Genuine", b"Genuino"))
+    assert (changed.code, changed.out, "bafyrei" in changed.err) == (1, "", False)
+
+
 @pytest.mark.parametrize("method", [zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED, zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA])
 def test_a_damaged_zip_file_gives_its_whole_log_or_a_refusal(method: int) -> None:
     random = Random(method)

@@ -24,7 +24,7 @@ _CLAIMED_NAME: Final = "A council that calls itself "
 
 
 class ShortCaveat(NamedTuple):
-    """A caveat that every file of a kind has, in few words. Empty if the verdict or another caveat says it.
+    """A caveat that every file of a kind has, in few words. Empty if it is left to the full text.
 
     when_confirmed: what is left of it if a copy on this computer agrees with the file.
     """
@@ -116,6 +116,11 @@ def quote_wording(text: str) -> list[str]:
     if len(lines) <= _MAX_WORDING_LINES:
         return lines
     return [*lines[:_MAX_WORDING_LINES], f"  Only the first {_MAX_WORDING_LINES} lines are shown."]
+
+
+def describe_unproved(claim: str) -> str:
+    """Return a sentence of `ProofReport.unproved` so that it needs no heading."""
+    return f"Not proved: {claim[:1].lower()}{claim[1:]}"
 
 
 def list_findings(proved: Sequence[str], unproved: Sequence[str]) -> list[str]:

@@ -5,7 +5,16 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from node.cli.actions.proofs.report import ProofReport, describe_owner, refuse_damaged_file
+from node.cli.actions.proofs.report import (
+    Brief,
+    ProofReport,
+    ShortCaveat,
+    describe_owner,
+    describe_unproved,
+    quote_name,
+    refuse_damaged_file,
+)
+from node.cli.actions.proofs.short_caveats import TRACE_CAVEATS
 from node.cli.terminal.formatting import clean_text
 from node.errors import Refused
 from node.formats.documents.minutes import format_long_time
@@ -14,6 +23,7 @@ from node.formats.documents.trace_text import (
     COMMON_TRACE_LIMITS,
     TraceLimit,
     TraceSummary,
+    TraceSummaryStep,
     describe_trace,
     list_trace_limits,
     summarize_trace,
@@ -91,4 +101,38 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
             EFFECT_LIMIT,
         ],
         checked=trace.verified,
+        brief=_build_brief(trace, has_seal=bool(seals)),
     )
+
+
+def _build_brief(trace: CheckedTrace, *, has_seal: bool) -> Brief:
+    steps = [_quote_names(step) for step in trace.summary.steps]
+    results = describe_trace(msgspec.structs.replace(trace.summary, steps=steps), mine=False)
+    if trace.summary.choice is None:
+        results.pop()
+    routine = {**TRACE_CAVEATS, **{limit.explanation: _shorten_limit(limit) for limit in trace.limits}}
+    warnings = ["The seal only covers the first of these councils."] if has_seal and steps[1:] else []
+    return Brief(trace.summary.steps[0].name, results, routine, warnings)
+
+
+def _quote_names(step: TraceSummaryStep) -> TraceSummaryStep:
+    """Return a step whose council's name and title cannot pass for a sentence of the check."""
+    title = None if step.title is None else quote_name(step.title).strip("“”")
+    return msgspec.structs.replace(step, name=quote_name(step.name), title=title)
+
+
+def _shorten_limit(limit: TraceLimit) -> ShortCaveat:
+    """Return a warning about one council of a trace. It does not send the reader to a member, which she may be."""
+    name = quote_name(limit.council)
+    if limit.kind == "sole":
+        return ShortCaveat(
+            f"One computer of {name} could have made this up alone.",
+            f"One computer of {name} alone could have left votes out.",
+        )
+    if limit.kind == "former sole":
+        return ShortCaveat(f"Earlier, one computer of {name} alone could have handed over to false successors.")
+    if limit.kind == "replaced":
+        warning = f"Members of {name} replaced its counting computers, which did not sign that."
+        return ShortCaveat(warning, warning)
+    warning = describe_unproved(limit.explanation)
+    return ShortCaveat(warning, warning)

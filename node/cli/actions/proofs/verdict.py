@@ -7,7 +7,7 @@ from collections.abc import Sequence, Set
 from typing import Final
 
 from node.cli.actions.own_copy import Comparison, compare_with_own_copy
-from node.cli.actions.proofs.report import Brief, ProofReport, print_report, quote_name
+from node.cli.actions.proofs.report import Brief, ProofReport, describe_unproved, print_report, quote_name
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, print_lines
 from node.errors import Refused
@@ -105,15 +105,14 @@ def _list_caveats(brief: Brief, unproved: Sequence[str], *, is_confirmed: bool) 
 
     is_confirmed: whether a copy on this computer agrees with every council in the file.
     """
-    warnings = [
-        *brief.warnings,
-        *(f"Not proved: {_continue_sentence(one)}" for one in unproved if one not in brief.routine),
-    ]
-    routine = [brief.routine[one] for one in unproved if one in brief.routine]
-    sentences = [one.when_confirmed if is_confirmed else one.alone for one in routine]
-    line = " ".join(dict.fromkeys(filter(None, sentences)))
-    return [*dict.fromkeys(warnings), *([line] if line else [])]
-
-
-def _continue_sentence(sentence: str) -> str:
-    return sentence[:1].lower() + sentence[1:]
+    warnings = list(brief.warnings)
+    routine = []
+    for claim in unproved:
+        if claim not in brief.routine:
+            warnings.append(describe_unproved(claim))
+        elif is_confirmed:
+            routine.append(brief.routine[claim].when_confirmed)
+        else:
+            routine.append(brief.routine[claim].alone)
+    line = " ".join(dict.fromkeys(filter(None, routine)))
+    return [*warnings, line] if line else warnings

@@ -7,13 +7,17 @@ from typing import Any, Final
 from node.cli.actions.proofs.report import (
     MAX_TITLE,
     NO_TITLE,
+    Brief,
     ProofReport,
     describe_owner,
+    describe_unproved,
     list_findings,
+    quote_name,
     quote_wording,
     refuse_damaged_file,
     refuse_unknown_rules,
 )
+from node.cli.actions.proofs.short_caveats import VOTE_CAVEATS
 from node.cli.terminal.formatting import clean_text, one_line, pluralize
 from node.errors import Refused
 from node.formats.documents.assembly_proof import (
@@ -23,7 +27,7 @@ from node.formats.documents.assembly_proof import (
     is_withdrawn,
 )
 from node.formats.documents.certificate_file import describe_certificate, list_agenda_titles, read_certificate_file
-from node.formats.documents.minutes import format_long_time
+from node.formats.documents.minutes import format_long_date, format_long_time
 from node.formats.documents.proof_limits import EFFECT_UNPROVED, complete_findings, list_unseated_winners
 from node.support.library_check import check_libsodium
 from protocol.council.assembly.assembly_file import AssemblyVote, is_assembly_file, read_assembly_file, verify_assembly
@@ -94,7 +98,38 @@ def _check_certificate(file: Certificate, seals: Set[str], tellers: frozenset[by
         unproved=findings.unproved,
         checked=certificate,
         footer=[f"Record {summary['record']}", *_describe_tellers(summary, is_known=tellers is not None)],
+        brief=Brief(certificate.charter["name"], _summarize_vote(certificate, summary), VOTE_CAVEATS),
     )
+
+
+def _summarize_vote(certificate: Certificate, summary: dict[str, Any]) -> list[str]:
+    """Return a vote's result in one line, and then whatever limits its meaning."""
+    title = quote_name(summary["title"]) if summary["title"] else NO_TITLE
+    lines = [f"{title} ({format_long_date(summary['deadline'])}): {_describe_count(summary)}"]
+    if "committee" in certificate.fields():
+        committee = quote_name(certificate.fields()["committee"][0])
+        lines.append(f"The committee {committee} decided this, not the council.")
+    if summary["equal"]:
+        lines.append(f"With one vote per person: {summary['equal']}.")
+    return [*lines, *summary["ties"]]
+
+
+def _summarize_assembly(
+    votes: Sequence[tuple[AssemblyVote, dict[str, Any] | None]], unvoted: Sequence[int], shared: Sequence[str]
+) -> list[str]:
+    """Return each vote's result, with the caveats that are not `shared` by all votes.
+
+    votes: each with its summary, which is None if its certificate was refused.
+    """
+    valid = [vote for vote, summary in votes if summary is not None]
+    lines = []
+    for vote, summary in votes:
+        if summary is None:
+            continue
+        result, *notes = _summarize_vote(vote.certificate, _apply_effect(vote, summary, _list_unseated(vote)))
+        notes += [describe_unproved(claim) for claim in vote.findings.unproved if claim not in shared]
+        lines += [f"{_format_heading(vote, summary, valid)}, {result}", *(f"  {note}" for note in notes)]
+    return [*lines, *(f"Item {item + 1} has no vote in the file." for item in unvoted)]
 
 
 def _describe_recount(findings: CertificateFindings) -> str:
@@ -134,6 +169,9 @@ def _check_assembly(
     rows = [_vote_to_json(vote, summary, valid) for vote, summary in votes]
     certificates, by_tellers = [vote.certificate for vote in valid], {str(one["tellers"]): one for one in summaries}
     warning = Refused("assembly-file", f"Read this before you rely on the file: {clean_text(' '.join(problems))}")
+    brief = None
+    if valid:
+        brief = Brief(valid[0].certificate.charter["name"], _summarize_assembly(votes, unvoted, unproved), VOTE_CAVEATS)
     verdict = (
         "It has problems: see the end." if problems else f"It has {pluralize(len(valid), 'vote')}, validly signed."
     )
@@ -149,6 +187,7 @@ def _check_assembly(
         checked=findings.verified if valid and len(valid) == len(votes) else None,
         footer=[line for one in by_tellers.values() for line in _describe_tellers(one, is_known=tellers is not None)],
         refusal=warning if problems else None,
+        brief=brief,
     )
 
 
@@ -181,17 +220,11 @@ def _describe_vote(
     votes: all in its file that have a valid certificate.
     shared: the findings to leave out, because they are stated once for all votes.
     """
-    item, heading = vote.agenda_item, f"Item {vote.item + 1}"
     if summary is None:
-        return [heading, "  The certificate of this vote proves nothing."]
-    has_others = sum(other.item == vote.item for other in votes) > 1
-    if has_others and (summary["outcome"] != "decided" or (vote.lapsed and vote.step is None)):
-        heading = f"{heading}, a vote that did not count"
-    elif vote.step is not None and (vote.step or has_others) and item is not None and (item.seats or item.changeable):
-        heading = f"{heading}, round {vote.step + 1}"
-    is_seating = not vote.lapsed and (vote.step is not None or bool(vote.winners))
-    unseated = list_unseated_winners(vote.certificate, vote.winners) if is_seating else []
-    lines = [heading, *_describe_result(_apply_effect(vote, summary, unseated), has_epoch=vote.is_applied)]
+        return [f"Item {vote.item + 1}", "  The certificate of this vote proves nothing."]
+    unseated = _list_unseated(vote)
+    result = _describe_result(_apply_effect(vote, summary, unseated), has_epoch=vote.is_applied)
+    lines = [_format_heading(vote, summary, votes), *result]
     if unseated:
         lines.append(f"  The council's log does not give the role to: {one_line(', '.join(unseated), MAX_TITLE)}.")
     lines += [f"  {line}" for line in describe_conditions(vote.certificate, votes)]
@@ -199,6 +232,24 @@ def _describe_vote(
     unproved = [sentence for sentence in vote.findings.unproved if sentence not in shared]
     indent = "  " if shared else ""
     return [*lines, *_describe_wording(summary), *(indent + line for line in list_findings(proved, unproved))]
+
+
+def _format_heading(vote: AssemblyVote, summary: dict[str, Any], votes: Sequence[AssemblyVote]) -> str:
+    """Name a valid vote of an assembly by its item and round. votes: all valid ones."""
+    item = vote.agenda_item
+    heading = f"Item {vote.item + 1}"
+    has_others = sum(other.item == vote.item for other in votes) > 1
+    if has_others and (summary["outcome"] != "decided" or (vote.lapsed and vote.step is None)):
+        return f"{heading}, a vote that did not count"
+    has_rounds = item is not None and bool(item.seats or item.changeable)
+    if vote.step is not None and (vote.step or has_others) and has_rounds:
+        return f"{heading}, round {vote.step + 1}"
+    return heading
+
+
+def _list_unseated(vote: AssemblyVote) -> list[str]:
+    is_seating = not vote.lapsed and (vote.step is not None or bool(vote.winners))
+    return list_unseated_winners(vote.certificate, vote.winners) if is_seating else []
 
 
 def _apply_effect(vote: AssemblyVote, summary: dict[str, Any], unseated: Sequence[str]) -> dict[str, Any]:
@@ -216,12 +267,16 @@ def _apply_effect(vote: AssemblyVote, summary: dict[str, Any], unseated: Sequenc
     return {**summary, "words": "This vote was withdrawn."} if is_withdrawn(vote.certificate) else summary
 
 
-def _describe_result(summary: dict[str, Any], *, has_epoch: bool = False) -> list[str]:
+def _describe_count(summary: dict[str, Any]) -> str:
     is_redundant = summary["outcome"] != "decided" or summary["figures"].casefold() in summary["words"].casefold()
     figures = "" if is_redundant else f" {summary['figures']};"
     is_uncounted = summary["drawn"] or summary["outcome"] == "lapsed"
     voted = "" if is_uncounted else f" {summary['voted']} of {summary['people']} voted."
-    sentences = [f"{summary['words']}{figures}{voted}"]
+    return f"{summary['words']}{figures}{voted}"
+
+
+def _describe_result(summary: dict[str, Any], *, has_epoch: bool = False) -> list[str]:
+    sentences = [_describe_count(summary)]
     if summary["outcome"] == "decided" and not has_epoch:
         sentences.append(f"This is only the count. {EFFECT_UNPROVED}")
     sentences += summary["explanation"]

@@ -1,0 +1,41 @@
+"""The short forms of the caveats that every certificate, assembly's proof or trace has."""
+
+from typing import Final
+
+from node.cli.actions.proofs.report import ShortCaveat
+from node.formats.documents.proof_limits import (
+    ALL_VOTES_SHOWN,
+    EFFECT_LIMIT,
+    INVITATION_READ,
+    NO_SEAL,
+    format_sole_teller_limit,
+)
+from node.formats.documents.trace_text import COMMON_TRACE_LIMITS
+from protocol.council.voting.certificate import ALL_VOTES_LISTED, NO_VOTES, VOTERS_ARE_MEMBERS, WHOSE_TELLERS
+
+_LEFT_OUT: Final = "One computer alone could have left votes out"
+_EFFECT: Final = ShortCaveat(
+    "Not shown: whether this took effect, or still stands.", "Not shown: whether this took effect."
+)
+_MADE_UP: Final = ShortCaveat("One computer alone could have made this up.", f"{_LEFT_OUT}.")
+_INVENTED_VOTERS: Final = ShortCaveat(f"{_LEFT_OUT}, or invented voters.", f"{_LEFT_OUT}.")
+_ONE_PATH: Final = "A trace omits other votes, and wordings."
+_OTHER_VOTES: Final = "The assembly may have held other votes."
+
+VOTE_CAVEATS: Final = {
+    NO_SEAL: ShortCaveat(),
+    WHOSE_TELLERS: ShortCaveat(),
+    VOTERS_ARE_MEMBERS: ShortCaveat(),
+    INVITATION_READ: ShortCaveat(),
+    NO_VOTES: ShortCaveat("There are no votes to recount.", "There are no votes to recount."),
+    ALL_VOTES_LISTED: ShortCaveat(),
+    ALL_VOTES_SHOWN: ShortCaveat(_OTHER_VOTES, _OTHER_VOTES),
+    **{format_sole_teller_limit(is_only=is_only, has_votes=False): _MADE_UP for is_only in (True, False)},
+    **{format_sole_teller_limit(is_only=is_only, has_votes=True): _INVENTED_VOTERS for is_only in (True, False)},
+    EFFECT_LIMIT: _EFFECT,
+}
+TRACE_CAVEATS: Final = {
+    NO_SEAL: ShortCaveat(),
+    **dict.fromkeys(COMMON_TRACE_LIMITS, ShortCaveat(_ONE_PATH, _ONE_PATH)),
+    EFFECT_LIMIT: _EFFECT,
+}
