@@ -10,7 +10,13 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import enrolment_message
 from protocol.council.voting.ballot import VerifiedDecision
 from protocol.council.voting.ballot_terms import compute_keys_digest
-from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate, verify_certificate
+from protocol.council.voting.certificate import (
+    WHOSE_TELLERS,
+    Certificate,
+    build_certificate,
+    read_certificate,
+    verify_certificate,
+)
 from protocol.council.voting.decision_record import decision_message, read_decision
 from protocol.errors import Malformed
 from protocol.ids import digest
@@ -176,6 +182,19 @@ def test_certificate_with_another_charter_or_opening_is_refused(scene: Certified
     envelopes = {envelope.operation.id: envelope for envelope in scene.hall.world.said}
     (other, *_) = [e for e in envelopes.values() if e.operation.kind == "ballot.cast"]
     assert get_refusal_rule(replace_fields(good, opening=other.encode())) == "certificate-opening"
+
+
+def test_a_ballot_of_the_council_cannot_pass_for_a_committees(scene: CertifiedBallot, good: Certificate) -> None:
+    without_votes = replace_fields(good, casts=None)
+    assert get_refusal_rule(scene.forged(without_votes, {})) is None
+    assert get_refusal_rule(scene.forged(without_votes, {"committee": ["Garden", "Seeds"]})) == "certificate-opening"
+
+
+def test_unknown_rules_do_not_hide_that_the_tellers_are_unknown(scene: CertifiedBallot, good: Certificate) -> None:
+    charter = {**good.charter, "rules": ["folkmoot/99"]}
+    newer = scene.forged(good, {"charter": digest(encode(charter))}, charter=charter)
+    assert WHOSE_TELLERS in verify_certificate(newer).unproved
+    assert WHOSE_TELLERS not in verify_certificate(newer, frozenset(good.tellers)).unproved
 
 
 def test_signatures_are_checked_without_knowing_the_rules(scene: CertifiedBallot, good: Certificate) -> None:
@@ -344,6 +363,9 @@ def test_devices_that_their_voters_did_not_enrol_are_refused(later: CertifiedBal
         get_refusal_rule(replace_fields(good, devices=[(device, ada, good.opening), (cyd_device, cyd, None)]))
         == "certificate-device"
     )
+    # A grant covers only the device that it names.
+    another = [*good.devices, (ADA.device(2), ada, grant)]
+    assert get_refusal_rule(replace_fields(good, devices=another)) == "certificate-device"
     # A vote by an unknown device is ignored (chapter 12), so that the count differs from the certified one.
     assert get_refusal_rule(replace_fields(good, devices=[(device, ada, grant)])) == "certificate-recount"
     enrolments = [envelope for envelope in later.hall.world.said if envelope.operation.kind == "device.enrol"]
