@@ -8,6 +8,7 @@ it is available offline.
 
 import logging
 from collections.abc import Iterator
+from functools import cached_property
 from typing import NamedTuple
 
 import trio
@@ -46,24 +47,41 @@ class DecisionCarrier(TellerTask[_Trace]):
 
     triggers = frozenset({EpochEntered, "teller.certify", "trace.bring"})  # An epoch can make this node a teller.
 
+    @cached_property
+    def _sufficient(self) -> set[bytes]:
+        """The `trace.bring` operations that were found to make another one by this teller unnecessary."""
+        return set()
+
     def _list_errands(self, council: Council) -> Iterator[_Trace]:
         """Yield the decisions of higher councils whose proofs (traces) are still missing in this council's log.
 
-        This includes those that a former teller did not write before it was replaced.
+        This includes those that a former teller did not write before it was replaced, and those whose traces have not
+        been checked since the start.
         """
-        delivered = set(council.fold.brought.values())
+        delivered = {ballot for id, ballot in council.fold.brought.items() if id in self._sufficient}
         for parent_id in sorted(council.head.parents & self._service.councils.keys()):
             parent = self._service.councils[parent_id]
             decided = {ballot.id for ballot in parent.box.ballots.values() if ballot.certified}
-            brought = set(parent.fold.brought.values()) - parent.head.parents  # These name addresses, not ballots.
+            brought = tracing.index_brought(parent).keys() - parent.head.parents  # These name addresses, not ballots.
             for ballot in sorted((decided | brought) - delivered):
                 if (trace := _Trace(council.id, parent_id, ballot)) not in self._tried:
                     yield trace
 
     async def _run_errand(self, council: Council, errand: _Trace) -> None:
         parent, ballot = self._service.councils[errand.parent], errand.subject
-        if ballot not in council.fold.brought.values() and await self._submit_trace(council, parent, ballot):
+        if not self._is_delivered(council, ballot) and await self._submit_trace(council, parent, ballot):
             self._tried[errand] = trio.current_time()
+
+    def _is_delivered(self, council: Council, ballot: bytes) -> bool:
+        """Return whether a council's log has a teller's valid trace of a ballot, or any by this teller."""
+        load = tracing.build_operation_loader(self._service, council)
+        for id in tracing.index_brought(council, ballot).get(ballot, ()):
+            # If readers refuse this teller's trace, they would refuse each repetition too.
+            is_own = load(id).operation.author == self._key
+            if is_own or tracing.read_delivered_trace(self._service, council, id) is not None:
+                self._sufficient.add(id)
+                return True
+        return False
 
     async def _submit_trace(self, child: Council, parent: Council, ballot: bytes) -> bool:
         """Write the proof (trace) of a parent's ballot into the child council's log, if the child's vote counted there.
@@ -77,7 +95,10 @@ class DecisionCarrier(TellerTask[_Trace]):
             if not isinstance(next_leg, TraceLeg):
                 is_awaited = is_awaited or _has_counted_vote(parent, child, step)
                 continue
-            encoded = Trace(1, TRACE_FORMAT, list(legs), next_leg.spoken).encode()
+            *bound, _ = tracing.bind_delegate_votes(self._service, [*legs, next_leg])
+            encoded = Trace(1, TRACE_FORMAT, bound, next_leg.spoken).encode()
+            if len(encoded) > MAX_PARTS:  # A trace with a warning is better than none.
+                encoded = Trace(1, TRACE_FORMAT, list(legs), next_leg.spoken).encode()
             if len(encoded) > MAX_PARTS:
                 log.warning(
                     "The decisions of %s are too long to be delivered to %s.", parent.charter.name, child.charter.name

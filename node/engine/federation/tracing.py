@@ -7,15 +7,18 @@ councils.
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from protocol.council.council import Council
 from protocol.council.federation.trace_legs import LoadEnvelope, build_first_leg, build_next_leg
+from protocol.council.federation.trace_seats import add_seat_epoch
 from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed, Refusal
 from protocol.ids import Membership
 from protocol.light_client.trace import (
+    MAX_TRACE,
     TRACE_FORMAT,
     Trace,
     TraceStep,
@@ -32,6 +35,21 @@ TracePath = tuple[tuple[TraceLeg, ...], TraceStep]
 
 A trace is the chain of decisions that leads from a result down to a person's vote.
 """
+
+
+class DeliveredTrace(NamedTuple):
+    """A valid trace in a council's log.
+
+    ballot: the id of the ballot in the highest council.
+    trace: the stored proof, which leads from that ballot down to the council's parent.
+    verified: the decisions that the trace proves.
+    leg: the proof of how the council voted in its parent, which extends the trace by one step.
+    """
+
+    ballot: bytes
+    trace: Trace
+    verified: VerifiedTrace
+    leg: TraceLeg
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,35 +99,49 @@ def extend_trace(service: CouncilSource, trace: Trace, person: bytes | None) -> 
     return longer if trace.own is None or len(longer.legs) > len(trace.legs) else trace
 
 
-def list_delivered_traces(
-    service: CouncilSource, council: Council
-) -> Iterator[tuple[bytes, Trace, VerifiedTrace, TraceLeg]]:
-    """Yield the valid proofs (traces) of higher councils' decisions that are stored in a council's log.
+def index_brought(council: Council, only: bytes | None = None) -> dict[bytes, list[bytes]]:
+    """Map each ballot or parent that tellers have named in a `trace.bring` to the ids of these operations, sorted.
 
-    Each item is `(ballot, trace, verified, leg)`:
+    Those of members are left out, since a member could bring what a former teller above has signed.
 
-    ballot: the id of the ballot in the highest council.
-    trace: the stored proof, which leads from that ballot down to the parent of `council`.
-    verified: the decisions that the trace proves.
-    leg: the proof of how `council` voted in its parent, which extends the trace by one step.
+    only: the one ballot or parent to look for.
     """
-    for id, ballot in sorted(council.fold.brought.items()):
-        try:
-            trace = read_trace(build_operation_loader(service, council)(id).get_content("trace"))
-        except Malformed:
-            continue  # Any member can write a trace, so it may be invalid.
-        verified = verify_trace(trace)
-        top = verified.steps[0].decided if isinstance(verified, VerifiedTrace) else None
-        if isinstance(verified, VerifiedTrace) and top is not None and top.ballot == ballot:
-            step = verified.steps[-1]
-            leg = build_next_leg(
-                council,
-                build_operation_loader(service, council),
-                step,
-                _list_known_operations(service, step, trace.own),
-            )
-            if isinstance(leg, TraceLeg):
-                yield ballot, trace, verified, leg
+    index: dict[bytes, list[bytes]] = {}
+    for id, subject in sorted(item for item in council.fold.brought.items() if only in (None, item[1])):
+        if council.standings.all[council.dag.standing[council.dag.rows[id]]].role == "teller":
+            index.setdefault(subject, []).append(id)
+    return index
+
+
+def list_delivered_traces(
+    service: CouncilSource, council: Council, only: bytes | None = None
+) -> Iterator[DeliveredTrace]:
+    """Yield the valid traces of higher councils' decisions that a council's tellers have written into its log.
+
+    only: the id of a ballot, to verify just its traces.
+    """
+    for operations in index_brought(council, only).values():
+        for id in operations:
+            if (delivered := read_delivered_trace(service, council, id)) is not None:
+                yield delivered
+
+
+def read_delivered_trace(service: CouncilSource, council: Council, operation: bytes) -> DeliveredTrace | None:
+    """Verify the trace in a `trace.bring`. None if it is invalid, is about another ballot, or did not count `council`."""
+    load = build_operation_loader(service, council)
+    try:
+        trace = read_trace(load(operation).get_content("trace"))
+    except Malformed:
+        return None  # Nodes do not check a trace when it arrives.
+    verified = verify_trace(trace)
+    if isinstance(verified, Refusal):
+        return None
+    top = verified.steps[0].decided
+    if top is None or top.ballot != council.fold.brought[operation]:
+        return None
+    step = verified.steps[-1]
+    leg = build_next_leg(council, load, step, _list_known_operations(service, step, trace.own))
+    return DeliveredTrace(top.ballot, trace, verified, leg) if isinstance(leg, TraceLeg) else None
 
 
 def list_parent_decisions(service: CouncilSource) -> dict[bytes, tuple[Trace, VerifiedTrace]]:
@@ -139,10 +171,12 @@ def list_trace_paths(service: CouncilSource, council: Council, ballot: bytes) ->
         None if own_ballot is None else build_first_leg(council, build_operation_loader(service, council), own_ballot)
     )
     if isinstance(first, TraceLeg):
-        yield (first,), _follow_leg(None, first)
-    for top, trace, verified, leg in list_delivered_traces(service, council):
-        if top == ballot:
-            yield (*trace.legs, leg), _follow_leg(verified.steps[-1], leg)
+        step = verify_leg(None, first)
+        assert isinstance(step, TraceStep), step
+        yield (first,), step
+    for _, trace, verified, leg in list_delivered_traces(service, council, ballot):
+        if isinstance(step := verify_leg(verified.steps[-1], leg), TraceStep):
+            yield (*trace.legs, leg), step
 
 
 def list_counted_operations(service: CouncilSource, council: Council, step: TraceStep) -> list[Envelope]:
@@ -154,6 +188,25 @@ def list_counted_operations(service: CouncilSource, council: Council, step: Trac
     """
     envelopes = (service.find_envelope(council.id, id) for id in sorted(step.voices))
     return [envelope for envelope in envelopes if envelope is not None]
+
+
+def bind_delegate_votes(service: CouncilSource, legs: Sequence[TraceLeg]) -> list[TraceLeg]:
+    """Return the legs of a trace with the epochs that show for which councils the delegates' votes were counted.
+
+    Such an epoch is the parent's, so it is left out if the parent's log is not on this node. Invalid legs stay as they are.
+    """
+    bound = list(legs)
+    if not any(leg.spoken for leg in legs):
+        return bound
+    verified = verify_trace(Trace(1, TRACE_FORMAT, list(legs), None))
+    if isinstance(verified, Refusal):
+        return bound
+    for index, (step, below) in enumerate(zip(verified.steps, legs[1:], strict=False)):
+        parent = service.councils.get(step.line.council)
+        if parent is not None and below.spoken is not None:
+            load = build_operation_loader(service, parent)
+            bound[index] = add_seat_epoch(parent, load, legs[index], step, below.spoken)
+    return bound
 
 
 def build_operation_loader(service: CouncilSource, council: Council) -> LoadEnvelope:
@@ -179,19 +232,14 @@ def _list_known_operations(service: CouncilSource, step: TraceStep, included_vot
     return [*known, *(envelope for envelope in included if envelope.operation.id in step.voices)]
 
 
-def _follow_leg(above: TraceStep | None, leg: TraceLeg) -> TraceStep:
-    step = verify_leg(above, leg)
-    assert isinstance(step, TraceStep), step
-    return step
-
-
 def _trace_to_person(
     service: CouncilSource, legs: Sequence[TraceLeg], person: bytes | None, included_vote: bytes | None = None
 ) -> Trace:
     verified = verify_trace(Trace(1, TRACE_FORMAT, list(legs), None))
     assert isinstance(verified, VerifiedTrace), verified
     best = max(_list_ends(service, tuple(legs), verified.steps, person, included_vote), key=lambda end: end.worth)
-    return Trace(1, TRACE_FORMAT, list(best.legs), best.own)
+    bound = Trace(1, TRACE_FORMAT, bind_delegate_votes(service, best.legs), best.own)
+    return bound if len(bound.encode()) <= MAX_TRACE else Trace(1, TRACE_FORMAT, list(best.legs), best.own)
 
 
 def _list_ends(
@@ -220,9 +268,21 @@ def _list_ends(
     visited = {earlier.line.council for earlier in steps}
     votes = _list_known_operations(service, step, included_vote)
     for id, child in sorted(service.councils.items()):
-        leg = None if id in visited else build_next_leg(child, build_operation_loader(service, child), step, votes)
-        if isinstance(leg, TraceLeg):
-            yield from _list_ends(service, (*legs, leg), (*steps, _follow_leg(step, leg)), person, None)
+        if id in visited:
+            continue
+        heard = votes if council is None else _select_votes_of(council, id, votes)
+        leg = build_next_leg(child, build_operation_loader(service, child), step, heard)
+        if isinstance(leg, TraceLeg) and isinstance(below := verify_leg(step, leg), TraceStep):
+            yield from _list_ends(service, (*legs, leg), (*steps, below), person, None)
+
+
+def _select_votes_of(parent: Council, child: bytes, votes: Sequence[Envelope]) -> list[Envelope]:
+    """Return the votes, except those that the parent's log has for another member than the council `child`.
+
+    A delegate can get mandates for one device from several councils.
+    """
+    voters = {None, *parent.branch.seats_of(child)}
+    return [vote for vote in votes if parent.membership_of(vote.operation.id) in voters]
 
 
 def _find_membership(council: Council, person: bytes) -> Membership | None:
