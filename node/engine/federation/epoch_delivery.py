@@ -28,6 +28,8 @@ from protocol.council.federation.epochs_to_carry import (
     Carriage,
     count_missing_epochs,
     find_next_carriage,
+    is_on_branch,
+    lacks_roll,
     list_unreported_standpoints,
 )
 from protocol.council.operation_outcomes import EpochEntered
@@ -166,7 +168,7 @@ class EpochCarrier:
                     self._update_errands_of(parent, changed, now)
 
     def _update_errands_of(self, parent: Council, changed: set[bytes], now: float) -> None:
-        for seat, link in _list_seats(parent):
+        for seat, link in self._list_seats(parent):
             child = self._service.councils.get(link.council)
             if child is None and parent.id in changed and self._find_carriage(parent, seat, link) is not None:
                 self._due.setdefault(_Errand(parent.id, seat), now + self._compute_delay(parent, link, link.digest))
@@ -174,7 +176,9 @@ class EpochCarrier:
                 continue
             if seat not in parent.head.seats and parent.id not in child.head.parents:
                 continue  # A member submitted an application that the applying council has not decided on.
-            if (seat, child.head.digest) not in self._failed and count_missing_epochs(parent, child, seat):
+            if (seat, child.head.digest) in self._failed:
+                continue
+            if count_missing_epochs(parent, child, seat) or lacks_roll(parent, child, seat):
                 self._due.setdefault(
                     _Errand(parent.id, seat), now + self._compute_delay(parent, link, child.head.digest)
                 )
@@ -182,6 +186,28 @@ class EpochCarrier:
             for ballot, seat in list_unreported_standpoints(parent, self._service.clock()):
                 delay = self._compute_delay(parent, parent.head.seats[seat], ballot)
                 self._due.setdefault(_Errand(parent.id, seat, ballot), now + delay)
+
+    def _list_seats(self, parent: Council) -> Iterator[tuple[bytes, EpochLink]]:
+        """Yield `(application id, epoch)` for each seat of `parent`, and for each applicant whose log is on this node.
+
+        The epoch is the latest that the parent has absorbed, or an applicant's founding.
+
+        Any member can repeat an application, and each copy would need the council's whole history. So a council with
+        a seat gets no other entry, and an applicant gets only the application that has come furthest.
+        """
+        yield from sorted(parent.head.seats.items())
+        seated = {link.council for link in parent.head.seats.values()}
+        applications: dict[bytes, list[tuple[int, bytes, EpochLink]]] = {}
+        for seat, pool in parent.pending().carried.items():
+            founding = pool.begin()
+            if founding is None or founding.council in seated:
+                continue
+            if (child := self._service.councils.get(founding.council)) is not None:
+                reached = max((link.number for link, _ in pool.links.values() if is_on_branch(child, link)), default=0)
+                applications.setdefault(child.id, []).append((-reached, seat, founding))
+        for _, rivals in sorted(applications.items()):
+            _, seat, founding = min(rivals)
+            yield seat, founding
 
     def _compute_delay(self, parent: Council, link: EpochLink, errand_key: bytes) -> float:
         """Return how many seconds to wait before writing into a parent's log, since another node may write the same.
@@ -227,7 +253,7 @@ class EpochCarrier:
 
         seat: the id of the member council's application to the parent, granted or not.
         """
-        while (link := dict(_list_seats(parent)).get(seat)) is not None:
+        while (link := dict(self._list_seats(parent)).get(seat)) is not None:
             child, carriage = self._service.councils.get(link.council), self._find_carriage(parent, seat, link)
             if carriage is None:
                 return
@@ -289,15 +315,3 @@ class EpochCarrier:
             log.error("What this node had to deliver to %s was refused: %s", format_operation_id(parent.id), outcome)
             return False
         return True
-
-
-def _list_seats(parent: Council) -> Iterator[tuple[bytes, EpochLink]]:
-    """Yield `(application id, epoch)` for each council that is a member of `parent` or has applied to become one.
-
-    The epoch is the latest signed state of that council which the parent has accepted.
-    """
-    yield from sorted(parent.head.seats.items())
-    for seat, pool in sorted(parent.pending().carried.items()):
-        link = pool.begin()
-        if link is not None and seat not in parent.head.seats:
-            yield seat, link

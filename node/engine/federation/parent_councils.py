@@ -14,6 +14,7 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.councils.event_feed import EventSubject, FeedEvent, MissedEvents, Subscription
 from node.engine.councils.operation_observers import OperationObserver, StoredOperation
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.serialization.invitation_ticket import MAX_ADDRESSES
 from node.engine.serialization.key_offers import WAY_PREFIX, CouncilAddress
 from node.errors import Refused
 from node.support.isolated_tasks import FaultCounter
@@ -30,6 +31,8 @@ _MAX_COMMENTS: Final = 64
 
 The latest ones are searched.
 """
+_MAX_COMMENTS_EACH: Final = 4
+"""How many of each author's latest comments are searched in any case, so that no one can crowd out the others."""
 _MAX_RECORDS: Final = 4
 """How many of the tellers' latest records of one parent count, since tellers may know different addresses."""
 _TRIGGERS: Final[frozenset[EventSubject]] = frozenset({EpochEntered, "comment.write", "trace.bring"})
@@ -108,16 +111,21 @@ def _grants_access(event: FeedEvent) -> bool:
 def list_parent_addresses(service: CouncilSource, council: Council) -> dict[bytes, CouncilAddress]:
     """Return the addresses of parent councils that a council's log has, by the parent's id.
 
-    Each combines the latest one that a member announced with the tellers' latest records, newest first. It can have
-    more nodes than fit into an invitation.
+    Each combines the latest one that each member announced with the tellers' latest records, newest first. That of a
+    former member counts until someone announces another. The result can have more nodes than fit into an invitation.
     """
-    announced = {address.council: (depth, address) for depth, _, address in _list_announced(service, council)}
+    announced: dict[tuple[bytes, bytes | None], tuple[int, CouncilAddress]] = {}
+    for depth, id, address in _list_announced(service, council):
+        author = council.talk.remarks[id].author
+        announced.pop((address.council, None), None)
+        announced[address.council, author if author in council.head.members else None] = depth, address
     addresses: dict[bytes, CouncilAddress] = {}
     for _, address in sorted([*announced.values(), *_list_recorded(service, council)], key=lambda pair: -pair[0]):
-        newer = addresses.get(address.council, address)
+        newer = addresses.get(address.council, CouncilAddress(address.council, address.name, ()))
         nodes = dict(newer.nodes)
         for node, texts in address.nodes:
-            nodes[node] = tuple(dict.fromkeys((*nodes.get(node, ()), *texts)))
+            # Only the first few addresses of a node are dialled, and one announcement must not take all places.
+            nodes[node] = tuple(dict.fromkeys((*nodes.get(node, ()), *texts[:MAX_ADDRESSES])))
         addresses[address.council] = CouncilAddress(newer.council, newer.name, tuple(nodes.items()))
     return addresses
 
@@ -125,7 +133,7 @@ def list_parent_addresses(service: CouncilSource, council: Council) -> dict[byte
 def has_new_addresses(address: CouncilAddress, known: Mapping[bytes, CouncilAddress]) -> bool:
     """Return whether `address` adds anything to the result of `list_parent_addresses`."""
     nodes = dict(known[address.council].nodes) if address.council in known else {}
-    return any(text not in nodes.get(node, ()) for node, texts in address.nodes for text in texts)
+    return any(text not in nodes.get(node, ()) for node, texts in address.nodes for text in texts[:MAX_ADDRESSES])
 
 
 def find_announcement(service: CouncilSource, council: Council, parent: bytes) -> bytes | None:
@@ -137,7 +145,11 @@ def _list_announced(service: CouncilSource, council: Council) -> Iterator[tuple[
     """Yield the addresses in members' comments, each after its comment's depth and id, the oldest first."""
     talk = council.talk
     comments = sorted((talk.remarks[id].depth, id) for id in talk.thread.get(council.id, ()))
-    for depth, id in comments[-_MAX_COMMENTS:]:
+    by_author: dict[bytes, list[tuple[int, bytes]]] = {}
+    for depth, id in comments:
+        by_author.setdefault(talk.remarks[id].author, []).append((depth, id))
+    searched = set(comments[-_MAX_COMMENTS:]).union(*(own[-_MAX_COMMENTS_EACH:] for own in by_author.values()))
+    for depth, id in sorted(searched):
         if (content := service.find_attachment(council.id, id, talk.remarks[id].text)) is not None:
             yield from ((depth, id, address) for address in _read_addresses(content.data))
 

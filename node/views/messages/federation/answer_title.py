@@ -48,6 +48,9 @@ def read_tier_instruction(service: CouncilSource, council: Council, ballot: Ball
     if not isinstance(effect, Instruct) or [part[:2] for part in effect.split] != [(1, 1)] or effect.allowed:
         return None
     parent, deadline = service.councils.get(effect.parent), body.deadline
+    has_had_seat = parent is not None and bool(parent.branch.seats_of(council.id))
+    if effect.parent not in council.head.parents and not has_had_seat:
+        return None  # Otherwise each ballot of a chain in one council could take its title from the one before.
     if parent is not None and (above := parent.box.ballots.get(effect.ballot)) is not None:
         if above.endorsing or check_choice(above.body.question, effect.split[0][2]) is not None:
             return None
