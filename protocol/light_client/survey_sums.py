@@ -14,12 +14,24 @@ from ..ids import format_operation_id
 from ..log.operation import MAX_PARTS, Envelope
 from .trace_leg import MAX_EPOCHS, TraceLeg, read_signed_decision, read_traced_council
 
-__all__ = ["MIN_VOTES", "CertifiedSums", "SumProof", "SurveyStatements", "build_survey_question", "read_certified_sums"]
+__all__ = [
+    "MIN_VOTES",
+    "CertifiedSums",
+    "SumProof",
+    "SurveyStatements",
+    "TellerSet",
+    "build_survey_question",
+    "matches_survey",
+    "read_certified_sums",
+]
 
 MIN_VOTES: Final = 5
 """The lowest number of votes that are published as sums, so that no one's answer can be guessed."""
 _BEST_GRADE: Final = 2
 """The best grade, for "yes". 1 stands for "if need be", and 0 for "no" or no answer."""
+
+TellerSet = tuple[str, tuple[tuple[bytes, bytes], ...]]
+"""A council's tellers at some time: their profile, and the key and node of each."""
 
 
 class SurveyStatements(NamedTuple):
@@ -57,6 +69,8 @@ class CertifiedSums:
     people, voted: how many members were asked, and how many answered.
     signed: how many tellers signed the result.
     sums: for each statement of the survey, how many said "no", "if need be" and "yes".
+    vouching: the tellers that signed, and the earlier ones that handed over to them. A replacement by members ends
+        this line. Former tellers can sign anything, so a reader has to know one of these as the council's tellers.
     """
 
     council: bytes
@@ -65,6 +79,7 @@ class CertifiedSums:
     voted: int
     signed: int
     sums: tuple[tuple[int, int, int], ...]
+    vouching: frozenset[TellerSet] = frozenset()
 
 
 def build_survey_question(survey: SurveyStatements) -> dict[str, Any]:
@@ -109,9 +124,14 @@ def read_certified_sums(survey: SurveyStatements, council: bytes, proof: SumProo
     sums = _read_sums(result, len(survey.statements))
     if decision.voted < MIN_VOTES or sums is None or any(sum(row) != decision.voted for row in sums):
         return Refusal("survey-sum", "this is not the result of at least five votes that all had the same weight.")
-    if not _matches_survey(opening, survey):
+    if not matches_survey(opening, survey):
         return Refusal("survey-question", "the council's ballot does not match this survey.")
-    return CertifiedSums(traced.council, opening.operation.id, decision.people, decision.voted, signer_count, sums)
+    links = [link for link in traced.links if link.number <= decision.epoch]
+    first = max((index for index, link in enumerate(links) if link.by_members), default=0)
+    vouching = frozenset((link.profile, link.tellers) for link in links[first:])
+    return CertifiedSums(
+        traced.council, opening.operation.id, decision.people, decision.voted, signer_count, sums, vouching
+    )
 
 
 class _Round(msgspec.Struct, frozen=True):
@@ -149,7 +169,7 @@ def _read_sums(record: Any, statements: int) -> tuple[tuple[int, int, int], ...]
     return tuple(rounds[0].grades) if len(rounds) == 1 and len(rounds[0].grades) == statements else None
 
 
-def _matches_survey(opening: Envelope, survey: SurveyStatements) -> bool:
+def matches_survey(opening: Envelope, survey: SurveyStatements) -> bool:
     """Return whether a ballot asks the council exactly what the survey asks, under its title, and nothing else.
 
     opening: the operation that opened the ballot.

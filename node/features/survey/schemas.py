@@ -76,4 +76,4 @@ class LocalSurveyVote(Answer, frozen=True):
     state: SurveyVoteState
     """`unasked`: no one has opened the vote there. `few`: the result cannot be published, for example because fewer than five people voted."""
     reason: str | None = None
-    """Why the result cannot be published, as a sentence. Null unless the state is `few`. The council can vote again."""
+    """A sentence, or null. With `few`: why the result cannot be published. The council can vote again. With `sent`: what the result waits for before it counts."""
