@@ -90,7 +90,13 @@ def test_documents_that_people_exchange_are_verified(tmp_path: Path) -> None:
     """The JavaScript client verifies the files and texts that people carry from one computer to another. It also
     recounts certified results, including those of hidden and secret ballots.
     """
-    for name in ("certificates.json", "papers.json", "traces-door-edges.json", "traces-door-forged.json"):
+    for name in (
+        "certificates.json",
+        "certificates-door-forged.json",
+        "papers.json",
+        "traces-door-edges.json",
+        "traces-door-forged.json",
+    ):
         shutil.copy(FOLDER / name, tmp_path)
     run_client(tmp_path)
 

@@ -1,5 +1,6 @@
 """An outsider checks the proof of an assembly on a page from their own disk, without a connection."""
 
+import json
 from pathlib import Path
 
 import pytest
@@ -18,6 +19,7 @@ from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import cast_in_ballot
 
 pytestmark = pytest.mark.slow
+FORGED = Path(__file__).parents[1] / "vectors/certificates-door-forged.json"
 ROOF = ("A new roof", "ordinary", None, None, False)
 BOARD = ("The board", "schulze-winning/1", None, "board", False)
 
@@ -53,6 +55,15 @@ async def save_proof_files(folder: Path, counts: Counted) -> None:
         (folder / "proof.cbor").write_bytes(proof)
         (folder / "changed.cbor").write_bytes(proof.replace(b"A new roof", b"A new door", 1))
         (folder / "check.html").write_text(await hall.page(None, "//check/page"))
+
+
+def save_forged_certificate(folder: Path, about: str) -> Path:
+    """Save the certificate of a lying teller that the test vectors describe with these words, and return its path."""
+    vector = json.loads(FORGED.read_text())
+    (case,) = (one for one in (*vector["certificates"], *vector["refused"]) if about in one.get("from", one.get("why")))
+    path = folder / f"{about}.cbor"
+    path.write_bytes(bytes.fromhex(case["file"]))
+    return path
 
 
 def drop_files(page: Page, *files: Path) -> None:
@@ -105,7 +116,7 @@ def test_an_outsider_checks_a_proof_without_a_connection(browser: Browser, tmp_p
     page.close()
 
 
-def test_proof_page_recounts_votes_by_shares(browser: Browser, tmp_path: Path) -> None:
+def test_proof_page_recounts_votes_by_shares_and_notices_a_lying_teller(browser: Browser, tmp_path: Path) -> None:
     trio.run(save_proof_files, tmp_path, "both")
     page = browser.new_page(offline=True)
     page.goto((tmp_path / "check.html").as_uri())
@@ -115,6 +126,17 @@ def test_proof_page_recounts_votes_by_shares(browser: Browser, tmp_path: Path) -
     figures = "By shares: Yes: 2. No: 5. Abstentions: 3. By members: Yes: 2. No: 1. Abstentions: 1."
     expect(report).to_contain_text(f"Rejected. {figures}")
     expect(report).to_contain_text("This page added up the votes again, and got the same totals.")
+
+    for about, warning in (
+        ("omits a voter's phone", "the file does not say whose they are. Number of votes: 1."),
+        ("with a false salt", "no valid answer was shown for them. Number of votes: 2."),
+    ):
+        page.get_by_label("The file").set_input_files(save_forged_certificate(tmp_path, about))
+        expect(report).to_contain_text(warning)
+        expect(report).to_contain_text("read the warnings below")
+    page.get_by_label("The file").set_input_files(save_forged_certificate(tmp_path, "are one person"))
+    expect(page.get_by_role("status")).to_contain_text("This file proves nothing")
+    expect(report).to_be_hidden()
     page.close()
 
 

@@ -72,6 +72,7 @@ def list_questions() -> list[Question]:
         *_ask_about_files("certificate", 18, _load_vector("certificates-assembly"), "certificates", "file"),
         *_ask_about_files("certificate", 18, _load_vector("certificates-convene"), "certificates", "file"),
         *_ask_about_files("certificate", 12, _load_vector("certificates-door-edges"), "certificates", "file"),
+        *_ask_about_files("certificate", 12, _load_vector("certificates-door-forged"), "certificates", "file"),
         *_ask_about_files("certificate", 18, _load_vector("certificates-door-assembly"), "certificates", "file"),
         *_ask_about_files("bundle", 12, _load_vector("bundles"), "files", "data"),
         *_ask_about_light_clients(_load_vector("seats")),

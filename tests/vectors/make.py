@@ -73,6 +73,7 @@ from tests.vectors.early_close import early_close_history
 from tests.vectors.endorsements import endorsements_history
 from tests.vectors.envelopes import envelopes_vector
 from tests.vectors.epoch_rules import epoch_rules_vector, group_rules_vector, order_rules_vector
+from tests.vectors.forged_certificates import forged_certificates_vector
 from tests.vectors.forged_traces import forged_traces_vector
 from tests.vectors.foundings import foundings_vector
 from tests.vectors.frames import frames_vector
@@ -521,7 +522,7 @@ def build_files() -> dict[str, str]:
         "traces": traces_vector, "papers": carried_texts_vector, "shapes": bodies_vector, "secret": secret_ballot_vector, "units": currencies_vector, "council-book": accounts_vector, "council-silence": unconfirmed_vector, "council-refused": refusals_vector, "council-programs": programs_vector, "foundings": foundings_vector, "frames": frames_vector,
         "council-ballot-rules": ballot_rules_vector, "council-secret-rules": secret_rules_vector, "council-epoch-rules": epoch_rules_vector, "council-order-rules": order_rules_vector, "council-group": group_rules_vector,
         "shapes-draft": draft_bodies_vector, "shapes-resume": resume_bodies_vector, "shapes-pass": pass_bodies_vector, "shapes-plan": plan_bodies_vector, "federation-passes": passes_vector, "shapes-convene": convene_bodies_vector, "shapes-assembly": assembly_bodies_vector, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
-        "certificates-door": door_certificates_vector, "traces-door": door_traces_vector, "traces-door-forged": forged_traces_vector,
+        "certificates-door": door_certificates_vector, "certificates-door-forged": forged_certificates_vector, "traces-door": door_traces_vector, "traces-door-forged": forged_traces_vector,
         "certificates-door-assembly": door_assemblies_vector, "certificates-door-edges": recount_edges_vector, "traces-door-edges": trace_edges_vector,
     }  # fmt: skip
     vectors = {name: make() for name, make in (builders | RULE_COUNCILS).items()} | history_vectors()
@@ -550,6 +551,7 @@ def _build_selected_files(prefixes: tuple[str, ...]) -> dict[str, str]:
         "traces-door": door_traces_vector,
         "certificates-door-assembly": door_assemblies_vector,
         "certificates-door-edges": recount_edges_vector,
+        "certificates-door-forged": forged_certificates_vector,
         "traces-door-edges": trace_edges_vector,
         "traces-door-forged": forged_traces_vector,
         **RULE_COUNCILS,

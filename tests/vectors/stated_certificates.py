@@ -7,6 +7,12 @@ from protocol.council.voting.certificate import Certificate
 
 __all__ = ["StatedCertificates"]
 
+_COUNTING_RULES = (
+    *(f"certificate-{name}" for name in ("recount", "missing", "device", "back", "order", "cast")),
+    "cast-open",
+)
+"""The checks that only a program which counts again has to make."""
+
 
 @dataclass
 class StatedCertificates:
@@ -16,20 +22,29 @@ class StatedCertificates:
     refused: list[dict[str, Any]] = field(default_factory=list)
 
     def accept(
-        self, about: str, file: Certificate, voted: int, elected: list[int] | None, *, counted: bool = True
+        self,
+        about: str,
+        file: Certificate,
+        voted: int,
+        elected: list[int] | None,
+        *,
+        counted: bool = True,
+        doubts: dict[str, int] | None = None,
     ) -> None:
         """Add a valid file.
 
         elected: None if the ballot had no quorum.
         counted: whether the file has the evidence with which to count again.
+        doubts: those of chapter 12 that are not 0, if the vector states them.
         """
         result = {"outcome": "no quorum" if elected is None else "decided", "voted": voted, "elected": elected}
         ballot = file.fields()["ballot"].hex()
-        self.valid.append({"from": about, "ballot": ballot, **result, "counted": counted, "file": file.encode().hex()})
+        stated = {"counted": counted} if doubts is None else {"counted": counted, "doubts": doubts}
+        self.valid.append({"from": about, "ballot": ballot, **result, **stated, "file": file.encode().hex()})
 
     def refuse(self, why: str, file: Certificate, rule: str) -> None:
         """Add a file that must be refused. rule: this program's name for the check that it fails."""
-        counting = rule in ("certificate-recount", "certificate-missing")
+        counting = rule in _COUNTING_RULES
         self.refused.append({"why": why, "rule": rule, "counting": counting, "file": file.encode().hex()})
 
     def describe(self, what: str) -> dict[str, Any]:

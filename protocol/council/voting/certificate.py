@@ -260,6 +260,10 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
         unproved.append(
             f"That {doubts.ungranted} of the keys belong to their voters: the council gave these people new keys, as its log shows."
         )
+    if doubts.merged:
+        unproved.append(
+            f"That {doubts.merged} of the voters used several devices, and are not several people: only the counting computers say so."
+        )
     return CertificateFindings(tuple(proved), tuple(unproved), verified=certificate, doubts=doubts)
 
 
@@ -271,7 +275,7 @@ def _describe_left_out_votes(doubts: RecountDoubts, *, names_voters: bool) -> li
     reasons = {
         "the file does not say whose they are": doubts.unowned,
         "only the counting computers say that these people had no vote": 0 if names_voters else doubts.unasked,
-        "they were hidden, and the counting computers did not show a valid choice for them": doubts.unopened,
+        "they were hidden or secret, and the file shows no valid choice for them": doubts.unopened,
     }
     return [
         f"That it was right to leave out {count} of the listed votes: {reason}."

@@ -23,6 +23,7 @@ from .ballot_terms import check_opening
 from .certificate_format import Certificate, RollRow, convert_tuples
 from .certificate_voters import (
     RecountDoubts,
+    count_merged_voters,
     count_unappointed_votes,
     count_unasked_votes,
     read_device_owners,
@@ -77,16 +78,24 @@ def count_again(
     last_turn = replay_turns(ballot, instance.number, value, certificate.turns or [])
     if ballot.record(instance, value, last_turn) != certificate.record:
         return Refusal("certificate-recount", "a recount of the votes does not match the result that was signed.")
-    outcome = instance.outcome(value)
-    unopened = set[bytes]()
-    if body.hidden and isinstance(outcome, CountedCasts):
-        unopened = list_supported_casts(ballot, closes, needs_opening=False) - outcome.casts - skipped
+    authors = {envelope.operation.author for envelope in (*casts, *gives)}
     return RecountDoubts(
         unowned=len(skipped) + (count_unappointed_votes(ballot) if isinstance(ballot, ItemBallot) else 0),
         unasked=count_unasked_votes(ballot, ballot.terms(instance, value).roll),
-        unopened=len(unopened),
-        ungranted=len(owners.ungranted & {envelope.operation.author for envelope in (*casts, *gives)}),
+        unopened=len(_list_unopened_votes(ballot, closes, instance.outcome(value)) - skipped),
+        ungranted=len(owners.ungranted & authors),
+        merged=count_merged_voters(ballot, owners, authors),
     )
+
+
+def _list_unopened_votes(ballot: Ballot, closes: list[Envelope], outcome: object) -> set[bytes]:
+    """Return the hidden or secret votes that the closes list, but for which they show no valid choice."""
+    if ballot.votes is not None:
+        # The proof is bound to the voter, so it also fails if a false roll gives her device to someone else.
+        return {cast for cast in ballot.list_votes() if not ballot.votes.holds(cast)}
+    if not ballot.body.hidden or not isinstance(outcome, CountedCasts):
+        return set()
+    return list_supported_casts(ballot, closes, needs_opening=False) - outcome.casts
 
 
 def _build_ballot(certificate: Certificate, charter: Charter, body: OpenBallot, opening: Envelope) -> Ballot | Refusal:

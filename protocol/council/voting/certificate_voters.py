@@ -3,6 +3,7 @@
 No signature covers a certificate's `devices` and `back`. Whatever only they assert is refused here, or is a doubt.
 """
 
+from collections import Counter
 from collections.abc import Mapping, Set
 from dataclasses import dataclass
 from typing import Final
@@ -22,6 +23,7 @@ __all__ = [
     "DeviceOwners",
     "RecountDoubts",
     "add_members_without_vote",
+    "count_merged_voters",
     "count_unappointed_votes",
     "count_unasked_votes",
     "is_enrolment_of",
@@ -35,18 +37,20 @@ _NOT_ENROLLED: Final = Refusal("certificate-device", "a device in the certificat
 
 @dataclass(frozen=True, slots=True)
 class RecountDoubts:
-    """What a successful recount had to take on the tellers' word. An honest file can have each of these.
+    """What a successful recount had to take on the tellers' word. None of these shows that they lied.
 
     unowned: the listed votes and proxy appointments that the file does not connect with a voter.
     unasked: the listed votes by or for someone whom, according to the tellers, the ballot did not ask.
-    unopened: the listed hidden votes without enough openings that fit.
+    unopened: the listed hidden votes without enough openings that fit, and secret ones without a valid proof.
     ungranted: the devices that signed something listed, and have neither a place on the roll nor a grant.
+    merged: the voters who signed with several of the other devices. A false roll could make one voter of several.
     """
 
     unowned: int = 0
     unasked: int = 0
     unopened: int = 0
     ungranted: int = 0
+    merged: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,6 +93,13 @@ def read_device_owners(certificate: Certificate, ballot: Ballot) -> DeviceOwners
         if not is_valid:
             return _NOT_ENROLLED
     return DeviceOwners(members, {device for device, _, grant in rows if grant is None})
+
+
+def count_merged_voters(ballot: Ballot, owners: DeviceOwners, authors: Set[bytes]) -> int:
+    """Return how many people own more than one of the devices `authors`, not counting the ungranted ones."""
+    devices = (authors & owners.members.keys()) - owners.ungranted
+    by_person = Counter(ballot.place(owners.members[device]) for device in devices)
+    return sum(count > 1 for count in by_person.values())
 
 
 def count_unasked_votes(ballot: Ballot, asked: Mapping[Membership, Member]) -> int:

@@ -40,7 +40,7 @@ export const checkAnnouncement = ({ call: data, noticed, first }, opening, chart
   const convened = readEnvelope(data).kind === "assembly.convene";
   const call = readSigned(data, convened ? "assembly.convene" : "assembly.call");
   require(!convened || isSixth(charter), "call-rules");
-  require(rules !== undefined && call.id === hex(body.call), "certificate-call");
+  require(rules !== undefined && call.id === hex(body.call) && call.council === opening.council, "certificate-call");
   const item = itemsOf(call)[body.item];
   require(item?.title !== undefined && call.body.titles.length === call.body.items.length, "item-agenda");
   const { begins } = call.body;

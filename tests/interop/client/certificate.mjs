@@ -10,7 +10,7 @@ import { decode, encode, isInteger, isMap } from "./cbor.mjs";
 import { charterDigest, isPrompt, profileNamed, readCharter } from "./charter.mjs";
 import { DOMAINS, verify } from "./keys.mjs";
 import { readEnvelope, signed } from "./operation.mjs";
-import { enrolmentProven } from "./proofs.mjs";
+import { enrolled } from "./proofs.mjs";
 import { SecretVotes, readKey } from "./secret.mjs";
 import { fits } from "./shapes.mjs";
 
@@ -32,8 +32,8 @@ export const readCertificate = (data) => {
 };
 
 /**
- * Verify a certificate, and throw if it is invalid. Return `{record, counted}`: the fields of its record, and whether
- * the votes were recounted.
+ * Verify a certificate, and throw if it is invalid. Return `{record, counted, doubts}`: the fields of its record, whether
+ * the votes were recounted, and those doubts of the recount that are not 0.
  */
 export const examine = (data) => {
   const file = readCertificate(data);
@@ -53,12 +53,13 @@ export const examine = (data) => {
   const digestOf = (list) => (list === null ? null : hex(hash(encode(list))));
   require(digestOf(file.voters) === (record.voters === undefined ? null : hex(record.voters)), "certificate-voters");
   require(digestOf(file.shares) === (record.shares === undefined ? null : hex(record.shares[0])), "certificate-shares");
-  if (record.votes !== undefined) require(digestOf(file.votes) === hex(record.votes), "certificate-votes");
+  require(digestOf(file.votes) === (record.votes === undefined ? null : hex(record.votes)), "certificate-votes");
   require(!["extended", "sealed"].includes(record.outcome), "certificate-extended");
   const item = file.assembly && checkAnnouncement(file.assembly, opening, charter, file.tellers);
-  const canRecount = [file.roll, file.closes, file.casts].every((field) => field !== null) && (opening.body.secret === undefined || file.keys !== null);
-  if (canRecount) recount(file, charter, record, opening, item);
-  return { record, counted: canRecount };
+  const lacksKeys = opening.body.secret !== undefined && file.keys === null && record.votes === undefined;
+  const canRecount = [file.roll, file.closes, file.casts].every((field) => field !== null) && !lacksKeys;
+  const doubts = canRecount ? recount(file, charter, record, opening, item) : {};
+  return { record, counted: canRecount, doubts: Object.fromEntries(Object.entries(doubts).filter(([, number]) => number)) };
 };
 
 const memberOf = ([membership, person, since, devices, nodes, absent]) => [
@@ -92,21 +93,47 @@ const recount = (file, charter, record, opening, item) => {
   checkTerms(body, { charter, members }, asked, committee);
   const shares = new Map((file.shares ?? []).map(([who, number]) => [hex(who), number]));
   const state = { charter, members, shares, tellers: file.tellers.map((key) => ({ key: hex(key) })) };
+  require(!prompt || (file.back ?? []).every(([who]) => !members.has(hex(who))), "certificate-back");
   const persons = personsOf(file.back ?? [], record.epoch);
   const ballot = new Ballot(opening.id, { id: opening.council, persons }, { number: record.epoch, state }, body, committee);
   ballot.item = item;
   if (body.secret !== undefined) ballot.votes = secretVotes(file, ballot, opening);
   while (ballot.instances.length <= record.instance) ballot.instances.push(ballot.begin(ballot.instances.length));
-  const skipped = addCasts(file, ballot, prompt ? [...voters, ...(file.back ?? []).map(([who]) => hex(who))] : []);
-  const [value, listed] = addCloses(file, ballot, record);
+  const { skipped, owner } = addCasts(file, ballot, prompt ? [...voters, ...(file.back ?? []).map(([who]) => hex(who))] : []);
+  const [value, listed, named] = addCloses(file, ballot, record);
   const counting = ballot.outcome(record.instance, value).counted === undefined ? [] : listed;
   require([...counting].sort().join() === [...ballot.casts.keys(), ...(ballot.proxies?.keys() ?? []), ...(ballot.gives?.keys() ?? []), ...skipped].sort().join(), "certificate-missing");
   const opened = file.turns === null ? null : openedBy(file, ballot, record, value);
   require(same(ballot.record(record.instance, value, file.record, opened), file.record), "certificate-recount");
+  const { counted = named } = ballot.outcome(record.instance, value);
+  const authors = new Set([...file.casts, ...(file.assembly?.gives ?? [])].map((data) => readEnvelope(data).author));
+  const { unappointed, unasked } = countUnentitled(ballot, ballot.terms(record.instance, value).roll);
+  const unopened = ballot.hidden ? named.filter((cast) => !counted.includes(cast) && !skipped.has(cast)) : [];
+  const invalid = [...(ballot.votes?.sealed.keys() ?? [])].filter((cast) => !ballot.votes.holds(cast));
+  const ungranted = (file.devices ?? []).filter(([device, , grant]) => grant === null && authors.has(hex(device))).map(([device]) => hex(device));
+  const signers = [...authors].filter((device) => owner.has(device) && !ungranted.includes(device)).map((device) => owner.get(device));
+  return {
+    unowned: skipped.size + unappointed,
+    unasked,
+    unopened: unopened.length + invalid.length,
+    ungranted: ungranted.length,
+    merged: new Set(signers.filter((who, index) => signers.indexOf(who) < index)).size,
+  };
+};
+
+/** Count the proxy casts that no give in the file allows, and the casts by or for people who are not in `asked`. */
+const countUnentitled = (ballot, asked) => {
+  const place = (who) => ballot.here?.place(who) ?? who;
+  const [gives, byProxy] = [ballot.gives, ballot.proxies].map((entries) => [...(entries?.values() ?? [])]);
+  const isAppointed = (cast) => gives.some(({ voter, to }) => place(voter) === place(cast.owner) && to && place(to) === place(cast.voter));
+  const mayHold = (who) => asked.has(who) || (ballot.whole.has(who) && !ballot.roll.has(who));
+  const own = [...ballot.casts.values()].filter(({ voter }) => !asked.has(place(voter)));
+  const forOthers = byProxy.filter(({ voter, owner }) => !asked.has(place(owner)) || !mayHold(place(voter)));
+  return { unappointed: byProxy.filter((cast) => !isAppointed(cast)).length, unasked: own.length + forOthers.length };
 };
 
 const secretVotes = (file, ballot, { council }) => {
-  const operations = file.keys.map(readEnvelope);
+  const operations = (file.keys ?? []).map(readEnvelope);
   require(operations.length === ballot.body.secret.length && operations.every((op, i) => signed(op) && op.kind === "teller.key" && op.id === hex(ballot.body.secret[i])), "certificate-keys");
   require(operations.every(({ author }) => ballot.tellers.includes(author)), "certificate-keys");
   const keys = operations.map(({ author, body }) => [author, readKey(Buffer.concat([body.key, body.proof]), Buffer.concat([unhex(council), unhex(author)]))]);
@@ -114,19 +141,24 @@ const secretVotes = (file, ballot, { council }) => {
 };
 
 /**
- * Add the file's casts and proxy grants to the ballot. Return the ids of those whose authors were not eligible.
+ * Add the file's casts and proxy grants to the ballot. Return `skipped`, the ids of those whose authors are
+ * unknown, and the `owner` of each device.
  * others: later memberships, whose devices the file lists without a grant.
  */
 const addCasts = (file, ballot, others) => {
-  const signers = ballot.rules === undefined ? ballot.roll : ballot.whole; // at an assembly, members without shares can be proxies
-  const owner = new Map([...signers.values()].flatMap((member) => [...member.devices].map((device) => [device, member.membership])));
+  const signers = ballot.committee === null ? ballot.whole : ballot.roll;
+  const onRoll = [...ballot.whole.values()].flatMap((member) => [...member.devices].map((device) => [device, member.membership]));
+  const owner = new Map(onRoll);
+  require(owner.size === onRoll.length && ascending((file.devices ?? []).map(([device]) => device)), "certificate-device");
+  require([file.casts, file.assembly?.gives ?? []].every((list) => ascending(list.map((data) => unhex(readEnvelope(data).id)))), "certificate-order");
   for (const [device, membership, grant] of file.devices ?? []) {
+    require(!owner.has(hex(device)), "certificate-device");
     const member = signers.get(hex(membership));
     if (member === undefined) require(grant === null && others.includes(hex(membership)), "certificate-device");
     else if (grant !== null) {
       const { kind, body } = readEnvelope(grant);
       const fits = kind === "device.enrol" && same(body.membership, membership) && same(body.device, device);
-      require(fits && enrolmentProven(membership, { person: unhex(member.person), device, grant: body.grant }), "certificate-device");
+      require(fits && enrolled(membership, { ...body, person: unhex(member.person) }), "certificate-device");
     }
     owner.set(hex(device), hex(membership));
   }
@@ -145,7 +177,8 @@ const addCasts = (file, ballot, others) => {
     const isForOther = kind === "proxy.cast" && ballot.rules !== undefined;
     require(signed(cast) && (kind === "ballot.cast" || isForOther) && fits(cast) && hex(body.ballot) === ballot.id, "certificate-cast");
     const voter = owner.get(author);
-    require(voter !== undefined || ballot.here !== null, "certificate-device");
+    require(ballot.roll.has(voter) || ballot.here !== null, "certificate-device");
+    require([body.commitment, body.boxes].every((field) => ballot.hidden === ((field ?? null) !== null)), "cast-open");
     if (voter === undefined) {
       skipped.add(id);
       continue;
@@ -160,12 +193,13 @@ const addCasts = (file, ballot, others) => {
     if (isForOther) ballot.proxies.set(id, { ...entry, owner: hex(body.for) });
     else ballot.casts.set(id, entry);
   }
-  return skipped;
+  return { skipped, owner };
 };
 
 const addCloses = (file, ballot, record) => {
   const closes = file.closes.map(readEnvelope);
   const listed = new Map(); // cast -> how many tellers list it
+  const named = new Map(); // the same, whether or not they open it
   for (const close of closes) {
     const { id, author, kind, body, places } = close;
     require(signed(close) && kind === "teller.close" && ballot.tellers.includes(author), "certificate-close");
@@ -175,6 +209,7 @@ const addCloses = (file, ballot, record) => {
     const openings = (body.openings ?? null) === null ? [] : readOpenings(places[body.openings].bytes);
     const shown = ballot.hidden ? openings.map(([cast]) => hex(cast)).filter((cast) => casts.includes(cast)) : casts;
     for (const cast of shown) listed.set(cast, (listed.get(cast) ?? 0) + 1);
+    for (const cast of votes) named.set(cast, (named.get(cast) ?? 0) + 1);
     const known = casts.filter((cast) => ballot.isVote(cast) || ballot.gives?.has(cast));
     // For a committee's ballot, the file itself lists the final voters.
     ballot.addClose({ id, author, body }, known, ballot.committee === null ? people : [], openings);
@@ -183,7 +218,8 @@ const addCloses = (file, ballot, record) => {
   require(value === hex(record.value), "certificate-close");
   ballot.instances[record.instance].values.set(value, closes.map(({ id }) => id));
   const minTellers = ballot.votes === null ? ballot.profile.f + 1 : 1;
-  return [value, [...listed].filter(([, tellers]) => tellers >= minTellers).map(([cast]) => cast)];
+  const supported = (counts) => [...counts].filter(([, tellers]) => tellers >= minTellers).map(([cast]) => cast);
+  return [value, supported(listed), supported(named)];
 };
 
 const openedBy = (file, ballot, record, value) => {
@@ -202,10 +238,11 @@ const openedBy = (file, ballot, record, value) => {
 
 /** Check the test vectors for certificates. */
 export const checkCertificates = ({ certificates, also = [], refused }) => {
-  for (const { ballot, file, outcome, voted, elected, counted } of [...certificates, ...also]) {
+  for (const { ballot, file, outcome, voted, elected, counted, doubts } of [...certificates, ...also]) {
     const result = examine(unhex(file));
     const { record } = result;
     equal([hex(record.ballot), record.outcome, record.voted, record.result?.elected ?? null, result.counted], [ballot, outcome, voted, elected, counted]);
+    if (doubts !== undefined) equal(result.doubts, doubts);
   }
   for (const { why, file } of refused) throws(() => examine(unhex(file)), (error) => error instanceof Refused, why);
   return { certificates: certificates.length, refused: refused.length };

@@ -16,7 +16,8 @@ from protocol.codec import decode, encode
 from protocol.council.assembly.assembly_file import AssemblyFile, build_assembly_file, verify_assembly
 from protocol.council.charter import KNOWN_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate
+from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate, verify_certificate
+from protocol.council.voting.certificate_voters import RecountDoubts
 from protocol.counting.rules import COUNTING_RULES
 from tests.attacks.councils import found_with_members
 from tests.support.assemblies.assembly_certificates import forge_certificate, make_lookup
@@ -39,6 +40,14 @@ WARNINGS = (
 )
 """The words that the page and the terminal share in each warning about the file of an assembly."""
 TWICE, UNCLEAR, EARLIER, UNAPPLIED = WARNINGS
+DOUBTS = {
+    "unowned": "does not say whose they are",
+    "unasked": "are said to have left",
+    "unopened": "no valid answer was shown",
+    "ungranted": "keys belong to their voters",
+    "merged": "several devices",
+}
+"""The words of the page's warning for each doubt of a recount."""
 
 
 def read_vectors(part: str) -> list[tuple[dict[str, Any], bytes]]:
@@ -114,8 +123,10 @@ def test_results_of_every_counting_rule_are_described(tmp_path: Path) -> None:
 def test_vectors_are_accepted_and_refused_as_by_nodes(tmp_path: Path) -> None:
     valid, refused = read_vectors("valid"), read_vectors("refused")
     reports = check_files(tmp_path, [file for _, file in (*valid, *refused)])
-    for (vector, _), report in zip(valid, reports, strict=False):
-        assert report.startswith(VALID)
+    for (vector, file), report in zip(valid, reports, strict=False):
+        assert report.startswith("The signatures are valid")
+        if "file" in vector:
+            assert report.startswith(VALID) is (verify_certificate(read_certificate(file)).doubts == RecountDoubts())
         assert not re.search(r"undefined|NaN|null|\{", report)
         assert ("none that the counting computers listed is missing" in report) is bool(
             vector.get("counted") and vector["voted"]
@@ -131,6 +142,20 @@ def test_vectors_are_accepted_and_refused_as_by_nodes(tmp_path: Path) -> None:
         "The commune chose a delegate, who was counted",
     ):
         assert any(expected in report for report in reports)
+
+
+def test_forged_certificates_are_refused_or_get_their_warnings(tmp_path: Path) -> None:
+    vector = json.loads((VECTORS / "certificates-door-forged.json").read_text())
+    valid, refused = vector["certificates"], vector["refused"]
+    reports = check_files(tmp_path, [bytes.fromhex(case["file"]) for case in (*valid, *refused)])
+    assert set(reports[len(valid) :]) == {"damaged"}
+    for case, report in zip(valid, reports, strict=False):
+        if "the proof of a secret vote is not valid" in case["from"]:
+            assert report == "unsure", "the page does not check such proofs"
+            continue
+        warned = {name: re.search(rf"^Warning: .*{words}.* (\d+)\.$", report, re.M) for name, words in DOUBTS.items()}
+        assert {name: int(found[1]) for name, found in warned.items() if found} == case["doubts"], case["from"]
+        assert report.startswith(VALID) is (not case["doubts"])
 
 
 def test_changed_files_are_refused(tmp_path: Path) -> None:

@@ -11,7 +11,7 @@ const UNENDED = "unended";  // a doubt that is no warning, since an assembly may
 const LAPSES = { [TOO_FEW]: "thinner", [ITEM_DECIDED]: "superseded", [TOO_FEW_ASKED]: "unasked", [TOO_FEW_AGREED]: "unagreed", [NO_WINNER_BACKED]: "unbacked" };
 const WEIGHTY_EFFECTS = ["admit", "charter", "rekey", "remove", "shares", "tellers"];  // a majority of the voters may not be enough
 const TRUSTED_PROFILES = ["1", "3-absence"];  // those that tolerate no dishonest teller
-const UNPROVEN = { unowned: "unowned", unasked: "ineligible", unopened: "unopened", ungranted: "ungranted" };  // a doubt of a recount -> its sentence
+const UNPROVEN = { unowned: "unowned", unasked: "ineligible", unopened: "unopened", ungranted: "ungranted", merged: "merged" };  // a doubt of a recount -> its sentence
 const PLEDGE_OPTIONS = /(^|: )(Easy|More, if that is not enough|Still more, at most)( \(1 = \d+\))?$/;
 
 // Return the doubts of a recount that are not 0, each as the name of its sentence and its number.

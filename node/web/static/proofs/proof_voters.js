@@ -74,7 +74,7 @@ export async function readVoters(proof, operations, changed) {
   return { asked, shares, owners, later, personOf: (member) => first.get(member) ?? member };
 }
 
-// Return how much the recount takes on the tellers' word, as the numbers unowned, unasked and ungranted of chapter 12.
+// Return how much the recount takes on the tellers' word, as the numbers unowned, unasked, ungranted and merged of chapter 12.
 // voters: from `readVoters`.
 export function countDoubts({ file }, operations, { asked, shares, owners, personOf }) {
   const isAsked = new Set(asked);
@@ -88,9 +88,12 @@ export function countDoubts({ file }, operations, { asked, shares, owners, perso
     ...listOf("ballot.cast").filter(({ signer }) => !isAsked.has(signer)),
     ...byProxy.filter(({ signer, owner }) => !isAsked.has(owner) || !mayHold(signer)),
   ];
+  const ungranted = new Set(file.devices.filter(([, , enrolment]) => enrolment === null).map(([device]) => hex(device)));
+  const signers = [...new Set(owned.map(({ author }) => hex(author)))].filter((device) => !ungranted.has(device)).map((device) => personOf(owners.get(device))).sort();
   return {
     unowned: operations.length - owned.length + unappointed.length,
     unasked: unasked.length,
-    ungranted: file.devices.filter(([, , enrolment]) => enrolment === null).length,
+    ungranted: ungranted.size,
+    merged: new Set(signers.filter((person, index) => person === signers[index - 1])).size,
   };
 }
