@@ -1,8 +1,13 @@
 """Tests of checking a phone's saved copy on the page `/check`: at home, on another computer, and from disk."""
 
+import json
+from itertools import cycle
+from pathlib import Path
+
 import pytest
 from playwright.sync_api import Page, expect
 
+import tests.vectors
 from tests.pages.halls import BEN, Phones, find_barriers, run_hall
 from tests.support.assemblies.checked_files import SavingCouncil, export_log
 from tests.support.councils.small_councils import Person, World, small_charter
@@ -38,6 +43,26 @@ def compare_at_home(member: Page, url: str, files: dict[str, dict[str, bytes]]) 
             assert claims.keys() <= {"council", "name", "epochs", "results", "motions", "heads"}
             assert "treasurer" not in str(claims)
     assert find_barriers(member) == []
+
+
+def check_forged_traces(page: Page) -> None:
+    """Check the traces that someone has forged, each after a valid one, so that no refusal is left from the last."""
+    vector = json.loads((Path(tests.vectors.__file__).parent / "traces-door-forged.json").read_text())
+    warnings = {"replaced": "replaced its counting computers", "unbound": "may have cast it for someone else"}
+    refusal = page.get_by_text("This file proves nothing: it is damaged, or someone changed it.")
+
+    def choose(case):
+        data = bytes.fromhex(case["data"])
+        page.locator("#file").set_input_files({"name": "vote.trace", "mimeType": "text/plain", "buffer": data})
+
+    for forged, valid in zip(vector["refused"], cycle(vector["traces"])):
+        choose(valid)
+        expected = [warnings[name] for leg in valid["warnings"] for name in leg]
+        expect(page.locator("#found")).to_contain_text(expected[0] if expected else "The signatures are valid.")
+        expect(refusal).to_be_hidden()
+        choose(forged)
+        expect(refusal).to_be_visible()
+        expect(page.locator("#found")).to_be_hidden()
 
 
 def test_vote_forged_by_a_false_script_is_found_elsewhere_without_a_request(browser, hall, phones, tmp_path):
@@ -87,3 +112,4 @@ def test_vote_forged_by_a_false_script_is_found_elsewhere_without_a_request(brow
     )
     expect(page.get_by_text("a part of it is missing")).to_be_visible()
     expect(page.locator("#found")).to_be_hidden()
+    check_forged_traces(page)
