@@ -1,5 +1,7 @@
 """Tests of checks in traces and carried epochs, each with data that no other check refuses."""
 
+from collections.abc import Mapping
+
 import msgspec
 import pytest
 
@@ -11,13 +13,15 @@ from protocol.errors import Malformed, Refusal
 from protocol.ids import digest
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from protocol.light_client.epoch_link import EpochLink, follow_epoch, read_resumed_epochs
+from protocol.light_client.founding import read_founding_link
+from protocol.light_client.instruction import MAX_CHOICES, MAX_INSTRUCTIONS, apply_instruction, check_instruction
 from protocol.light_client.mandate import delegate_message
 from protocol.light_client.trace import TRACE_FORMAT, Trace, verify_trace
 from protocol.light_client.trace_leg import TracedCouncil, TraceLeg, read_traced_council
 from protocol.log.operation import MAX_PARTS
 from protocol.tellers.signatures import unpack_signatures
 from tests.attacks.councils import forge_epoch, new_tellers
-from tests.support.councils.small_councils import Person, Teller, broken_rule, seed
+from tests.support.councils.small_councils import Person, Teller, World, broken_rule, seed
 from tests.support.federations.federation_ballots import SIMPLE, FederationBallot
 from tests.support.federations.federations import (
     build_mandate,
@@ -88,7 +92,9 @@ def test_members_replace_tellers_by_two_thirds_and_change_nothing_else() -> None
     assert broken_rule(follow(epoch.data, 3)) == "seat-signatures"
     assert broken_rule(follow(epoch.data, 3, Person("Stranger"))) == "seat-signatures"
     fields = decode(epoch.data, MAX_PARTS)
-    fields["effects"][0]["tellers"] *= 2
+    change = fields["effects"][0]
+    change["tellers"] *= 2
+    fields["tellers"] = digest(encode([change["profile"], [[one["key"], one["node"]] for one in change["tellers"]]]))
     assert broken_rule(follow(encode(fields), 5)) == "seat-tellers"
     fields = decode(epoch.data, MAX_PARTS)
     fields["effects"].append({"kind": "join", "parent": seed("elsewhere")})
@@ -182,3 +188,30 @@ def test_an_effect_of_another_kind_gives_no_instruction_and_moves_no_matter() ->
 def test_a_signature_that_is_no_list_is_refused() -> None:
     with pytest.raises(Malformed, match="a key and a signature"):
         unpack_signatures(encode({"round": 0, "signatures": [7]}))
+
+
+def test_a_founding_builds_on_nothing() -> None:
+    world = World()
+    founding = world.said[0]
+    assert isinstance(read_founding_link(founding), EpochLink)
+    later = world.draft(world.founder.device_seed(), "council.found", founding.operation.body)
+    assert broken_rule(read_founding_link(later)) == "seat-founding"
+
+
+def test_the_oldest_instruction_is_dropped_only_beyond_the_limit() -> None:
+    instructions: Mapping = {}
+    for number in range(MAX_INSTRUCTIONS + 1):
+        effect = {
+            "kind": "instruct",
+            "parent": seed("valley"),
+            "ballot": seed("ballot", number),
+            "split": [[1, 1, "no"]],
+        }
+        instructions = apply_instruction(instructions, number, effect)
+    assert sorted(one.number for one in instructions.values()) == list(range(1, MAX_INSTRUCTIONS + 1))
+
+
+def test_the_choices_of_an_instruction_can_fill_their_limit() -> None:
+    frame = len(encode([[], [bytes(MAX_CHOICES)]])) - MAX_CHOICES
+    assert check_instruction([], [bytes(MAX_CHOICES - frame)]) is None
+    assert broken_rule(check_instruction([], [bytes(MAX_CHOICES - frame + 1)])) == "instruction"

@@ -332,7 +332,7 @@ def test_non_canonical_or_truncated_envelope_is_refused(data: bytes) -> None:
         decode_envelope(data)
 
 
-@for_each_row("changes", [{"f4": {}}, {"f4": b""}, {"f8": [7]}, {"f8": [[-1, DEP, 1]]}])
+@for_each_row("changes", [{"f4": 7}, {"f8": [7]}, {"f8": [[-1, DEP, 1]]}])
 def test_deps_and_contents_of_another_type_are_refused(changes: dict[str, Any]) -> None:
     assert decode_header(encode(header_fields()), bytes(64)).deps == (DEP,)
     with pytest.raises(Malformed):

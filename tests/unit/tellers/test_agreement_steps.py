@@ -92,6 +92,12 @@ def test_tellers_do_not_wait_for_a_proposal_that_cannot_be_made_yet() -> None:
     assert progress.poll(60_000 + WAIT.propose) is not None
 
 
+def test_only_the_wait_for_a_proposal_depends_on_when_one_can_be_made() -> None:
+    progress = make_progress(A, apply_messages(*END), ripe=60_000)
+    assert progress.poll(0) is None
+    assert progress.wake == WAIT.precommit
+
+
 def test_timeouts_double_up_to_a_cap() -> None:
     assert [WAIT.of(PROPOSE, round) for round in range(4)] == [3_000, 6_000, 8_000, 8_000]
     assert WAIT.of(PREVOTE, 10**9) == WAIT.of(PRECOMMIT, 4) == 8_000
