@@ -1,5 +1,6 @@
 """A check reports only what it has verified, and warns of every listed vote that it could not account for."""
 
+import io
 import json
 from base64 import b64encode
 from functools import cache
@@ -8,6 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from node.cli.actions.own_copy import list_claims
+from node.cli.actions.proofs.files import check_file
 from node.cli.actions.proofs.votes import check_votes
 from node.formats.documents.certificate_file import to_json
 from protocol.codec import decode, encode
@@ -59,6 +61,12 @@ def test_a_lying_teller_is_refused_or_warned_of():
         assert warned == case["doubts"].keys(), case["from"]
         if warned & {"unowned", "unopened"}:
             assert not any("exactly the votes" in sentence for sentence in findings.proved)
+
+
+def test_a_certificate_in_which_a_member_returned_is_recognized():
+    certificate = find_certificate("certificates-door", "a member who returned")
+    assert certificate.back
+    assert check_file(io.BytesIO(certificate.encode()), frozenset(), None, details=False).refusal is None
 
 
 def test_nothing_is_reported_of_a_refused_certificate():
