@@ -13,6 +13,17 @@ export const MAX_BYTES = 64 * 1024 * 1024;
 const CBOR_MAP = 5;  // the major type with which all proofs begin
 const decodeText = (bytes) => new TextDecoder().decode(bytes);
 const compact = (text) => text?.replace(/[\s\p{Cc}]/gu, "") ?? null;
+const READABLE_FIELDS = [
+  "council", "ballot", "title", "text", "question", "terms", "deadline", "weights", "hidden", "drawn", "committee", "remit", "epoch", "people", "voted",
+  "outcome", "words", "figures", "equal", "classes", "explanation", "ties", "elected", "round", "tellers", "needed", "record", "casts",
+];
+
+// Return a value as JSON, in a form that does not depend on the order of its keys.
+const formatJson = (value) => JSON.stringify(value, (_, part) => {
+  if (typeof part === "bigint") return Number(part);
+  if (part === null || typeof part !== "object" || Array.isArray(part)) return part;
+  return Object.fromEntries(Object.keys(part).sort().map((key) => [key, part[key]]));
+});
 
 // Return the voter, revision, choice and owner of each vote in a valid certificate, as its readable part has to list them.
 function listCasts({ casts, roll }) {
@@ -21,7 +32,7 @@ function listCasts({ casts, roll }) {
   const members = new Map(roll.map(([member, person]) => [hex(member), personText(person)]));
   return casts.map((envelope) => {
     const [, , author, , , , , body] = decode(decode(envelope)[0]);
-    return [people.get(hex(author)), body.revision, body.choice, members.get(hex(body.for ?? []))];
+    return { voter: people.get(hex(author)) ?? null, revision: body.revision, choice: body.choice ?? null, owner: members.get(hex(body.for ?? [])) };
   });
 }
 
@@ -36,13 +47,15 @@ function listClaims(reads, vote) {
   const claims = [
     [[reads.council, reads.ballot, reads.record], [operationText(record.council), operationText(record.ballot), hex(vote.digest)]],
     [[reads.title, reads.text].map(compact), [vote.title, readText(opening, text)].map(compact)],
-    [[reads.question.rule, reads.question.options, reads.deadline], [question.rule, options, Number(deadline)]],
+    [Object.keys(reads).sort(), [...READABLE_FIELDS, ...(opening.body.secret ? ["secret", "votes"] : [])].sort()],
+    [reads.question, { options, seats: 1, settings: {}, ...question }],
+    [[reads.deadline, reads.drawn], [deadline, question.rule === "sortition/1"]],
     [[reads.outcome, reads.people, reads.voted, reads.elected], [record.outcome, record.people, record.voted, elected]],
     [reads.tellers.map(({ key, signed }) => [key, signed]), vote.tellers.map((key) => [personText(key), signers.includes(hex(key))])],
     [[reads.epoch, reads.round, reads.needed, reads.hidden], [record.epoch, file.round, vote.profile.quorum, Boolean(opening.body.hidden)]],
     [[reads.committee, reads.remit], record.committee ?? [null, null]],
     [[Boolean(reads.secret), reads.votes?.length ?? 0], [Boolean(opening.body.secret), file.votes?.length ?? 0]],
-    [reads.casts?.map(({ voter, revision, choice, owner }) => [voter, revision, choice, owner]) ?? null, listCasts(file)],
+    [reads.casts?.map(({ voter, revision, choice, owner }) => ({ voter, revision, choice, owner })) ?? null, listCasts(file)],
   ];
   // The sentence about an endorsement only describes the votes by weight. So do files of earlier versions.
   if (!winsOnlyByChosenWeights(vote)) claims.push([reads.words.startsWith("Adopted"), Boolean(answers && (opening.body.endorses ? record.result.elected.length : isAdopted(vote)))]);
@@ -60,7 +73,7 @@ async function checkReadable(text) {
   const { format, reads, cbor } = JSON.parse(text);
   insist(format === "folkmoot certificate, readable");
   const vote = await checkCertificate(Uint8Array.from(atob(cbor), (letter) => letter.charCodeAt(0)));
-  insist(listClaims(reads, vote).every(([claimed, proven]) => JSON.stringify(claimed) === JSON.stringify(proven)), "edited");
+  insist(listClaims(reads, vote).every(([claimed, proven]) => formatJson(claimed) === formatJson(proven)), "edited");
   return { votes: [vote], isReadable: true };
 }
 
@@ -74,6 +87,12 @@ async function checkAnyKind(data) {
   if (file.sort === "folkmoot assembly") return { ...(await checkAssembly(file)), isAssembly: true };
   insist(file.sort === "folkmoot certificate", "other");
   return { votes: [await checkCertificate(data)] };
+}
+
+// Return a vote as one without evidence if it is secret and its file lacks the tellers' keys, as earlier versions wrote
+// it if nothing was opened. Without them, no check can tell which votes are valid.
+function discountKeylessVotes(vote) {
+  return vote.opening.body.secret && !vote.file.keys ? { ...vote, hasVotes: false, isWithdrawn: false } : vote;
 }
 
 // Throw `Invalid` if this browser cannot verify signatures.
@@ -91,6 +110,7 @@ export async function checkFile(data, seals = "") {
     // A missing field, or one of the wrong type, throws a built-in error such as TypeError.
     throw cause instanceof Invalid ? cause : new Invalid("damaged", { cause });
   });
+  if (proof.votes) proof.votes = proof.votes.map(discountKeylessVotes);
   const votes = proof.votes ?? [proof.steps[0].vote];
   return { ...proof, isSealed: await checkSeals(votes.map(({ record }) => record), seals) };
 }
