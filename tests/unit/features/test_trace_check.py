@@ -55,6 +55,20 @@ def test_page_accepts_the_valid_traces_with_their_warnings(tmp_path):
     assert "could do so alone" not in reports["a delegate's vote, with the epoch that admitted the seat"]
 
 
+def test_page_refuses_a_key_that_anyone_can_sign_for(tmp_path):
+    """Some browsers accept this signature of any message by the neutral point."""
+    neutral = b"\x01" + bytes(31)
+
+    def edit(name, value):
+        if name == "founding":
+            value[7].update(person=neutral, grant=neutral + bytes(32))
+        return value
+
+    data = build_home_made_trace(edit)
+    assert not is_valid(data)
+    assert check_files(tmp_path, [data]) == ["damaged"]
+
+
 def list_variants(value):
     """Yield copies of a value in which one item is missing, added, repeated or replaced."""
     if isinstance(value, dict):

@@ -4,7 +4,7 @@ import { encode, join } from "../base/codec.js";
 import { hex } from "../base/ids.js";
 import { verify } from "../base/key.js";
 import { hash } from "../base/operation.js";
-import { between, isAnything, isBoolean, isBytes, isCount, isKey, isSignature, isText, listOf, mapOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
+import { between, isAnything, isBoolean, isBytes, isCount, isKey, isSignature, isSigner, isStrongSignature, isText, listOf, mapOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
 import { checkQuorum, digestOf, getProfile, insist, isAmong, isSame, readText } from "./proof_signatures.js";
 import { decodePart, decodeSignatures, keysOf, readEpochs, readTracedOperation } from "./proof_trace_keys.js";
 
@@ -45,6 +45,7 @@ async function readCounted(envelope, step) {
 // Return whether the owner of the device `author` has agreed to represent `council` by this mandate.
 async function hasDelegate({ parent, delegates }, council, author) {
   for (const { person, device, grant, possession } of delegates.filter((one) => isSame(one.device, author))) {
+    if (![person, device].every(isSigner) || ![grant, possession].every(isStrongSignature)) continue;
     const message = encode([join(council, parent), person, device]);
     if ((await verify(person, "enrolment", message, grant)) && (await verify(device, "possession", message, possession))) return true;
   }

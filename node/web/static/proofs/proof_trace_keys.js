@@ -4,7 +4,7 @@ import { compare, decode, encode } from "../base/codec.js";
 import { hex } from "../base/ids.js";
 import { verify } from "../base/key.js";
 import { hash } from "../base/operation.js";
-import { between, bytesUpTo, isBoolean, isBytes, isCount, isInteger, isKey, isMap, isSignature, isText, listOf, mapOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
+import { between, bytesUpTo, isBoolean, isBytes, isCount, isInteger, isKey, isMap, isSigner, isStrongSignature, isText, listOf, mapOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
 import { checkQuorum, digestOf, getProfile, insist, isAscending, isSame, listSigners, readOperation } from "./proof_signatures.js";
 
 const KIB = 1024;
@@ -12,11 +12,11 @@ const MAX_PARTS = 128 * KIB;
 const MAX_INLINE = 64 * KIB;
 const MAX_PEOPLE = 1e10;
 
-const isHeader = rowOf(between(1, 1), isBytes, isKey, isCount, listOf(isKey, 64), between(0, 2n ** 63n - 1n), isText, isMap, listOf(rowOf(between(0, 1), isKey, between(0, 16 * KIB * KIB)), 64));
-const isEnvelope = rowOf(bytesUpTo(16 * KIB), isSignature, listOf(nullOr(rowOf(isBytes, isBytes))));
-const isSignatures = mapOf({ round: between(0, 2 ** 32 - 1), signatures: listOf(rowOf(isKey, isSignature)) });
-const isTellers = listOf(mapWith({ key: isKey, node: isKey, possession: isSignature }));
-const isFounding = mapWith({ nonce: isKey, charter: isMap, person: isKey, grant: isSignature, node: optional(nullOr(isKey)), addresses: optional(nullOr(listOf(isText))) });
+const isHeader = rowOf(between(1, 1), isBytes, isSigner, isCount, listOf(isKey, 64), between(0, 2n ** 63n - 1n), isText, isMap, listOf(rowOf(between(0, 1), isKey, between(0, 16 * KIB * KIB)), 64));
+const isEnvelope = rowOf(bytesUpTo(16 * KIB), isStrongSignature, listOf(nullOr(rowOf(isBytes, isBytes))));
+const isSignatures = mapOf({ round: between(0, 2 ** 32 - 1), signatures: listOf(rowOf(isSigner, isStrongSignature)) });
+const isTellers = listOf(mapWith({ key: isSigner, node: isKey, possession: isStrongSignature }));
+const isFounding = mapWith({ nonce: isKey, charter: isMap, person: isSigner, grant: isStrongSignature, node: optional(nullOr(isKey)), addresses: optional(nullOr(listOf(isText))) });
 const isRecord = mapOf({ version: between(1, 1), council: isKey, number: between(1, Number.MAX_SAFE_INTEGER), previous: isKey, basis: listOf(isKey), effects: listOf(isMap), roll: isKey, charter: isKey, tellers: isKey });
 const isSeat = rowOf(isInteger, isKey, nullOr(between(0, MAX_PEOPLE)), isBoolean, nullOr(isInteger));
 const isRoll = listOf(rowOf(isKey, isKey, isCount, listOf(isKey), listOf(rowOf(isKey, listOf(isText))), isBoolean, optional(nullOr(isSeat))));
