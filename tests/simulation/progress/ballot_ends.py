@@ -122,9 +122,15 @@ class _BallotFacts:
         return len(self._list_counting_tellers() - declining) < quorum
 
     def lacks_key_holders(self) -> bool:
-        """Return whether it is secret, and no quorum of reliable tellers has the keys that it names."""
+        """Return whether it is secret, and no quorum of reliable tellers has the keys that it names.
+
+        A teller whose term ended before it had accepted the ballot is of no help.
+        """
         _, quorum = get_team(self._epoch)
-        return self.sort == "secret" and len(self._list_counting_tellers() & self._list_reliable_tellers()) < quorum
+        present, _ = get_team(self._links[-1])
+        accepting = {accept.author for accept in list_answers(self._story.said, "teller.accept", self._id)}
+        holders = self._list_counting_tellers() & self._list_reliable_tellers() & (present | accepting)
+        return self.sort == "secret" and len(holders) < quorum
 
     def is_closed_but_sealed(self) -> bool:
         """Return whether a quorum has closed it, although no quorum of reliable tellers can decrypt it."""

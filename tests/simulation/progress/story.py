@@ -161,6 +161,7 @@ class Story(Simulation):
         self.restored.add(node.name)
         self.crash(node)
         self._restore(node)
+        node.choices.clear()
 
     def linked(self, a: str, b: str) -> bool:
         return self.is_calm or super().linked(a, b)

@@ -68,6 +68,7 @@ class StoryNode(Node):
                 self.choices[number] = replacement.digest
                 self.story.restart(self)
                 is_new = super().hear(replacement.envelope)
+                self.flushed = len(self.log)  # A crash must not leave the choice without its epoch.
         return is_new
 
     def _note_rival(self, rival: RivalEpoch) -> None:
