@@ -168,3 +168,4 @@ def test_a_secret_ballot_names_all_voters_and_how_many_were_not_in_favour():
     consent = read_consent(ballot, ballot.final, council.council.branch.links[-1])
     assert consent.signers == {membership(council.world, who): who.device() for who in voters}
     assert consent.unknown_others == 2
+    assert consent.way == "ballot"
