@@ -78,20 +78,8 @@ class _BallotFacts:
             return False
         if any(number > self._epoch.number for number in story.replacements):
             return False
-        reliable = self._list_reliable_tellers()
-        accepts = [
-            accept
-            for accept in list_answers(story.said, "teller.accept", self._id)
-            if accept.author in reliable
-            and accept.id in story.hall.receipts
-            and accept.id not in story.false_acceptances
-        ]
-        successors = [link for link in self._links[self._epoch.number :] if link.tellers != self._epoch.tellers]
-        if successors:
-            past = list_past(story.said, successors[0].operation)
-            accepts = [accept for accept in accepts if accept.id in past]
         _, quorum = get_team(self._epoch)
-        return len({accept.author for accept in accepts}) >= quorum
+        return len(self._list_promising_tellers() & self._list_reliable_tellers()) >= quorum
 
     def has_withdrawal(self) -> bool:
         """Return whether a member has asked to withdraw it."""
@@ -128,8 +116,8 @@ class _BallotFacts:
         """
         _, quorum = get_team(self._epoch)
         present, _ = get_team(self._links[-1])
-        accepting = {accept.author for accept in list_answers(self._story.said, "teller.accept", self._id)}
-        holders = self._list_counting_tellers() & self._list_reliable_tellers() & (present | accepting)
+        serving = present | self._list_promising_tellers()
+        holders = self._list_counting_tellers() & self._list_reliable_tellers() & serving
         return self.sort == "secret" and len(holders) < quorum
 
     def is_closed_but_sealed(self) -> bool:
@@ -137,6 +125,16 @@ class _BallotFacts:
         closing = {close.author for close in list_answers(self._story.said, "teller.close", self._id)}
         _, quorum = get_team(self._epoch)
         return len(closing) >= quorum and self.lacks_key_holders()
+
+    def _list_promising_tellers(self) -> set[bytes]:
+        """Return the tellers that accepted it before the next change of tellers, in operations that are not lost."""
+        story = self._story
+        accepts = list_answers(story.said, "teller.accept", self._id)
+        valid = story.hall.receipts.keys() - story.false_acceptances
+        successors = [link for link in self._links[self._epoch.number :] if link.tellers != self._epoch.tellers]
+        if successors:
+            valid &= list_past(story.said, successors[0].operation)
+        return {accept.author for accept in accepts if accept.id in valid}
 
     def _list_counting_tellers(self) -> frozenset[bytes]:
         if self.sort != "secret":
