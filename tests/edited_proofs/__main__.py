@@ -1,11 +1,12 @@
 """Search for edited proofs that break a law: `python -m tests.edited_proofs --seeds 10`.
 
-The search prints the first finding of each kind and goes on. The exit code is then 1.
+The search prints the first finding of each kind and goes on. The exit code is then 1. Ctrl-C prints the tally so far.
 """
 
 import argparse
 import re
 import sys
+from contextlib import suppress
 from pathlib import Path
 from random import Random
 
@@ -57,7 +58,7 @@ def main(argv=None):
     options = _parse_arguments(argv)
     files = [one for one in list_honest_files() if re.search(options.only, one.name)]
     kinds = set()
-    with open_page() as page:
+    with open_page() as page, suppress(KeyboardInterrupt):
         judge = Judge(page)
         for seed in range(options.first, options.first + options.seeds):
             for honest in files:
