@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import lru_cache
 from typing import Final, TypeVar
 
+from node.support.signs import list_signs
+
 _T = TypeVar("_T")
 LATEST_WORDS: Final = ("last", "latest", "the last one", "the latest")
 """The words with which people name the newest item of its kind."""
@@ -153,20 +155,22 @@ def find_by_title(
 
 
 def is_whole_title(title: str | None, query: str) -> bool:
-    """Return whether `query` has all the words of `title`, whatever their case and punctuation."""
-    return split_words(normalized_name(title or "")) == split_words(normalized_name(query))
+    """Return whether `query` has all the words of `title`, whatever their case and punctuation, and no other sign."""
+    has_same_words = split_words(normalized_name(title or "")) == split_words(normalized_name(query))
+    return has_same_words and list_signs(query) <= list_signs(title or "")
 
 
 def _is_spelled_alike(name: str, query: str) -> bool:
     """Return whether `name`, or a word in it, begins with `query` when accents and punctuation are disregarded.
 
-    For example, both `mul` and `muel` match `Anna Müller`.
+    For example, both `mul` and `muel` match `Anna Müller`. A sign that was typed counts: `-3 %` does not match `+3 %`.
     """
-    return any(
+    is_alike = any(
         query_form and f" {query_form}" in f" {name_form}"
         for query_form in list_spellings(query)
         for name_form in list_spellings(name)
     )
+    return is_alike and list_signs(query) <= list_signs(name)
 
 
 def _has_id_prefix(id: str, query: str) -> bool:

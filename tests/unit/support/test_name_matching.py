@@ -73,3 +73,10 @@ def test_names_with_different_vowel_signs_do_not_match() -> None:
     nina = NamedItem("1", "नीना")
     assert find_things("नीना", [nina]) == [nina]
     assert find_things("नाना", [nina]) == []
+
+
+def test_a_typed_sign_has_to_be_in_the_name() -> None:
+    titles = ["Rent +3 %", "Party 🎉", "Fee \u22125 €"]
+    assert [find_by_name(titles, typed, lambda title: [title]) for typed in ("Rent -3 %", "party 👎")] == [[], []]
+    for typed, title in zip(("rent 3", "Párty!", "fee -5€"), titles, strict=True):
+        assert find_by_name(titles, typed, lambda title: [title]) == [title]
