@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from node.engine.serialization.checksummed_text import decode_checksummed, encode_checksummed
+from node.engine.serialization.checksummed_text import decode_checksummed, encode_checksummed, has_checksummed
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
@@ -94,7 +94,7 @@ def format_slip(bundle: bytes) -> str:
 
 
 def parse_slip(text: str) -> bytes:
-    """Decode a text that begins with `mootslip1` into a bundle.
+    """Decode the text that begins with `mootslip1` in a message into a bundle.
 
     Raises `Malformed` if it was mistyped.
     """
@@ -102,10 +102,8 @@ def parse_slip(text: str) -> bytes:
 
 
 def _decode_text(prefix: str, text: str, description: str) -> bytes:
-    compact = "".join(filter(str.isalnum, text))
-    if not compact.startswith(prefix):
+    if not has_checksummed(prefix, text):
         raise Malformed("slip", f"This is not {description}, which would start with '{prefix}'.")
-    if len(compact) > 2 * MAX_SLIP_BYTES:
-        raise Malformed("slip", f"This is too long to be {description}.")
     message = "The text has a typing error. Copy all of it again, and put it in quotes if it has several lines."
-    return decode_checksummed(prefix, compact, Malformed("slip-checksum", message))
+    too_long = Malformed("slip", f"This is too long to be {description}.")
+    return decode_checksummed(prefix, text, 2 * MAX_SLIP_BYTES, Malformed("slip-checksum", message), too_long)

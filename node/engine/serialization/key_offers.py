@@ -9,11 +9,10 @@ A *pass* goes in the opposite direction: it lets the computer of a device that o
 tells members of a member council where the nodes of its parent are.
 """
 
-import contextlib
 from dataclasses import dataclass
 from typing import Any, Final
 
-from node.engine.serialization.checksummed_text import decode_checksummed, encode_checksummed
+from node.engine.serialization.checksummed_text import decode_checksummed, encode_checksummed, has_checksummed
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import TellerKeys, enrolment_message, node_message
 from protocol.council.rules import VERSIONS
@@ -24,8 +23,6 @@ from protocol.light_client.mandate import Delegate
 _MAX_OFFER_BYTES: Final = 4096
 _MAX_ADDRESSES: Final = 16
 _MAX_NODES: Final = 8
-_MAX_PIECES: Final = 40
-"""The highest number of pieces into which line breaks may have split a council's address."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -263,11 +260,8 @@ def parse_seat_invitation(letter: str) -> tuple[CouncilAddress, str]:
     These are the parent's address and the text before it. Raises `Malformed` if the letter contains no address.
     """
     intro, prefix, rest = letter.partition(WAY_PREFIX)
-    parts = (prefix + rest).split()
-    for count in range(1, min(len(parts), _MAX_PIECES) + 1):  # A mail program may have wrapped the address.
-        with contextlib.suppress(Malformed):
-            return CouncilAddress.parse("".join(parts[:count])), intro.strip()
-    return CouncilAddress.parse("".join(parts[:1]) if prefix else letter), intro.strip()
+    first_address = prefix + rest.partition(WAY_PREFIX)[0]
+    return CouncilAddress.parse(first_address or letter), intro.strip()
 
 
 DELEGATE_PREFIX: Final = "mootdelegate1"
@@ -314,15 +308,14 @@ def _remove_separators(text: str) -> str:
 
 
 def _decode_text(prefix: str, what: str, text: str) -> list[Any]:
-    compact = _remove_separators(text)
-    if not compact.startswith(prefix):
+    if not has_checksummed(prefix, text):
         raise Malformed(
             "offer", f"This is not {what}, which would start with '{prefix}'. To make one: {_COMMANDS[prefix]}"
         )
-    if len(compact) > 2 * _MAX_OFFER_BYTES:
-        raise Malformed("offer", f"This is too long to be {what}. Enter it without any other text.")
     message = f"There is a typing error in {what}. Copy all of it again, and put it in quotes if it has several lines."
-    value = decode(decode_checksummed(prefix, compact, Malformed("offer-checksum", message)), _MAX_OFFER_BYTES)
+    too_long = Malformed("offer", f"This is too long to be {what}. Enter it without any other text.")
+    data = decode_checksummed(prefix, text, 2 * _MAX_OFFER_BYTES, Malformed("offer-checksum", message), too_long)
+    value = decode(data, _MAX_OFFER_BYTES)
     if type(value) is not list:
         raise _build_content_error(what)
     return value

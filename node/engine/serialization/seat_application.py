@@ -10,7 +10,8 @@ from typing import Any, Final
 
 import msgspec
 
-from node.engine.serialization.checksummed_text import decode_checksummed, encode_checksummed
+from node.engine.serialization.checksummed_text import decode_checksummed, encode_checksummed, has_checksummed
+from node.support.travelled_text import MAX_MESSAGE_BYTES, decode_message
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import TellerKeys
 from protocol.council.operations.seats import ApplicationParts
@@ -85,7 +86,7 @@ def read_application(data: bytes) -> ApplicationParts:
 
     Raises `Malformed` if it is not an application. The nodes of the parent council check whether it is valid.
 
-    data: the application as a file, or a file with its text form.
+    data: the application as a file, or a message with its text form.
     """
     value = _read_fields(data)
     if value.get("sort") != _FORMAT:
@@ -106,10 +107,15 @@ def read_application(data: bytes) -> ApplicationParts:
 
 
 def _read_fields(data: bytes) -> dict[str, Any]:
-    if data.lstrip().startswith(APPLICATION_PREFIX.encode()):
-        data = _parse_text("".join(data.decode("ascii", "replace").split()))
     try:
         value = decode(data, MAX_APPLICATION_BYTES)
+    except Malformed:
+        value = None
+    if type(value) is dict:
+        return value
+    encoded = _parse_message(decode_message(data[:MAX_MESSAGE_BYTES]))
+    try:
+        value = decode(encoded, MAX_APPLICATION_BYTES)
     except Malformed as error:
         raise _build_content_error() from error
     if type(value) is not dict:
@@ -117,11 +123,11 @@ def _read_fields(data: bytes) -> dict[str, Any]:
     return value
 
 
-def _parse_text(text: str) -> bytes:
-    if len(text) > 2 * MAX_TEXT:
+def _parse_message(message: str) -> bytes:
+    if not has_checksummed(APPLICATION_PREFIX, message):
         raise _build_content_error()
-    message = "The application is incomplete, or has a typing error. Copy it again."
-    return decode_checksummed(APPLICATION_PREFIX, text, Malformed("application", message))
+    mistyped = Malformed("application", "The application is incomplete, or has a typing error. Copy it again.")
+    return decode_checksummed(APPLICATION_PREFIX, message, 2 * MAX_TEXT, mistyped, _build_content_error())
 
 
 def _build_content_error() -> Malformed:

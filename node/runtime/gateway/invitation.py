@@ -4,10 +4,14 @@ The gateway's administrator sends it to the administrator of a group's web serve
 """
 
 import base64
+import re
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from hashlib import sha256
+from itertools import accumulate
 from typing import Final
 
+from node.support.travelled_text import find_codes
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 
@@ -48,21 +52,14 @@ def parse_invitation(text: str) -> GatewayInvitation:
 
     Raises `Malformed` with the reason if it is invalid.
     """
-    compact = "".join(text.split()).lower()
-    start = compact.find(_PREFIX)
-    body = compact[start + len(_PREFIX) :].upper()
-    if start < 0 or len(body) > _MAX_LENGTH:
+    candidates = list(find_codes(text.lower(), re.compile(_PREFIX)))
+    if not candidates:
         raise Malformed("gate-invitation", "This is not an invitation to a gate. Those start with 'gate1'.")
-    incomplete = Malformed(
-        "gate-invitation", "Part of the invitation is missing. Copy all of it, from 'gate1' to its end."
-    )
-    try:
-        data = base64.b32decode(body + "=" * (-len(body) % 8))
-    except ValueError:
-        raise incomplete from None
-    data, checksum = data[:-_CHECKSUM_BYTES], data[-_CHECKSUM_BYTES:]
-    if not data or _compute_checksum(data) != checksum:
-        raise incomplete
+    data = next(filter(None, map(_decode_beginning, candidates)), None)
+    if data is None:
+        raise Malformed(
+            "gate-invitation", "Part of the invitation is missing. Copy all of it, from 'gate1' to its end."
+        )
     match decode(data, _MAX_LENGTH):
         case [bytes(peer), int(port), str(name), bytes(secret)]:
             return GatewayInvitation(peer, port, name, secret)
@@ -73,6 +70,22 @@ def parse_invitation(text: str) -> GatewayInvitation:
                 "gate-invitation",
                 "This invitation is from a newer version of Folkmoot. Install the latest version here.",
             )
+
+
+def _decode_beginning(pieces: Sequence[str]) -> bytes | None:
+    """Decode as many of an invitation's pieces as it takes for the checksum to match. None if it never does."""
+    for text in accumulate(pieces):
+        body = text[len(_PREFIX) :].upper()
+        if len(body) > _MAX_LENGTH:
+            break
+        try:
+            decoded = base64.b32decode(body + "=" * (-len(body) % 8))
+        except ValueError:
+            continue  # Not every length is valid in base32.
+        data = decoded[:-_CHECKSUM_BYTES]
+        if _compute_checksum(data) == decoded[-_CHECKSUM_BYTES:]:
+            return data
+    return None
 
 
 def _compute_checksum(data: bytes) -> bytes:
