@@ -70,12 +70,15 @@ def test_a_closed_descriptor_is_refused_with_advice(pipe: tuple[int, int]) -> No
 
 CODE = """
 import sys
+import click
 from node.cli.terminal import passphrase
 from node.errors import Refused
 try:
     print("GOT", passphrase.choose_passphrase("Passphrase: "))
 except Refused as refused:
     print("NO", refused.rule)
+except click.Abort:
+    print("ABORTED")
 """
 
 
@@ -93,7 +96,7 @@ def run_at_terminal(*typed: bytes, early: bytes = b"") -> str:
     if child == 0:
         try:
             os.chdir(ROOT)
-            os.execv(sys.executable, [sys.executable, "-c", AFTER_A_LINE if early else CODE])
+            os.execv(sys.executable, [sys.executable, "-Xutf8", "-c", AFTER_A_LINE if early else CODE])
         finally:
             os._exit(127)  # The exec failed, and this fork of the test process must not continue.
     os.write(terminal, early)
@@ -131,8 +134,12 @@ def test_a_passphrase_typed_before_the_prompt_is_asked_for_again() -> None:
     assert "was ignored" not in run_at_terminal(b"two words", b"two words", early=b"\n")
 
 
-def test_a_mismatched_confirmation_is_refused() -> None:
-    assert "NO passphrase-differs" in run_at_terminal(b"two words", b"two wrods")
+@pytest.mark.parametrize(
+    ("again", "outcome"),
+    [(b"two wrods", "NO passphrase-differs"), (b"gr\xfcn", "NO passphrase-text"), (b"\x04", "ABORTED")],
+)
+def test_a_confirmation_that_differs_or_cannot_be_read_ends_cleanly(again: bytes, outcome: str) -> None:
+    assert outcome in run_at_terminal(b"two words", again)
 
 
 def test_prompting_without_a_terminal_is_refused() -> None:
