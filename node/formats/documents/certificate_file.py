@@ -7,6 +7,7 @@ result with the tellers' signatures.
 
 import json
 from base64 import b64decode, b64encode
+from codecs import BOM_UTF8
 from typing import Any, Final
 
 from msgspec import UnsetType
@@ -42,13 +43,18 @@ from protocol.tellers.secret_votes import decode_secret_choice
 _FORMAT: Final = "folkmoot certificate, readable"
 
 
+def begins_like_json(data: bytes) -> bool:
+    """Return whether a file begins with a JSON object, also after the byte order mark that some editors add."""
+    return data.removeprefix(BOM_UTF8).lstrip()[:1] == b"{"
+
+
 def read_certificate_file(data: bytes) -> Certificate:
     """Parse a file, CBOR or JSON, with the certificate that proves a ballot's result by the tellers' signatures.
 
     Raises `Malformed` with the reason if it is invalid. If it has rules that this program does not know, the readable
     part of a JSON file cannot be checked, and is ignored.
     """
-    if data.lstrip()[:1] != b"{":
+    if not begins_like_json(data):
         return read_certificate(data)
     try:
         value = json.loads(data)

@@ -24,6 +24,7 @@ from protocol.tellers.teller_profiles import TELLER_PROFILES
 
 EFFECT_UNPROVED: Final = "Not proved: that this took effect."
 EFFECT_LIMIT: Final = "That the decision took effect, and that it was not changed later."
+CANDIDATES_LIMIT: Final = "That the candidates' names are those of the members who would get the role."
 INVITATION_READ: Final = "That everyone read the invitation."
 ALL_VOTES_SHOWN: Final = (
     "That there were no other votes that are not in the file. Ask a member to show you the minutes."
@@ -130,7 +131,7 @@ def complete_findings(
     limits = {
         NO_SEAL: not seals,
         "That the lots were drawn fairly: the council's log shows that.": has_lots,
-        "That the candidates' names are those of the members who would get the role.": list_candidates(body),
+        CANDIDATES_LIMIT: list_candidates(body),
         "That enough of all members, and of all shares if they have any, were in favour for this change to take effect.": (
             (body.effect or {}).get("kind") in _WEIGHTY_EFFECTS and is_decision_adopted(record)
         ),

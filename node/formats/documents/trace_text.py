@@ -11,10 +11,11 @@ from typing import Any, Final, Literal, NamedTuple
 
 import msgspec
 
+from node.formats.documents.proof_limits import CANDIDATES_LIMIT
 from node.formats.documents.result_explanation import ONLY_BY_WEIGHTS, describe_outcome, format_result
 from node.formats.parsing.choice import format_choice
 from node.formats.parsing.elections import TickedElection
-from node.formats.parsing.opened_ballots import opens_election, wins_only_by_chosen_weights
+from node.formats.parsing.opened_ballots import list_candidates, opens_election, wins_only_by_chosen_weights
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.decision_record import get_required_result_by_heads, read_decision
@@ -206,7 +207,7 @@ COMMON_TRACE_LIMITS: Final = (
 )
 """What no trace proves. The warnings about a particular one come from `list_trace_limits`."""
 
-TraceLimitKind = Literal["sole", "former sole", "replaced", "unbound", "assembly"]
+TraceLimitKind = Literal["sole", "former sole", "replaced", "unbound", "assembly", "committee", "candidates"]
 """Why a trace proves less than others.
 
 sole: one teller alone could have signed the council's decision.
@@ -214,6 +215,8 @@ former sole: one of its earlier tellers alone could have handed over to false su
 replaced: its members replaced the tellers.
 unbound: the trace does not show that the parent counted the delegate's vote for this council.
 assembly: the vote is one of an assembly, whose other votes decide whether it counts.
+committee: only a committee voted, not the council.
+candidates: the first vote is an election, whose opener chose the names of the options.
 """
 
 
@@ -242,10 +245,16 @@ def list_trace_limits(trace: VerifiedTrace) -> list[TraceLimit]:
     for parent, step in pairwise(steps):
         if step.word is not None and not step.word.is_bound:
             limits.append(_describe_unbound_vote(step, parent))
+    for step in steps:
+        if step.opening is not None and (committee := _read_opening(step).committee) is not None:
+            claim = f"That all of {step.line.name} decided this: only its committee “{committee}” voted."
+            limits.append(TraceLimit(claim, claim, "committee", step.line.name))
     opening = steps[0].opening
     if opening is not None and opening.operation.kind == "assembly.open":
         claim = "That this vote counts. The proof of the whole assembly shows that, and its other votes."
         limits.append(TraceLimit(claim, claim, "assembly", steps[0].line.name))
+    if opening is not None and list_candidates(_read_opening(steps[0])):
+        limits.append(TraceLimit(CANDIDATES_LIMIT, CANDIDATES_LIMIT, "candidates", steps[0].line.name))
     return limits
 
 

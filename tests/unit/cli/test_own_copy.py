@@ -8,13 +8,16 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from node.cli.actions.own_copy import list_claims
+from node.cli.actions.own_copy import Comparison, list_claims
+from node.cli.actions.proofs.report import Brief
+from node.cli.actions.proofs.verdict import _describe_verdict
 from node.engine.councils.council_service import CouncilService
 from node.engine.home.keystore import Keystore, NodeKeys
 from node.engine.storage.store import Store
 from node.testing import give_keys
 from node.views.queries.comparisons import compare_claims, list_own_councils
 from node.views.schemas.comparisons import OLDER_THAN_COPY
+from protocol.council.assembly.assembly_file import read_assembly_file
 from protocol.council.voting.certificate import read_certificate
 from tests.support.assemblies.checked_files import SavingCouncil
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV
@@ -100,7 +103,16 @@ def test_a_terminal_gets_the_verdict_first_and_genuine_only_from_a_copy(street, 
         assert "Ask a member" not in at_home
         assert elsewhere.startswith("Validly signed, but anyone can call a council “Mill Street”."), kind
         assert "could have" in elsewhere, "one teller counted alone"
-        assert ("Not proved: that the candidates' names" in elsewhere) is (kind in ("certificate", "assembly"))
+        assert ("Not proved: that the candidates' names" in elsewhere) is (kind != "log")
+
+
+def test_a_lesser_problem_does_not_hide_that_the_copy_disagrees(street, tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    without_epochs = replace(read_assembly_file(street.files["contradicts"]["assembly"]), epochs=[])
+    (tmp_path / "file").write_bytes(without_epochs.encode())
+    done = street.home.moot("verify", str(tmp_path / "file"))
+    assert done.code == 1
+    assert done.out.startswith("Warning: This contradicts your copy")
 
 
 def test_comparison_needs_no_running_node_and_creates_no_data_folder(street: Street, tmp_path: Path) -> None:
@@ -151,3 +163,6 @@ def test_each_council_of_a_trace_is_compared(tmp_path: Path) -> None:
         own = list_own_councils(service, [mill.people[0].key])
         answers = [compare_claims(service, claims, service.councils, own) for claims in list_claims(trace)]
     assert [answer.verdict for answer in answers] == ["unknown", "followed", "yours"]
+    verdict, caution = _describe_verdict(Brief("The Valley", [], {}), Comparison(answers[1:], []), has_seal=False)
+    assert verdict.endswith("This is your The Mill.")
+    assert caution.startswith("This agrees with your copy of The Valley. You are not a member of it")

@@ -3,6 +3,7 @@
 import io
 import json
 import zipfile
+from codecs import BOM_UTF8
 from pathlib import Path
 from random import Random
 
@@ -14,7 +15,11 @@ from node.engine.serialization.log_export import LogHead, pack_log
 from node.errors import Refused
 from node.formats.documents.certificate_file import to_json
 from protocol.council import charter as charters
+from protocol.council.federation.trace_legs import build_first_leg
 from protocol.council.voting.certificate import build_certificate
+from protocol.light_client.trace import TRACE_FORMAT, Trace
+from protocol.log.operation import Envelope
+from tests.support.assemblies.checked_files import export_log
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.nodes.homes import Home
 from tests.vectors.rule_cases import RuleCases
@@ -75,6 +80,41 @@ def test_a_terminal_gets_a_short_answer_that_keeps_every_warning(tmp_path, monke
 
     changed = check(log.replace(b"Genuine", b"Genuino"))
     assert (changed.code, changed.out, "bafyrei" in changed.err) == (1, "", False)
+
+
+def test_a_title_that_was_cut_from_a_log_is_not_replaced_by_an_earlier_one(tmp_path) -> None:
+    cases = RuleCases()
+    draft = cases.proposal(cases.founder, "Sell the hall")
+    body = {"proposal": draft, "replaces": draft, "title": 0, "text": 1}
+    version = cases.say(cases.founder, "proposal.amend", body, (draft,), texts=("Keep the hall", "We keep it."))
+    amendment = cases.said[-1]
+    cases.decide({"kind": "adopt", "proposal": draft, "version": version}, cases.founder)
+    cases.epoch()
+    cases.said[cases.said.index(amendment)] = Envelope(amendment.operation, (None, amendment.contents[1]))
+    (tmp_path / "log").write_bytes(export_log(cases))
+    shown = Home(tmp_path / "home").moot("verify", str(tmp_path / "log")).out
+    assert "Decided without a vote" in shown
+    assert "Sell the hall" not in shown
+    assert "That the dates are true" in shown
+
+
+def test_every_file_says_that_only_a_committee_voted(tmp_path, monkeypatch) -> None:
+    cases = RuleCases()
+    members = [cases.membership(cases.founder)]
+    cases.decide({"kind": "form", "committee": "Garden", "remit": "Seeds", "members": members}, cases.founder)
+    cases.epoch()
+    ballot = cases.ballot(cases.open(committee="Garden"))
+    cases.count(ballot.id, [cases.cast(cases.founder, ballot.id, "yes")])
+    load = {envelope.operation.id: envelope for envelope in cases.said}.__getitem__
+    trace = Trace(1, TRACE_FORMAT, [build_first_leg(cases.council, load, ballot)], None)
+    readable = json.dumps(to_json(build_certificate(ballot, ballot.final, load, casts=False))).encode()
+    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    home = Home(tmp_path / "home")
+    file = tmp_path / "file"
+    for data in (trace.encode(), BOM_UTF8 + readable):
+        file.write_bytes(data)
+        assert "decided this, not the council." in " ".join(home.moot("verify", str(file)).out.split())
+        assert "Garden" in home.moot("verify", str(file), "--details").out
 
 
 @pytest.mark.parametrize("method", [zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED, zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA])

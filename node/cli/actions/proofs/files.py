@@ -12,6 +12,7 @@ from node.cli.actions.proofs.report import FileKind, ProofReport
 from node.engine.serialization.log_archive import read_archived_log
 from node.engine.serialization.log_export import LOG_NAME, ZIP_MAGIC, ChunkReader, check_log
 from node.errors import Refused
+from node.formats.documents.certificate_file import begins_like_json
 from protocol.codec import encode
 from protocol.council.assembly.assembly_file import is_assembly_file
 
@@ -67,7 +68,7 @@ def _guess_kind(beginning: bytes) -> FileKind:
         return "assembly"
     if beginning[1:].startswith(encode("own")):
         return "trace"
-    if beginning.lstrip()[:1] == b"{" or beginning[1:].startswith(_FIRST_CERTIFICATE_FIELDS):
+    if begins_like_json(beginning) or beginning[1:].startswith(_FIRST_CERTIFICATE_FIELDS):
         return "certificate"
     raise Refused("archive", f"This is not a file that Folkmoot can check. Name {_KINDS}.")
 

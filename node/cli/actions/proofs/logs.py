@@ -40,6 +40,7 @@ _NOTHING_LATER: Final = (
     "That nothing was decided later. An old copy is just as valid. Ask a member for a new one: moot export FILE"
 )
 _ONLY_HISTORY: Final = "That this is the council's only history. Present or former counting computers could have signed another, with the same id and seal. A check on a member's computer compares the two."
+_DATES: Final = "That the dates are true: each comes from the clock of the device that wrote the record. A member can add a later date to an old copy."
 _EVERY_VOTE: Final = "That every vote was counted. One counting computer could sign alone, for all or part of this time, and could have left votes out. Each voter can check their own: moot trace TITLE"
 _NO_OTHER_HISTORY: Final = ShortCaveat("The council may have decided more, or signed another history.")
 _LEFT_OUT: Final = "One computer counted alone, at least for a time, and could have left votes out."
@@ -47,6 +48,7 @@ _ROUTINE_CAVEATS: Final = {
     NO_SEAL: ShortCaveat(),
     _NOTHING_LATER: _NO_OTHER_HISTORY,
     _ONLY_HISTORY: _NO_OTHER_HISTORY,
+    _DATES: ShortCaveat(),
     _EVERY_VOTE: ShortCaveat(_LEFT_OUT, f"{_LEFT_OUT} To check yours: moot trace TITLE"),
 }
 
@@ -103,7 +105,7 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
 
 def _describe_latest(decisions: Sequence[DecidedAnswer], last_time: int) -> list[str]:
     """Say how far a log goes, and what its latest decision was."""
-    extent = f"It has {pluralize(len(decisions), 'decision')} up to {format_long_date(last_time)}."
+    extent = f"It has {pluralize(len(decisions), 'decision')}, reportedly until {format_long_date(last_time)}."
     if not decisions:
         return [extent]
     latest = decisions[0]
@@ -182,6 +184,7 @@ def _list_limits(council: Council, seals: Set[str], latest_seal: str) -> list[st
         ),
         _NOTHING_LATER: True,
         _ONLY_HISTORY: True,
+        _DATES: True,
         _EVERY_VOTE: is_ever_alone and bool(council.box.ballots),
     }
     return [limit for limit, applies in limits.items() if applies]

@@ -134,5 +134,8 @@ def _shorten_limit(limit: TraceLimit) -> ShortCaveat:
     if limit.kind == "replaced":
         warning = f"Members of {name} replaced its counting computers, which did not sign that."
         return ShortCaveat(warning, warning)
+    if limit.kind == "committee":
+        warning = f"A committee of {name} decided this, not the council."
+        return ShortCaveat(warning, warning)
     warning = describe_unproved(limit.explanation)
     return ShortCaveat(warning, warning)

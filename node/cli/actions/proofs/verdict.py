@@ -27,6 +27,9 @@ def print_verdict(caller: CommandContext, report: ProofReport, seals: Set[str]) 
     seals: those that the reader typed.
     """
     if report.refusal is not None:
+        if report.checked is not None:
+            # A forger must not be able to hide the comparison behind a lesser problem.
+            print_lines(map(clean_text, _list_warnings(compare_with_own_copy(caller, report.checked).councils)))
         raise _mention_details(report, report.refusal)
     if report.brief is None:
         print_report(caller, report)
@@ -52,22 +55,25 @@ def _mention_details(report: ProofReport, refusal: Refused) -> Refused:
 def _describe_verdict(brief: Brief, comparison: Comparison, *, has_seal: bool) -> list[str]:
     """Return the verdict's line, and then what else the comparison found."""
     councils = comparison.councils
-    warnings = [one for verdict in _WARNINGS for one in councils if one.verdict == verdict]
     agreeing = [one for one in councils if one.verdict in _AGREEING]
-    if warnings:
-        lines = [line for one in warnings for line in _describe_warning(one)]
-        return [*lines, *_list_cautions(agreeing)]
+    if warnings := _list_warnings(councils):
+        return [*warnings, *_list_cautions(councils)]
     if agreeing and len(agreeing) == len(councils) and any(one.verdict == "yours" for one in agreeing):
         return _describe_genuine(agreeing)
     if councils and councils[0].verdict in _AGREEING:
         lines = [f"Validly signed, and it agrees with your copy of {quote_name(brief.council)}."]
         unknown = [one.sentences[0] for one in councils if one.verdict == "unknown"]
-        return [*lines, *unknown, *_list_cautions(agreeing)]
+        return [*lines, *unknown, *_list_cautions(councils)]
     lines = _describe_unconfirmed(brief, has_seal=has_seal)
     if comparison.has_failed:
         return [*lines, *comparison.sentences]
     confirmed = [f"Your copy confirms only a part. {one.sentences[0]}" for one in agreeing]
-    return [*lines, *confirmed, *_list_cautions(agreeing)]
+    return [*lines, *confirmed, *_list_cautions(councils)]
+
+
+def _list_warnings(councils: Sequence[CouncilComparison]) -> list[str]:
+    gravest_first = [one for verdict in _WARNINGS for one in councils if one.verdict == verdict]
+    return [line for one in gravest_first for line in _describe_warning(one)]
 
 
 def _describe_warning(council: CouncilComparison) -> list[str]:
@@ -96,8 +102,16 @@ def _describe_unconfirmed(brief: Brief, *, has_seal: bool) -> list[str]:
     ]
 
 
-def _list_cautions(agreeing: Sequence[CouncilComparison]) -> list[str]:
-    return [sentence for council in agreeing for sentence in council.sentences[_AGREEMENT_LENGTH:]]
+def _list_cautions(councils: Sequence[CouncilComparison]) -> list[str]:
+    """Return the cautions about those of a file's councils that agree with their copies."""
+    lines: list[str] = []
+    for council in councils:
+        cautions = council.sentences[_AGREEMENT_LENGTH:] if council.verdict in _AGREEING else []
+        if cautions and len(councils) > 1:
+            # A caution says "it", and only the first sentence names the council.
+            cautions = [" ".join([council.sentences[0], *cautions])]
+        lines += cautions
+    return lines
 
 
 def _list_caveats(brief: Brief, unproved: Sequence[str], *, is_confirmed: bool) -> list[str]:

@@ -121,7 +121,7 @@ def proposal_title(
 ) -> str | None:
     """Return a proposal's title as of `version`, or else that of its text.
 
-    A version without a title of its own has that of the closest earlier one. None if this node has no title for it, or
+    A version without a title of its own has that of the closest earlier one. None if that title is merely not here, or
     if the title that it inherits was erased: its supporters have not agreed to a still earlier one.
     """
     version = version or find_current_text(council, proposal).version
@@ -130,9 +130,10 @@ def proposal_title(
         return None
     while titled is not None:
         title = load_title(service, council, titled.id, titled.body.title)
-        if title is not None:
+        # Anyone can leave a title out of a file, which must not put an earlier one in its place.
+        if title is not None or titled.body.title not in council.erased(titled.id):
             return title
-        titled = proposal.titled(titled.replaces or b"")  # That title was erased, or has not arrived yet.
+        titled = proposal.titled(titled.replaces or b"")
     return None
 
 

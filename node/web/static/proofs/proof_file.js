@@ -72,6 +72,7 @@ async function checkReadable(text) {
   insist(text.includes("folkmoot certificate, readable"), "other");
   const { format, reads, cbor } = JSON.parse(text);
   insist(format === "folkmoot certificate, readable");
+  insist(btoa(atob(cbor)) === cbor);  // `atob` alone would skip spaces, which the command refuses
   const vote = await checkCertificate(Uint8Array.from(atob(cbor), (letter) => letter.charCodeAt(0)));
   insist(listClaims(reads, vote).every(([claimed, proven]) => formatJson(claimed) === formatJson(proven)), "edited");
   return { votes: [vote], isReadable: true };

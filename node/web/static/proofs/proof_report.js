@@ -223,9 +223,23 @@ export class Report {
     if (own) yield ["plain", this.say("own", { choice: this.describeChoice(own.choice, steps.at(-1)) })];
   }
 
+  listTraceLimits(steps, isOwn) {
+    const { kind, body } = steps[0].vote.opening;
+    const limits = {
+      founded: !isOwn,
+      absent: true,
+      honest: true,
+      alone: steps.some(({ hadSoleTeller }) => hadSoleTeller),
+      names: body.effect?.candidates,
+      others: kind === "assembly.open",
+      later: true,
+    };
+    return Object.keys(limits).filter((name) => limits[name]);
+  }
+
   // Return the names of the sentences about what was not checked.
   listLimits({ votes, steps, isReadable, isAssembly, isSealed }, isOwn) {
-    if (steps) return [...(isOwn ? [] : ["founded"]), "absent", "honest", ...(steps.some(({ hadSoleTeller }) => hadSoleTeller) ? ["alone"] : []), "later"];
+    if (steps) return this.listTraceLimits(steps, isOwn);
     const any = (has) => votes.some(has);
     const limits = {
       whose: !isSealed && !isOwn,
