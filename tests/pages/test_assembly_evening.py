@@ -148,7 +148,8 @@ def call_assembly(house: Commune) -> tuple[str, int]:
     # Enter leads to the next line and sends nothing, and a pasted list becomes one item for each line.
     ana.get_by_label("Item 1", exact=True).fill(ITEMS[0])
     ana.keyboard.press("Enter")
-    ana.evaluate(PASTE, "\r\n\n".join(ITEMS[1:]))
+    ana.evaluate(PASTE, "\r\n\n".join(f"{number}. {item}" for number, item in enumerate(ITEMS[1:], 1)))
+    expect(ana.get_by_role("button", name="Put them back")).to_be_visible()
     assert [field.input_value() for field in ana.locator(".agenda input:visible").all()] == [*ITEMS, ""]
     ana.get_by_text("More: chairs, majorities").click()
     ana.locator("#how4").select_option("special")

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from node.formats.i18n.languages import load_language
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, wait_until_idle
 from tests.pages.waiting import wait_until
 
 pytestmark = pytest.mark.long
@@ -32,6 +32,29 @@ def open_item(phone: Page, title: str) -> Locator:
 
 def press_button(phone: Page, name: str) -> None:
     phone.get_by_role("button", name=name, exact=True).click()
+
+
+def start_vote_with_pasted_days(phone: Page) -> None:
+    """Check that a list is cleaned in its field, that this can be undone, and that the vote gets what is left there."""
+    field, days = phone.locator("[name=options]"), ["1. Januar, 15 Uhr", "2. Januar, 18 Uhr"]
+    undo = phone.get_by_role("button", name="Put them back")
+    wait_until_idle(phone)
+    field.fill("- Oak\n- 5 %")
+    expect(field).to_have_value("Oak\n- 5 %")
+    field.press("ControlOrMeta+z")
+    expect(field).to_have_value("- Oak\n- 5 %")
+    expect(undo).to_have_count(0)
+    field.fill("\n".join(days))
+    expect(field).to_have_value("\n".join(days))
+    for key in "axv":
+        field.press(f"ControlOrMeta+{key}")
+    expect(field).to_have_value("Januar, 15 Uhr\nJanuar, 18 Uhr")
+    assert find_barriers(phone) == []
+    undo.click()
+    expect(field).to_have_value("\n".join(days))
+    phone.locator("main form button.do:visible").last.click()
+    for day in days:
+        expect(phone.locator(".answer", has_text=day)).to_be_visible()
 
 
 def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: RunningHall) -> None:
@@ -71,6 +94,7 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Ru
     expect(ada.locator("#quick")).to_contain_text("Soup: 1 of 3")
     ada.get_by_role("link", name="Vote on it").click()
     expect(ada.locator("[name=options]")).to_have_value("Pizza\nSoup")
+    start_vote_with_pasted_days(ada)
 
 
 def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Phones, hall: RunningHall) -> None:

@@ -6,6 +6,7 @@ import { chooseOffice, ELECTION_RULE, findOffice, isSameOffice } from "./electio
 import { helped, keysFor } from "./helped_voters.js";
 import { parseOperation, unhex } from "./ids.js";
 import { findLetter, keyOfCode, unlockCode } from "./letter_keys.js";
+import { cleanList, offerUndo } from "./pasted_lists.js";
 import { call } from "./submit_operation.js";
 import { oneLine, splitList } from "./typed_text.js";
 
@@ -67,8 +68,17 @@ function showTerms(form, row) {
   showHolders(form, row);
 }
 
+// Put each line into a field. The last field takes what is left over.
+function fillLines(fields, lines) {
+  for (const field of fields) {
+    field.value = lines.splice(0, field === fields.at(-1) ? lines.length : 1).join(" ");
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+  fields.at(-1).focus();
+}
+
 // Let the fields of the titles act as the lines of one text. Each keeps its own terms, so editing cannot shift them to
-// another item. A pasted list goes into empty lines, and the last of them takes what is left over.
+// another item. A pasted list goes into empty lines.
 function joinLines(field, following) {
   field.addEventListener("keydown", (event) => {
     if (event.key !== "Enter" || event.isComposing) return;
@@ -76,15 +86,17 @@ function joinLines(field, following) {
     following[0]?.focus();
   });
   field.addEventListener("paste", (event) => {
-    const lines = splitList(event.clipboardData.getData("text"));
+    const text = event.clipboardData.getData("text");
+    const lines = splitList(text);
     if (lines.length < 2) return;
     event.preventDefault();
-    const targets = [field, ...following.filter(({ value }) => !value)].slice(0, lines.length);
-    for (const target of targets) {
-      target.setRangeText(target === targets.at(-1) ? lines.join(" ") : lines.shift(), target.selectionStart, target.selectionEnd, "end");
-      target.dispatchEvent(new Event("input", { bubbles: true }));
-    }
-    targets.at(-1).focus();
+    const fields = [field, ...following.filter(({ value }) => !value)].slice(0, lines.length);
+    const before = field.value.slice(0, field.selectionStart);
+    const after = field.value.slice(field.selectionEnd);
+    const fill = ([first, ...others]) => fillLines(fields, [before + first + after, ...others]);
+    const entries = cleanList(text, true);
+    fill(entries ?? lines);
+    if (entries) offerUndo(field.closest(".agenda"), () => fill(lines));
   });
 }
 

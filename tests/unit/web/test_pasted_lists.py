@@ -1,27 +1,50 @@
-"""Tests of the script that splits the lists that people type or paste into a form."""
+"""Tests of the scripts that clean and split the lists that people type or paste into a form."""
 
 import json
+import re
 import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 
-SCRIPT = Path(__file__).parents[3] / "node/web/static/base/typed_text.js"
-LISTS = {
+pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; it runs the script")
+
+STATIC = Path(__file__).parents[3] / "node/web/static"
+BULLETED = {
     "- Oak\n-  Ash\n-": ["Oak", "Ash"],
     "Oak\n• Ash\n•Elm": ["Oak", "Ash", "Elm"],
     "* [ ] Oak\n* [x] Ash": ["Oak", "Ash"],
-    "1)\tOak\r\n\r\n2)\tAsh": ["Oak", "Ash"],
-    "a. Oak\nb. Ash": ["Oak", "Ash"],
-    "": [],
+    "• 5 kg\n• - 5 %": ["5 kg", "- 5 %"],
+    "- no change\n- 5 %\n-10 %": ["no change", "- 5 %", "-10 %"],
 }
-UNCHANGED = ["1. Mai\n8. Juni", "1. Stock\n2. Stock", "A. Smith\nB. Jones", "-5\n-10", "1.5 kg\n2.5 kg", "- less\nmore"]
+NUMBERED = {"1)\tOak\r\n\r\n2)\tAsh": ["Oak", "Ash"], "a. Oak\nb. Ash": ["Oak", "Ash"]}
+UNCHANGED = [
+    "", "1. Mai\n8. Juni", "1. Stock\n2. Stock", "A. Smith\nB. Jones", "-5\n-10", "1.5 kg\n2.5 kg", "- less\nmore",
+    "+ 5 %\n- 5 %\n- 10 %", "+ more\n- less\n- much less", "– € 5\n– Fr. 5\n-CHF 5\n- ٥\n- ,5\n* 2\n- ½",
+]  # fmt: skip
 
 
-@pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; it runs the script")
-def test_only_the_signs_of_a_whole_list_are_dropped() -> None:
-    expected = LISTS | {text: text.split("\n") for text in UNCHANGED}
-    program = f"{SCRIPT.read_text('utf-8')}\nconsole.log(JSON.stringify({json.dumps([*expected])}.map(splitList)));"
+def apply_to_each(function: str, texts: list[str]) -> dict[str, list[str] | None]:
+    """Return the result of a JavaScript function for each text."""
+    source = "".join((STATIC / name).read_text("utf-8") for name in ("base/typed_text.js", "talk/pasted_lists.js"))
+    program = (
+        re.sub(r"(?m)^import .*", "", source) + f"console.log(JSON.stringify({json.dumps(texts)}.map({function})));"
+    )
     output = subprocess.check_output(["node", "--input-type=module"], input=program.encode())
-    assert dict(zip(expected, json.loads(output), strict=True)) == expected
+    return dict(zip(texts, json.loads(output), strict=True))
+
+
+def test_a_pasted_list_loses_its_bullets_or_numbering_but_no_sign_before_a_number() -> None:
+    expected = BULLETED | NUMBERED | dict.fromkeys(UNCHANGED)
+    assert apply_to_each("(text) => cleanList(text, true)", [*expected]) == expected
+
+
+def test_numbering_stays_without_a_paste() -> None:
+    expected = BULLETED | dict.fromkeys([*NUMBERED, *UNCHANGED])
+    assert apply_to_each("(text) => cleanList(text, false)", [*expected]) == expected
+
+
+def test_reading_a_field_changes_only_white_space() -> None:
+    for text, entries in apply_to_each("splitList", [*BULLETED, *NUMBERED, *UNCHANGED]).items():
+        assert entries == [" ".join(line.split()) for line in text.splitlines() if line]
