@@ -14,15 +14,16 @@ from node.engine.serialization.log_archive import read_archived_log
 from node.engine.serialization.log_export import LogHead, pack_log
 from node.errors import Refused
 from node.formats.documents.certificate_file import to_json
+from node.views.queries.tellers.seals import compute_council_seal
 from protocol.council import charter as charters
 from protocol.council.federation.trace_legs import build_first_leg
 from protocol.council.voting.certificate import build_certificate
 from protocol.light_client.trace import TRACE_FORMAT, Trace
 from protocol.log.operation import Envelope
 from tests.support.assemblies.checked_files import export_log
-from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, small_charter
 from tests.support.nodes.homes import Home
-from tests.vectors.rule_cases import RuleCases
+from tests.vectors.rule_cases import FOUR_TELLERS, RuleCases
 
 
 @pytest.mark.slow
@@ -96,6 +97,24 @@ def test_a_title_that_was_cut_from_a_log_is_not_replaced_by_an_earlier_one(tmp_p
     assert "Decided without a vote" in shown
     assert "Sell the hall" not in shown
     assert "That the dates are true" in shown
+
+
+def test_a_founder_who_signs_her_own_history_under_the_true_seal_gets_warnings(tmp_path, monkeypatch) -> None:
+    cases = RuleCases()
+    cases.replace_without_tellers(Teller("laptop"), cases.founder)
+    cases.replace_tellers("4", FOUR_TELLERS, cases.founder)
+    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+
+    def check():
+        (tmp_path / "log").write_bytes(export_log(cases))
+        done = Home(tmp_path / "home").moot(
+            "verify", str(tmp_path / "log"), "--seal", compute_council_seal(cases.council)
+        )
+        return ("members replaced the old ones" in done.out, "ends when they take over" in done.out)
+
+    assert check() == (True, True)
+    cases.gather(Person("Ben"))
+    assert check() == (True, False)
 
 
 def test_every_file_says_that_only_a_committee_voted(tmp_path, monkeypatch) -> None:

@@ -42,6 +42,10 @@ _NOTHING_LATER: Final = (
 _ONLY_HISTORY: Final = "That this is the council's only history. Present or former counting computers could have signed another, with the same id and seal. A check on a member's computer compares the two."
 _DATES: Final = "That the dates are true: each comes from the clock of the device that wrote the record. A member can add a later date to an old copy."
 _EVERY_VOTE: Final = "That every vote was counted. One counting computer could sign alone, for all or part of this time, and could have left votes out. Each voter can check their own: moot trace TITLE"
+_REPLACED: Final = (
+    "That the council accepts its new counting computers: members replaced the old ones, which did not sign that."
+)
+_SEAL_UNUSED: Final = "That the counting computers with this seal accept this history: the file ends when they take over. Ask for a later copy."
 _NO_OTHER_HISTORY: Final = ShortCaveat("The council may have decided more, or signed another history.")
 _LEFT_OUT: Final = "One computer counted alone, at least for a time, and could have left votes out."
 _ROUTINE_CAVEATS: Final = {
@@ -177,8 +181,13 @@ def _to_json(decision: DecidedAnswer, wording: str | None) -> dict[str, Any]:
 
 def _list_limits(council: Council, seals: Set[str], latest_seal: str) -> list[str]:
     is_ever_alone = any(TELLER_PROFILES[link.profile].f == 0 for link in council.branch.links)
+    changes = [effect for link in council.branch.links for effect in link.effects if effect["kind"] == "tellers"]
+    # Tellers do not sign the epoch that appoints them, so any history can end with the true seal.
+    ends_with_change = any(effect["kind"] == "tellers" for effect in council.branch.links[-1].effects)
     limits = {
         NO_SEAL: not seals,
+        _REPLACED: any(change.get("by") == "members" for change in changes),
+        _SEAL_UNUSED: ends_with_change and latest_seal in seals,
         "That the later counting computers are the council's: you typed an earlier seal. Ask for the present one.": (
             bool(seals) and latest_seal not in seals
         ),

@@ -111,7 +111,8 @@ def _summarize_vote(certificate: Certificate, summary: dict[str, Any]) -> list[s
         lines.append(f"The committee {committee} decided this, not the council.")
     if summary["equal"]:
         lines.append(f"With one vote per person: {summary['equal']}.")
-    return [*lines, *summary["ties"]]
+    # These can begin with the name of an option, which must not pass for a line of the check.
+    return [*lines, *(f"  {sentence}" for sentence in summary["ties"])]
 
 
 def _summarize_assembly(
