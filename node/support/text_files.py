@@ -9,12 +9,10 @@ from __future__ import annotations
 import codecs
 import re
 import unicodedata
-from collections.abc import Iterable
 from fractions import Fraction
 from pathlib import Path
 from typing import NoReturn
 
-from node.support.currency_names import is_currency_name
 from protocol.errors import Malformed
 
 MAX_BYTES = 256 * 2**20
@@ -23,9 +21,6 @@ MAX_BYTES = 256 * 2**20
 _WHOLE_NUMBER = re.compile(r"\d{1,15}", re.ASCII)
 _AMOUNT = re.compile(r"(?:(\d{1,15})(?:[.,](\d{0,30}))?|[.,](\d{1,30}))(?:[eE]([+-]?\d{1,2}))?", re.ASCII)
 _AMBIGUOUS_NUMBER = re.compile(r"[1-9]\d{0,2}[.,]\d{3}", re.ASCII)
-_MONEY = re.compile(r"([^\d.,]*?)\s*([\d.,](?:[\d.,'\u2019 ]*\d)?)(?:[.,][-\u2013\u2014]{1,2})?\s*([^\d,]*)", re.ASCII)
-_SPACED_THOUSANDS = re.compile(r"\d{1,3}(?:[ '\u2019]\d{3})+(?:[.,]\d{1,2})?", re.ASCII)
-_THOUSANDS_MARKED = re.compile(r"\d{1,3}(?:(?:,\d{2})*(?:,\d{3})+(?:\.\d*)?|(?:\.\d{3})+(?:,\d*)?)", re.ASCII)
 _RATIO = re.compile(r"(\d{1,15})/(\d{1,15})", re.ASCII)
 _CONTROL = re.compile(r"[\x00-\x08\x0e-\x1f\x7f]")
 _ARABIC_SEPARATORS = str.maketrans({"\u066b": ".", "\u066c": ",", "\uff0e": ".", "\uff0c": ","})
@@ -222,66 +217,3 @@ def suggest_readings(text: str) -> str:
     """Return advice for an ambiguous amount: ``12,345`` gives ``12345 or 12.3450, whichever is meant``."""
     before, _, after = text.replace(",", ".").partition(".")
     return f"{before}{after} or {before}.{after}0, whichever is meant"
-
-
-def parse_money(text: str, point: str | None = None) -> int | Fraction | None:
-    """Parse an amount as people write it: ``1 250,50``, ``€1,250.50``, ``1.250,50 EUR``, ``CHF 1'250.-``.
-
-    Returns None if it is not one, and also for ``12.000`` and ``12,000``, which mean twelve or twelve thousand.
-    ``point`` is the decimal separator, if other cells of the table show it.
-    """
-    text = _strip_currency(text)
-    if is_ambiguous(text):
-        if point is None:
-            return None
-        text = text.replace("." if point == "," else ",", "")
-    return parse_number(text)
-
-
-def find_decimal_point(texts: Iterable[str]) -> str | None:
-    """Return the decimal separator, `.` or `,`, of the amounts in `texts`. None if it is unclear or both are used."""
-    points = set()
-    for text in texts:
-        match = _MONEY.fullmatch(" ".join(normalize_digits(text).split()).lstrip("+-\u2212( "))
-        number = match[2] if match else ""
-        separators = re.findall("[.,]", number)
-        if len(separators) == 1 and not is_ambiguous(number):
-            points.add(separators[0])
-        elif len(separators) > 1:
-            points.add(separators[-1] if len(set(separators)) > 1 else "," if separators[0] == "." else ".")
-    return points.pop() if len(points) == 1 else None
-
-
-def suggest_money_format(text: str, example: str) -> str:
-    """Suggest how to rewrite an amount (`text`) that `parse_money` rejected, for use in an error message.
-
-    An ambiguous amount such as ``12,345`` gives both of its readings. Anything else gives `example`.
-
-    example: an amount in the right form.
-    """
-    text = _strip_currency(text)
-    return suggest_readings(text) if is_ambiguous(text) else example
-
-
-def _strip_currency(text: str) -> str:
-    """Remove the currency and the thousands separators from an amount: `€1,250.50` becomes `1250.50`.
-
-    A single point or comma, as in `1,250`, is kept, since it could be the decimal separator.
-    """
-    text = " ".join(normalize_digits(text).split())
-    match = _MONEY.fullmatch(text)
-    if match is None or not (_is_currency(match[1]) and _is_currency(match[3])):
-        return text
-    number = match[2]
-    if _SPACED_THOUSANDS.fullmatch(number):
-        number = re.sub(r"[ '\u2019]", "", number)
-    separators = re.findall("[.,]", number)
-    if len(separators) > 1 and _THOUSANDS_MARKED.fullmatch(number):
-        # The last separator is the decimal one, unless all are the same.
-        whole_part = number if len(set(separators)) == 1 else number[: number.rindex(separators[-1])]
-        return re.sub("[.,]", "", whole_part) + number[len(whole_part) :]
-    return number
-
-
-def _is_currency(text: str) -> bool:
-    return not text.strip().rstrip(".") or is_currency_name(text)

@@ -84,11 +84,19 @@ const isName = ({ options }, text) => options.map(normalize).includes(normalize(
 const isRanking = (question, choice) => typeof choice === "string" && split(question, choice, ">").length > 1;
 const findOptions = (question, choice, separator) => ascending(split(question, choice, separator).map((name) => findOption(question, name)));
 
+// Return whether a comma in a list may be a decimal comma, as in "1,2 kg" among options such as "1,5 kg".
+function maySplitNumber({ options }, text) {
+  if (text.includes("=") || !/\d,\d/.test(text)) return false;
+  const decimal = /^[#\d,\s]+$/.test(text) ? /^\d+[.,]\d+$/ : /\d[.,]\d/;
+  return options.some((name) => decimal.test(name));
+}
+
 // Return the items of a list, or of a text with separators. An option's name stays whole.
 function split(question, choice, separator) {
   if (Array.isArray(choice)) return choice;
   if (typeof choice !== "string") throw refusal(question, `${inspect(choice)} is not a choice under the rule ${question.rule}.`);
   const items = choice.split(separator);
+  if (separator === "," && !isName(question, choice) && maySplitNumber(question, choice)) throw new Refused("choice", `It is unclear whether a comma in ${inspect(choice)} is part of a number. Pass an array of names.`);
   if (!isName(question, choice)) return BLANK_WORDS.includes(normalize(choice)) ? [] : items;
   if (items.length > 1 && items.every((item) => isName(question, item))) throw new Refused("choice", `${inspect(choice)} is the name of one option, but also a list of others. Pass an array of names.`);
   return [choice];

@@ -64,6 +64,7 @@ def list_cases() -> list[tuple[BallotQuestion, object]]:
     return [
         *((question, choice) for question in questions for choice in CHOICES),
         *((question, choice) for question in rounds for choice in PLEDGES),
+        *((BallotQuestion("approval/1", ["1,5", "2,5", "2 kg"]), text) for text in ("1,5", "1,2", "1, 2", "1,2 kg")),
         (BallotQuestion("schulze-margins/1", OPTIONS), ["Vacant", ["Ash", "Oak"]]),
     ]
 

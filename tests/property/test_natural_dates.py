@@ -83,6 +83,11 @@ def test_a_bare_hour_has_two_readings_that_can_be_typed_back(now: datetime, hour
         assert list_hour_readings(form.format(hour)) is None
 
 
+def test_twelve_am_is_refused_if_its_language_is_unclear() -> None:
+    with pytest.raises(Refused, match="can be English or German"):
+        parse_time("12 am 8.1.2027", SUNDAY)
+
+
 WORDS = "friday|next|8|pm|24|12|.|/|:|-|2027|noon|morgen|uhr|gün|saat|الساعة|31|mar|dec|at|in|h|a|tomorrow"
 
 
@@ -99,6 +104,13 @@ def test_any_text_is_parsed_or_refused(now: datetime, text: str) -> None:
     [
         ("8pm", "2026-12-20 20:00"),
         ("12 am", "2026-12-21 00:00"),
+        ("12:30 am on Friday", "2026-12-25 00:30"),
+        ("12 am 8 January", "2027-01-08 00:00"),
+        ("Freitag 12 am", "2026-12-25 00:00"),
+        ("12 Uhr am 8. Januar", "2027-01-08 12:00"),
+        ("um 12 am 8.1.", "2027-01-08 12:00"),
+        ("12:30 am Samstag", "2026-12-26 12:30"),
+        ("8.1.2027 am Abend", "2027-01-08 20:00"),
         ("noon", "2026-12-21 12:00"),
         ("24.12. 20.00 Uhr", "2026-12-24 20:00"),
         ("12/24/2026 8 PM", "2026-12-24 20:00"),

@@ -1,20 +1,19 @@
 """Parse and format amounts of money. They are stored as whole numbers of the smallest coin, never as floats."""
 
-import re
 from collections.abc import Sequence
 from fractions import Fraction
 from functools import cache
 from typing import Final, Literal, NamedTuple
 
 from node.formats.i18n.currencies import to_decimal
-from node.formats.parsing.typed_amounts import TypedAmount, split_amount
+from node.formats.i18n.languages import list_languages
+from node.formats.parsing.typed_amounts import TypedAmount, parse_money, split_amount
 from node.support.currency_names import has_currency_sign, identify_currency, is_currency_name
-from node.support.text_files import parse_money
+from node.support.text_files import is_ambiguous
 from protocol.council.units import get_decimal_places
 
 MAX_AMOUNT: Final = 10**12
 """The largest amount accepted, in the smallest coin. More than this is a typing error."""
-_AMBIGUOUS_NUMBER: Final = re.compile(r"(\d{1,3})[.,](\d{3})", re.ASCII)
 
 
 class Money(NamedTuple):
@@ -52,6 +51,8 @@ def parse_amount(typed: str, unit: str | None) -> Money | UnclearAmount:
     unit: the currency, if the text does not name one, or uses a name such as `$` that several share.
     """
     parts = split_amount(typed)
+    if parts is not None and unit is not None:
+        parts = TypedAmount(_replace_sign(parts.before, unit), parts.number, _replace_sign(parts.after, unit))
     if parts is None or parts.before == parts.after != "" or not all(map(_may_be_currency, parts.names)):
         return UnclearAmount("amount", typed)
     if parts.names:
@@ -59,14 +60,27 @@ def parse_amount(typed: str, unit: str | None) -> Money | UnclearAmount:
     places = None if unit is None else get_decimal_places(unit)
     if unit is None or places is None:
         return UnclearAmount("unit", typed)
-    # Dinars have three decimals, so no place of their name marks thousands.
-    value = _parse_number(parts.clear_number if places < 3 else parts.number, places)
+    value = _parse_number(parts.remove_thousands_mark(unit), places)
     if isinstance(value, UnclearAmount):
         return value._replace(typed=typed)
     amount = value * 10**places
     if amount.denominator != 1:
         return UnclearAmount("small", typed, (format_amount(int(amount), unit),) if amount > 1 else ())
     return Money(int(amount), unit) if amount <= MAX_AMOUNT else UnclearAmount("amount", typed)
+
+
+def _replace_sign(name: str, unit: str) -> str:
+    """Return `unit` for a rare sign that pages print for it, such as `F CFA`. Return other names unchanged."""
+    is_printed = name and not is_currency_name(name) and name in _list_printed_signs(unit)
+    return unit if is_printed else name
+
+
+def _list_printed_signs(unit: str) -> set[str]:
+    """Return the signs that pages print for a currency in any language, with plain spaces and no direction marks."""
+    from babel.numbers import get_currency_symbol
+
+    signs = (get_currency_symbol(unit, code) for code in list_languages())
+    return {" ".join(sign.replace("\u200f", "").split()) for sign in signs}
 
 
 def _may_be_currency(name: str) -> bool:
@@ -87,15 +101,14 @@ def _find_currency(parts: TypedAmount, expected: str | None) -> str | None:
 
 
 def _parse_number(number: str, places: int) -> Fraction | UnclearAmount:
-    ambiguous = _AMBIGUOUS_NUMBER.fullmatch(number)
     value = parse_money(number)
     if value is not None:
         return Fraction(value)
-    if ambiguous is None:
+    if not is_ambiguous(number):
         return UnclearAmount("amount", number)
     # Yen have no decimals, so digits after the separator are thousands. Dinars have three, and are written with all of
     # them.
-    before, after = ambiguous.groups()
+    before, after = number.replace(",", ".").split(".")
     if places in (0, len(after)):
         return Fraction(int(before + after), 10**places)
     return UnclearAmount("ways", number, (before + after, f"{before}.{after[:places]}"))

@@ -147,6 +147,12 @@ def _check_headings(rows: Sequence[Row]) -> None:
         unknown = [
             cell for cell in header if not any(normalize_words(cell) in phrases for phrases in HEADINGS.values())
         ]
+        if not unknown:
+            raise_file_error(
+                rows[0][0],
+                "orders.articles",
+                "no row below these headings has a name and a price. Write 'what' and 'price' above these columns.",
+            )
         names = ", ".join(f"'{shorten_text(cell)}'" for cell in unknown)
         raise_file_error(
             rows[0][0],

@@ -280,9 +280,15 @@ def get_pack_size(row: Mapping[str, str]) -> PackSize:
     row: the article's cells, keyed by the kind of their column. This reads `pack` (the size of the pack), `unit` (the
         size of one piece) and `many` (the number of pieces).
     """
-    pack, piece, count = parse_pack_size(row["pack"]), parse_pack_size(row["unit"]), parse_pack_size(row["many"])
+    pack = parse_pack_size(_remove_zero_decimals(row["pack"]))
+    piece = parse_pack_size(row["unit"])
+    count = parse_pack_size(_remove_zero_decimals(row["many"]))
     if row["pack"] and pack is None:
         return PackSize(1, row["pack"], 1)
+    if pack is not None and pack.each[-1:].isdecimal() and row["unit"]:
+        # The size, such as `2.5` or `6 x 500`, lacks its unit.
+        separator = " x " if row["unit"][0].isdecimal() else " "
+        pack = pack._replace(each=f"{pack.each}{separator}{row['unit']}")
     if pack is not None and (pack.each or not row["unit"]):
         if pack.pieces > 1 or count is None or count.parts == 1 or not row["pack"]:
             return pack
@@ -292,6 +298,11 @@ def get_pack_size(row: Mapping[str, str]) -> PackSize:
     if pieces == 1 and piece is not None:
         return piece
     return PackSize(pieces, row["unit"], pieces)
+
+
+def _remove_zero_decimals(cell: str) -> str:
+    """Return `25` for a spreadsheet's `25.00`. `1.000` stays, since it can be a thousand."""
+    return re.sub(r"^(\d+)[.,]00?$", r"\1", cell)
 
 
 def _map_cells(line: int, row: Sequence[str], columns: Mapping[str, int]) -> tuple[int, Mapping[str, str]]:

@@ -6,9 +6,9 @@ from typing import Final
 
 from node.errors import Refused
 from node.formats.i18n.languages import Language
-from node.formats.parsing.typed_amounts import split_amount
+from node.formats.parsing.typed_amounts import parse_money, split_amount
 from node.support.currency_names import is_currency_name, list_meant_currencies
-from node.support.text_files import is_ambiguous, normalize_digits, parse_money, shorten_text
+from node.support.text_files import is_ambiguous, normalize_digits, shorten_text
 
 MAX_AMOUNT: Final = 10**11
 """The most that one person can enter, in hundredths."""
@@ -41,13 +41,13 @@ def parse_amount(typed: str, item: str, language: Language) -> int:
         parts = None
     if parts and not all(_is_unit_of(unit, item) for unit in parts.names):
         problem = language.gettext("Write only the number, in the unit of this item.")
-    elif parts and is_ambiguous(parts.clear_number):
+    elif parts and is_ambiguous(parts.remove_thousands_mark()):
         problem = language.gettext(
             "This can be read in two ways. Write %(number)s, or use at most two decimals.",
             number=re.sub("[.,]", "", parts.number),
         )
     else:
-        value = parse_money(parts.clear_number) if parts else None
+        value = parse_money(parts.remove_thousands_mark()) if parts else None
         if value is not None and (100 * value).denominator == 1 and 100 * value <= MAX_AMOUNT:
             return int(100 * value)
         problem = language.gettext(

@@ -9,8 +9,8 @@ from node.errors import Refused
 from node.formats.parsing.counting_rules import find_rule
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.pledges import read_pledge_question
+from node.formats.parsing.typed_amounts import parse_money, suggest_money_format
 from node.support.name_matching import normalized_name
-from node.support.text_files import parse_money, suggest_money_format
 from protocol.counting.elections import (
     ApprovalElection,
     BudgetElection,

@@ -16,6 +16,7 @@ from node.formats.parsing.elections import is_election, read_ticks
 from node.formats.parsing.pledges import read_pledge_question
 from node.formats.parsing.whole_amounts import parse_pledge
 from node.support.name_matching import list_spellings, normalized_name
+from node.support.signs import spell_out_signs
 from protocol.council.assembly.elections import build_election_choice
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.counting.sortition import Pool
@@ -23,6 +24,8 @@ from protocol.tellers.ballot_question import check_choice
 from protocol.tellers.question_fields import BallotQuestion
 
 _BLANK_WORDS = ("", "none", "nobody", "nothing")
+_INSIDE_NUMBER = re.compile(r"(?<=\d)(?:[.,:/']?\d| \d{3}(?!\d))|(?<=\d[.,:/'])\d")
+"""Matches at a position at which a number has begun and goes on."""
 
 
 def parse_choice(question: BallotQuestion, text: str) -> Any:
@@ -202,6 +205,11 @@ def _split_options(question: BallotQuestion, text: str, separator: str) -> list[
     normalized = normalized_name(text)
     names = [normalized_name(option) for option in question.options]
     if normalized not in names:
+        if separator == "," and _may_split_number(normalized, names):
+            raise Refused(
+                "choice",
+                f"It is unclear whether a comma in {text.strip()!r} is part of a number. Write the options' numbers instead, such as #1, #2.",
+            )
         return text.split(separator)
     if separator in normalized and all(normalized_name(part) in names for part in normalized.split(separator)):
         raise Refused(
@@ -209,6 +217,15 @@ def _split_options(question: BallotQuestion, text: str, separator: str) -> list[
             f"{text.strip()!r} is the name of one option, but also a list of others. Write their numbers instead, such as #1.",
         )
     return [text]
+
+
+def _may_split_number(text: str, names: Sequence[str]) -> bool:
+    """Return whether a comma in a list may be a decimal comma, as in `1,2 kg` among options such as `1,5 kg`."""
+    if "=" in text or not re.search(r"\d,\d", text):
+        return False
+    if re.fullmatch(r"[#\d, ]+", text):
+        return any(re.fullmatch(r"\d+[.,]\d+", name) for name in names)
+    return any(re.search(r"\d[.,]\d", name) for name in names)
 
 
 def _parse_option_values(question: BallotQuestion, text: str, default: int | None = None) -> list[tuple[int, int]]:
@@ -231,7 +248,8 @@ def _parse_option_values(question: BallotQuestion, text: str, default: int | Non
 def _find_option(question: BallotQuestion, text: str) -> int:
     """Return the index of the ballot option that a voter typed: its name, its beginning, or its number (`2`, `#2`).
 
-    Typed numbers start at 1, the index at 0. Raise `Refused` if no option matches, or several do.
+    Typed numbers start at 1, the index at 0. Raise `Refused` if no option matches, or several do. Case, accents and
+    punctuation may differ, but no sign, digit or emoji.
     """
     wanted = normalized_name(text)
     names = [normalized_name(option) for option in question.options]
@@ -241,11 +259,10 @@ def _find_option(question: BallotQuestion, text: str) -> int:
         return names.index(wanted)
     if digits.isascii() and digits.isdecimal() and 1 <= int(digits) <= len(names):
         return int(digits) - 1
-    matches = [number for number, name in enumerate(names) if wanted and name.startswith(wanted)]
-    if not matches and wanted:
-        matches = [
-            number for number, option in enumerate(question.options) if list_spellings(option) & list_spellings(text)
-        ]
+    matches = [number for number, name in enumerate(names) if _is_beginning(wanted, name)]
+    if not matches:
+        spellings = list_spellings(spell_out_signs(wanted)) - {""}
+        matches = [number for number, name in enumerate(names) if spellings & list_spellings(spell_out_signs(name))]
     if len(matches) == 1:
         return matches[0]
     listing = ", ".join(f"{number}. {' '.join(option.split())}" for number, option in enumerate(question.options, 1))
@@ -253,6 +270,11 @@ def _find_option(question: BallotQuestion, text: str) -> int:
     raise Refused(
         "choice", f"{text.strip()!r} {problem}. Choose from: {listing}. For example: {describe_answer_format(question)}"
     )
+
+
+def _is_beginning(text: str, name: str) -> bool:
+    """Return whether `name` begins with `text`, without cutting a number short: `10` does not begin `100 euros`."""
+    return bool(text) and name.startswith(text) and _INSIDE_NUMBER.match(name, len(text)) is None
 
 
 def _trim_repeated(amounts: list[int]) -> list[int]:

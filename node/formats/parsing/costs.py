@@ -3,8 +3,8 @@
 import re
 from typing import Final, Literal, NamedTuple
 
-from node.formats.parsing.typed_amounts import remove_currency
-from node.support.text_files import parse_money, suggest_money_format
+from node.formats.parsing.typed_amounts import parse_money, remove_currency, suggest_money_format
+from node.support.currency_names import identify_currency
 
 _MAX_COST: Final = 10**12
 _SEPARATORS: Final = re.compile(r"[=\t]|(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
@@ -36,6 +36,13 @@ def _is_amount(text: str) -> bool:
     return parse_money(text) is not None or suggest_money_format(text, "") != ""
 
 
+def _begins_with_plain_word(text: str) -> bool:
+    """Return whether a text begins with a word that need not be a currency, such as `pen` or `all`, but not `PEN`."""
+    word = text.split()[0]
+    is_code = len(word) == 3 and word.isupper()
+    return word.isalpha() and not is_code and identify_currency(word, None) is None
+
+
 def split_cost(line: str) -> tuple[str, str] | CostProblem:
     """Split a ballot option such as `A bench = 300` into its name and its unparsed amount: `("A bench", "300")`.
 
@@ -47,7 +54,7 @@ def split_cost(line: str) -> tuple[str, str] | CostProblem:
             return " ".join(name.split()), amount
     words = line.split()
     suffixes = [" ".join(words[-count:]) for count in range(1, min(_MAX_AMOUNT_WORDS, len(words) - 1) + 1)]
-    amounts = [suffix for suffix in suffixes if _is_amount(suffix)]
+    amounts = [suffix for suffix in suffixes if _is_amount(suffix) and not _begins_with_plain_word(suffix)]
     if not amounts:
         return CostProblem("none", line)
     if len({parse_money(suffix) for suffix in amounts}) > 1:

@@ -68,7 +68,10 @@ def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59)) ->
 
     hour: the hour and minute to use if only a day is given.
     """
-    unread = _UnreadText(_replace_phrases(text))
+    words = _replace_phrases(text)
+    if re.search(r"(?<![\d.:/-])12(?::\d\d)? @am \d{1,2}\.", words) and re.search(r"am \d", _fold_text(text)):
+        raise Refused("deadline", f"In {text!r}, 'am' can be English or German. Write 00:00 or 12:00, without 'am'.")
+    unread = _UnreadText(words)
     duration = _take_duration(unread)
     time_of_day = _take_hour(unread)
     day = _take_day(unread, now, text)
@@ -108,8 +111,6 @@ def list_hour_readings(text: str) -> tuple[str, str] | None:
     `at 7` gives `("07:00", "19:00")`. `7 am`, `tonight at 7` and the 24-hour forms `07:00` and `10:30` give None.
     """
     folded = _fold_text(text)
-    if re.search(r"\b(?:um|uhr)\b", folded):  # In "um 8 am Freitag", "am" means "on".
-        folded = re.sub(r"\bam\b", "on", folded)
     unread = _UnreadText(_replace_phrases(folded))
     is_night = "@evening" in unread.text or "at night" in folded
     _take_duration(unread)
@@ -188,12 +189,12 @@ def _take_hour(unread: _UnreadText) -> tuple[int, int] | None:
     # In some languages the part of the day comes first: "akşam 8".
     evening, unread.text = "@evening" in unread.text, unread.text.replace("@evening", "@pm")
     unread.text = re.sub(r"(?<!\d )(@pm|@am) (?:@at )?(\d{1,2}(?::\d\d)?)(?![\d./-])", r"\2 \1", unread.text)
-    meridiem = "(?: ?(@am|am|@pm))?"
+    meridiem = "(?: ?(@am|@pm))?"
     match = (
         unread.take(rf"(?:@at )?(?<!\.)(\d{{1,2}})(?::| ?@clock )(\d\d)(?!\.\d)(?::\d\d)?(?: ?@clock)?{meridiem}")
         or unread.take(r"(?:@at )?(\d{1,2})\.(\d\d) ?(@clock|@am|@pm)")
         or unread.take(rf"(?:@at )?(\d{{1,2}})() @clock{meridiem}")
-        or unread.take(r"(?:@at )?(\d{1,2})() ?(@am|am|@pm)")
+        or unread.take(r"(?:@at )?(\d{1,2})() ?(@am|@pm)")
         or unread.take(r"@at (\d{1,2})()()(?! ?[\d./-])")
         or _take_hour_with_point(unread)
     )
@@ -202,10 +203,10 @@ def _take_hour(unread: _UnreadText) -> tuple[int, int] | None:
     hour, minute = int(match[1]), int(match[2] or 0)
     pm, am = unread.take("@pm"), unread.take("@am")  # "20:00 tomorrow in the evening"
     unread.typed_hour = f"{match[1]}:{match[2]}" if match[2] else match[1]
-    unread.has_day_part = bool(pm or am or match[3] in ("@am", "am", "@pm"))
+    unread.has_day_part = bool(pm or am or match[3] in ("@am", "@pm"))
     if (match[3] == "@pm" or pm) and hour < _NOON:
         hour += _NOON
-    elif (match[3] in ("@am", "am") or am) and hour == _NOON:
+    elif (match[3] == "@am" or am) and hour == _NOON:
         hour = 0
     if (hour, minute) != (_MIDNIGHT, 0) and (hour >= _MIDNIGHT or minute >= 60):
         unread.text += match[0]  # Put the text back, since it is not a valid time of day.
@@ -318,7 +319,7 @@ def _build_time_error(text: str, now: datetime) -> Refused:
 
 def _fold_text(text: str) -> str:
     """Return `text` without capitals, accents, direction marks and repeated spaces, and with all digits as 0 to 9."""
-    plain = unicodedata.normalize("NFKD", text.casefold().replace("\u2019", "'"))
+    plain = unicodedata.normalize("NFKD", text.casefold().replace("\u2019", "'").replace("\u2212", "-"))
     kept = (letter for letter in plain if unicodedata.category(letter) not in ("Mn", "Cf"))
     digits = "".join(str(unicodedata.digit(letter)) if letter.isdecimal() else letter for letter in kept)
     return " ".join(digits.replace("ı", "i").replace("،", ",").split())
@@ -340,7 +341,31 @@ def _replace_phrases(text: str) -> str:
     spaced = re.sub(r"(?<!\w)(dans|in) (\d{1,3}|une) heures?(?!\w)", r"\1 \2 hours", spaced)
     spaced = re.sub(r"(?<!\w)a las? (\d{1,2}) horas?(?!\w)", r"a las \1", spaced)
     spaced = re.sub(rf"(?<!\w)(?:{_ONE_WORDS}) (?=(?:{_build_word_pattern('units')})(?!\w))", "1 ", spaced)
-    return _build_phrase_pattern().sub(lambda match: _get_phrase_meanings()[match[0]], spaced)
+    return _build_phrase_pattern().sub(lambda match: _get_phrase_meanings()[match[0]], _resolve_am(spaced))
+
+
+def _resolve_am(text: str) -> str:
+    """Replace `am` after an hour: with `a.m.`, or with `uhr` if it is the German "on", as in `12 am samstag`."""
+    is_german = not _list_german_words().isdisjoint(re.findall(r"\w+", text))
+
+    def replace(match: re.Match[str]) -> str:
+        is_preposition = match["clock"] == " uhr" or (is_german and match.end() < len(text))
+        return f"{match['hour']} {'uhr' if is_preposition else 'a.m.'}"
+
+    return re.sub(r"(?<![\d.:/-])(?P<hour>\d{1,2}(?::\d\d){0,2})(?P<clock> uhr| h| o'clock)? am(?!\w)", replace, text)
+
+
+@cache
+def _list_german_words() -> frozenset[str]:
+    """Return words that show a date to be German: its names of months and weekdays, unless English shares them."""
+    from babel import Locale
+
+    names: dict[str, set[str]] = {}
+    for code in ("de", "en"):
+        locale = Locale.parse(code)
+        tables = [table["format"][width] for table in (locale.months, locale.days) for width in ("wide", "abbreviated")]
+        names[code] = {_fold_text(name).rstrip(".") for table in tables for name in table.values()}
+    return frozenset(names["de"] - names["en"] - {"sept"}) | {"um", "uhr", "bis", "nachsten", "kommenden", "abend"}
 
 
 @cache

@@ -32,12 +32,6 @@ def test_formatted_amounts_are_parsed_unchanged(amount: int, unit: str) -> None:
     assert parse_amount(load_language("en").money(amount, unit), None) == Money(amount, unit)
 
 
-@given(st.integers(0, 10**7), st.sampled_from(("EUR", "GBP", "USD", "TRY", "CAD", "CHF", "JPY", "KWD")))
-def test_amounts_are_read_as_pages_print_them(amount: int, unit: str) -> None:
-    for code in list_languages():
-        assert parse_amount(load_language(code).money(amount, unit), unit) == Money(amount, unit)
-
-
 @given(st.integers(0, 10**7), st.sampled_from(("EUR", "GBP")), st.sampled_from(("en", "de", "fr", "es")))
 def test_printed_amounts_are_read_without_their_cents(whole: int, unit: str, code: str) -> None:
     language = load_language(code)

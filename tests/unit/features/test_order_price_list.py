@@ -92,6 +92,11 @@ def test_prices_that_may_be_those_of_a_pack_or_a_piece_are_asked_about() -> None
     assert parsed.skipped_lines == [3], "there are none"
 
 
+def test_a_missing_column_is_named() -> None:
+    with pytest.raises(Malformed, match="Line 1: no row below these headings has a name and a price"):
+        parse_price_list(b"Price;Pack\n7,74;6\n")
+
+
 def test_unknown_headings_are_named() -> None:
     with pytest.raises(
         Malformed, match=r"Line 1: these headings are not recognised: 'Sorte', 'Geb\.', 'P'\. Write 'what'"

@@ -34,6 +34,15 @@ def test_pack_sizes_are_parsed(text: str, size: PackSize | None) -> None:
     assert parse_pack_size(text) == size
 
 
+@pytest.mark.parametrize(
+    ("pack", "parts", "each"),
+    [("25", 25, "kg"), ("25.00", 25, "kg"), ("2.5", 1, "2.5 kg"), ("1.000", 1, "1.000 kg"), ("6 x 5", 6, "5 kg")],
+)
+def test_a_pack_keeps_the_unit_from_its_own_column(pack: str, parts: int, each: str) -> None:
+    _, ways = interpret_text(f"Article,Price,Pack,Unit\nFlour,27.49,{pack},kg\n")
+    assert {way[0][1:3] for way in ways} == {(parts, each)}
+
+
 def test_two_price_columns_show_what_each_price_is_for() -> None:
     text = "Code,Product,Case size,Unit price,Case price\n1001,Oats,6 x 500g,1.29,7.74\n1002,Tofu (out of stock),8 x 200g,1.95,15.60\n,Total,,,23.34\n"
     sure, ways = interpret_price_list(parse_rows(text.splitlines(), lists=False))

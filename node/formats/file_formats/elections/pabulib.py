@@ -14,14 +14,8 @@ import re
 from collections.abc import Iterator
 from math import ceil
 
-from node.support.text_files import (
-    parse_money,
-    parse_number,
-    parse_whole_number,
-    raise_file_error,
-    shorten_text,
-    suggest_money_format,
-)
+from node.formats.parsing.typed_amounts import parse_money, suggest_money_format
+from node.support.text_files import parse_number, parse_whole_number, raise_file_error, shorten_text
 from protocol.counting.elections import (
     ApprovalElection,
     BudgetElection,

@@ -5,13 +5,8 @@ from collections.abc import Iterable
 from fractions import Fraction
 from typing import Final
 
-from node.support.text_files import (
-    find_decimal_point,
-    parse_money,
-    raise_file_error,
-    shorten_text,
-    suggest_money_format,
-)
+from node.formats.parsing.typed_amounts import find_decimal_point, parse_money, suggest_money_format
+from node.support.text_files import raise_file_error, shorten_text
 
 _NEGATIVE_AMOUNT: Final = re.compile(
     r"\((?P<in>.*)\)|[-\u2212\u2013\uff0d]\s*(?P<after>.*)|(?P<before>.*\d)\s*[-\u2212\u2013]"
@@ -44,7 +39,7 @@ class AmountReader:
         minus = _NEGATIVE_AMOUNT.fullmatch(text)
         if minus is not None:
             text = next(filter(None, minus.groups()), "")
-        if "/" in text:
+        if re.search(r"\d/", text):
             return None  # The cell is a date.
         value = parse_money(text, self._point)
         if value is not None:

@@ -22,15 +22,16 @@ export function excludeOthers({ target }) {
   }
 }
 
-const normalise = (text) => text.normalize("NFC").toLowerCase().replace(/[^\p{L}\p{M}\p{N}]+/gu, " ").trim();
+// Keep a name's words, symbols and minus signs. "Keys, floor -1" and "Keys, floor 1" are two offices, as are two emoji.
+const normalise = (text) => (text.normalize("NFC").toLowerCase().replaceAll("\ufe0f", "").match(/[\p{L}\p{M}\p{N}]+|\p{S}|(?<![\p{L}\p{N}])-(?=\d)/gu) ?? []).join(" ");
 
 export const isSameOffice = (one, other) => one === other || (normalise(one) !== "" && normalise(one) === normalise(other));
 
 // Return [name in the log, label] of the office that someone typed, or undefined if the council has no such office.
 // Some offices have one name in every log, and a translation in each language.
 export function findOffice({ dataset: { known, earlier } }, typed) {
-  const earlierNames = JSON.parse(earlier), wanted = normalise(typed);
-  return Object.entries(JSON.parse(known)).find(([name, label]) => name === typed || [name, label, ...earlierNames[name] ?? []].map(normalise).includes(wanted));
+  const earlierNames = JSON.parse(earlier);
+  return Object.entries(JSON.parse(known)).find(([name, label]) => [name, label, ...earlierNames[name] ?? []].some((other) => isSameOffice(other, typed)));
 }
 
 // Return the name in the log for a typed office. "Keys" beside "Keys to the hall" would be a second office, and the

@@ -3,8 +3,9 @@ from pathlib import Path
 
 import pytest
 
+from node.formats.parsing.typed_amounts import parse_money
 from node.support import text_files
-from node.support.text_files import load_bytes, parse_money, parse_number, parse_whole_number, shorten_text, split_lines
+from node.support.text_files import load_bytes, parse_number, parse_whole_number, shorten_text, split_lines
 from protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
