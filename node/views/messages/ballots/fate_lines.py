@@ -28,7 +28,7 @@ _SENTENCES: Final = {
 """Each sentence for an open vote, and for a sealed one."""
 _VOID_REASONS: Final = {
     "device": gettext_noop("its device was removed"),
-    "term": gettext_noop("your term ended"),
+    "term": gettext_noop("you no longer represent your commune in this vote"),
     "left": gettext_noop("you left"),
     "owner": gettext_noop("that member voted in person"),
     "proxy": gettext_noop("you do not hold that proxy, or you hold too many"),
