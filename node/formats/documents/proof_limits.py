@@ -118,7 +118,8 @@ def complete_findings(
     body = parse_body(decode_envelope(certificate.opening).operation)
     assert isinstance(body, OpenBallot)
     result = record.get("result") or {}
-    has_lots = bool(result) and (body.question.rule == "sortition/1" or (result.get("ties") or {}).get("lots"))
+    ties = result.get("ties")  # A teller can sign anything here.
+    has_lots = bool(result) and (body.question.rule == "sortition/1" or (isinstance(ties, dict) and ties.get("lots")))
     has_text = body.pins or body.endorses or (body.effect or {}).get("kind") == "adopt"
     if item is None and isinstance(body, OpenItem) and certificate.assembly:
         item = read_announced_item(certificate.assembly, body)

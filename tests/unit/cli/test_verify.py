@@ -10,11 +10,13 @@ from random import Random
 import msgspec
 import pytest
 
+from node.cli.actions.proofs.votes import check_votes
 from node.engine.serialization.log_archive import read_archived_log
 from node.engine.serialization.log_export import LogHead, pack_log
 from node.errors import Refused
 from node.formats.documents.certificate_file import to_json
 from node.views.queries.tellers.seals import compute_council_seal
+from protocol.codec import encode
 from protocol.council import charter as charters
 from protocol.council.federation.trace_legs import build_first_leg
 from protocol.council.voting.certificate import build_certificate
@@ -23,6 +25,7 @@ from protocol.log.operation import Envelope
 from tests.support.assemblies.checked_files import export_log
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
 from tests.support.nodes.homes import Home
+from tests.support.pages.proof_checker import check_files
 from tests.vectors.rule_cases import FOUR_TELLERS, RuleCases
 
 
@@ -115,6 +118,20 @@ def test_a_founder_who_signs_her_own_history_under_the_true_seal_gets_warnings(t
     assert check() == (True, True)
     cases.gather(Person("Ben"))
     assert check() == (True, False)
+
+
+@pytest.mark.parametrize("fields", [{"voted": "all"}, {"result": None}, {"result": {"elected": [], "ties": 7}}])
+def test_both_checks_refuse_a_malformed_result_that_a_teller_signed(tmp_path, fields) -> None:
+    cases = RuleCases()
+    ballot = cases.ballot(cases.open())
+    cases.count(ballot.id, [cases.cast(cases.founder, ballot.id, "no")])
+    load = {envelope.operation.id: envelope for envelope in cases.said}.__getitem__
+    honest = build_certificate(ballot, ballot.final, load, casts=False)
+    record = encode(honest.fields() | fields)
+    data = msgspec.structs.replace(honest, record=record, signatures=cases.sign_record(record)).encode()
+    assert check_votes(data, set()).refusal is not None
+    if not fields.get("result"):  # The page leaves the details of a count to the command.
+        assert check_files(tmp_path, [data]) == ["damaged"]
 
 
 def test_every_file_says_that_only_a_committee_voted(tmp_path, monkeypatch) -> None:

@@ -192,3 +192,4 @@ def test_honest_histories_cause_no_warning(phone, name):
     kept = {one.operation.id: one for one in envelopes if one.operation.id.hex() in vector["kept"]}
     report = read_copy(phone, pack_copy(list(kept.values())))
     assert (report["warning"], len(report["Earlier codes"])) == ([], vector["epochs"][-1]["number"])
+    assert ("replaced its counting computers" in str(report)) is (name == "turnover")

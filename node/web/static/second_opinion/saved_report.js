@@ -141,10 +141,13 @@ export async function describeSavedCopy(copy, seals = "", comparison = { lines: 
   const isSealed = await checkSeals([sealed], seals), isNamed = isSealed || comparison.isOwn;
   // Only the signed history was compared, which is not all that a copy with warnings has.
   const compared = warnings.length && comparison.isOwn ? [] : comparison.lines;
+  const ousted = gettext("Members of {council} replaced its counting computers, which did not sign that. Ask a member whether the council accepts the new ones.", { council: name });
   return [
     ["title", isNamed ? name : gettext("A council that calls itself {name}", { name })],
     ...(warnings.length ? warnings : [["plain", gettext("The signatures are valid.")]]),
     ...compared,
+    // A founder can replace the first tellers alone, and end a history of her own with the true seal.
+    ...(!comparison.isOwn && copy.epochs.some(({ isByMembers }) => isByMembers) ? [["plain", ousted]] : []),
     ["heading", gettext("The council’s seal")],
     ["code", (await computeSeal(sealed)).match(/.{5}/g).join("-")],
     ...(isSealed ? [["plain", gettext("The file has the seal that you typed.")]] : []),
