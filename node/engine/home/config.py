@@ -208,6 +208,11 @@ class Config:
         return self.home / "seen.json"
 
     @property
+    def hints_dir(self) -> Path:
+        """The folder with an empty file for each hint that commands show only once."""
+        return self.home / "hints"
+
+    @property
     def shown_dir(self) -> Path:
         """The folder that records which versions of proposals `moot show` has printed for each person."""
         return self.home / "shown"

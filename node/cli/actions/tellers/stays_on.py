@@ -4,8 +4,10 @@ import sys
 
 import click
 
+from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import is_dry_run, skip_in_dry_run
 from node.cli.terminal.formatting import print_notes
+from node.cli.terminal.one_time_hints import claim_hint
 from node.client import Client
 from node.client.teller_offers import set_stays_on
 from node.views.schemas.nodes import StaysOnAnswer
@@ -18,9 +20,10 @@ stays_on_option = click.option(
 
 
 def suggest_stays_on(client: Client) -> None:
-    """Name the option to someone at a terminal who has never answered it."""
+    """Name the option once, to someone at a terminal who has never answered it."""
     is_read = sys.stderr.isatty() and not is_dry_run()
-    if is_read and client.get("/v1/node/stays-on", StaysOnAnswer).stays_on is None:
+    is_open = is_read and client.get("/v1/node/stays-on", StaysOnAnswer).stays_on is None
+    if is_open and claim_hint(click.get_current_context().ensure_object(CommandContext).config(), "stays-on"):
         print_notes("If this computer runs day and night, add --stays-on to offer it for counting votes there.")
 
 
