@@ -10,6 +10,7 @@ import click
 import msgspec
 import pytest
 
+from node.cli.terminal.one_time_hints import claim_hint
 from node.cli.terminal.recovery_input import read_person_seed
 from node.client.voting import read_answer
 from node.engine.home.recovery_words import seed_to_words
@@ -110,6 +111,33 @@ def test_a_person_agrees_with_vote_and_a_script_does_not(mill, real_time_moot) -
     assert "Readers: everyone who can read Mill" in summary
     assert "moot key unlock\nana's passphrase: " in rest
     assert mill.moot("show", "trees", "--json").json["state"] == "adopted"
+    terminal.run(Step("moot comment trees --text Soon."))
+    assert terminal.screen.startswith("ana's passphrase: "), "the hint is shown once"
+
+
+def test_a_hint_is_still_shown_if_the_home_cannot_record_it(tmp_path, monkeypatch) -> None:
+    config = Home(tmp_path).config
+    monkeypatch.setattr(sys.stderr, "isatty", lambda: True)
+    config.hints_dir.touch()  # A file in the folder's place stops root too, unlike permissions.
+    assert [claim_hint(config, "unlock") for _ in range(2)] == [True, True]
+    config.hints_dir.unlink()
+    assert [claim_hint(config, "unlock") for _ in range(2)] == [True, False]
+
+
+def test_a_vote_with_a_proposals_title_warns_that_it_does_not_adopt_it(mill, real_time_moot) -> None:
+    mill.sign("propose", "A shed", "--text", "Build one.")
+    advice = "does not adopt it.\nTo decide on the proposal, add: --proposal 'A shed' --adopt"
+    terminal = Terminal(mill.path, {}, warm=real_time_moot)
+    terminal.run(Step("moot ballot open 'a shed?'", ["Open a separate vote? [y/N]: n"]), 1)
+    assert advice in terminal.screen.partition("Open a separate vote?")[0]
+    for words in (("A shed", "--proposal", "A shed", "--adopt"), ("shed",)):
+        assert "does not adopt" not in mill.moot("ballot", "open", *words, "--dry-run").err
+    opened = mill.sign("ballot", "open", "A shed", "--json")
+    assert advice in opened.err
+    assert opened.json["effect"] is None
+    choices = mill.moot("show", "A shed").err
+    assert "'A shed', a proposal by ana" in choices
+    assert "'A shed', a vote by ana" in choices
 
 
 def test_a_request_from_a_file_appears_in_the_overview(mill, tmp_path, monkeypatch) -> None:

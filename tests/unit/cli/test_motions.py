@@ -187,7 +187,7 @@ def test_unknown_and_ambiguous_names_are_reported(hall: Hall) -> None:
     hall.sign("ana", "propose", "Stove pipe", "--text", "y")
     done = hall.moot("ana", "show", "sto", passphrase=None)
     assert (done.code, "matches several" in done.err) == (1, True)
-    assert re.search(r"bafyrei\w{8} \('Stove pipe' by ana, 20", done.err)
+    assert re.search(r"bafyrei\w{8} \('Stove pipe', a proposal by ana, 20", done.err)
     assert hall.look("show", "Stove", "--json").json["title"] == "Stove"
     twice = hall.sign("ana", "propose", "Stove", "--text", "x", "--json").json["proposal"]
     assert "matches several" in hall.moot("ana", "show", "Stove", passphrase=None).err

@@ -131,6 +131,6 @@ def test_several_matches_can_be_chosen_by_number_at_a_terminal(monkeypatch: pyte
             shown += os.read(screen, 4096).decode()
     os.close(screen)
     assert "'a bench' matches several:" in shown
-    assert "2. bafyreibbbbbbbb ('A bench by the river' by ana" in shown
+    assert "2. bafyreibbbbbbbb ('A bench by the river', a proposal by ana" in shown
     with pytest.raises(Refused, match="matches several: bafyreiaaaaaaaa"):
         pick_operation(AmbiguousClient(), "a bench")  # type: ignore[arg-type]  # as above

@@ -5,15 +5,18 @@ An effect is the change that a decision makes, such as a new rule or an adopted 
 
 from typing import Any
 
+from node.cli.actions.ballots.ballots import quoted_title
 from node.cli.actions.discussion.proposals import check_not_reserved, get_latest_version, get_named_version
 from node.cli.actions.discussion.version_output import describe_author, fetch_changes, format_for_signing
 from node.cli.actions.signing import Signer
 from node.cli.terminal.confirmation import is_at_terminal
+from node.cli.terminal.consent import get_consent, is_typed_by_person
 from node.cli.terminal.formatting import print_notes
-from node.cli.terminal.selection import PROPOSAL_KINDS, pick_member, pick_operation, pick_request
+from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_member, pick_operation, pick_request
 from node.client.motions import build_admission
 from node.errors import Refused
-from node.views.schemas import ProposalAnswer
+from node.support.name_matching import is_whole_title
+from node.views.schemas import ProposalAnswer, Resolved
 from node.views.schemas.ballots import SupportAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 
@@ -36,6 +39,33 @@ def find_proposal(signer: Signer, query: str | None, *, adopts: bool) -> tuple[P
     elif len(proposal.versions) > 1:
         print_notes([f"The vote is on version {describe_author(version)}."])
     return proposal, version.version
+
+
+def warn_of_same_title(signer: Signer, title: str, params: dict[str, Any]) -> None:
+    """Warn if a new ballot has the title of an open proposal, but the command's options give it no subject.
+
+    A person at a terminal is then asked whether she means a separate vote. A script only gets the warning.
+    """
+    if params["adopt"] or any(params[name] is not None for name in ("proposal", "motion", "admit", "remove", "elect")):
+        return
+    council = signer.council.council
+    matches = signer.client.get("/v1/resolve", list[Resolved], what=title, council=council, kind="proposal")
+    same = [one for one in matches if one.open and one.kind in PROPOSAL_KINDS and is_whole_title(one.title, title)]
+    if not same:
+        return
+    label = command_argument(signer.client, council, same[0].id, same[0].title, "proposal")
+    is_yes_or_no = not (params["options"] or params["need"] or params["everybody"])
+    notes = [
+        f"Warning: there is a proposal called {quoted_title(same[0].title)}. This vote is separate, and does not adopt it.",
+        f"To decide on the proposal, add: --proposal {label} --adopt"
+        if is_yes_or_no
+        else f"To show its text with the vote, add: --proposal {label}",
+    ]
+    if params["committee"] is None and any(member.sits for member in signer.roll):
+        notes.append("A vote that asks the communes cannot be withdrawn.")
+    print_notes(notes)
+    if is_typed_by_person():
+        get_consent().set_question("Open a separate vote?")
 
 
 def load_adopted_proposal(signer: Signer, id: bytes, named: ProposalAnswer | None) -> ProposalAnswer:
