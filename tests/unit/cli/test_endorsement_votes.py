@@ -1,5 +1,6 @@
 """Commands and programs vote on a question from above only if they are told to."""
 
+import re
 import time
 from contextlib import closing
 
@@ -49,3 +50,7 @@ def test_an_answer_is_a_vote_only_on_request(tmp_path, real_time_moot):
             program.endorse(asked.id, "no", vote=True)
         answer("ben", "abstain", "--vote")
         assert [one.choice for one in ballot.casts.values()] == ["yes", "no", "abstain"]
+        shown = Terminal(home.path, {"ben": PASSPHRASE}, warm=real_time_moot).run(
+            Step(f"moot --as ben endorse {asked.id} yes -c Cedar")
+        )
+        assert re.search("You agreed to this: answer yes to “Should '.+' come into force\\?” in ", shown)

@@ -220,7 +220,8 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
         confirm_missing(signer, lines)
     is_by_ballot = params["within"] is not None or params["deadline"] is not None
     force = {} if is_by_ballot else summarize_force(signer, endorsement.ballot or "")
-    signer.show_summary({"Question": f"Should {endorsement.title} come into force?", "Answer": answer, **force})
+    question = f"Should {endorsement.title} come into force?"
+    signer.show_summary({"Question": question, "Answer": answer, **force})
     params = {**params, "reason": reason or None}
     if is_by_ballot:
         because = f", because: {reason}" if reason else ""
@@ -230,6 +231,12 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
         _vote_for_answer(signer, effect, answer)
     else:
         _note_missing_votes(signer, effect, answer)
+    if is_read_at_terminal():
+        # The node's phrases quote the title of the federation's ballot, which this member has not seen.
+        params["wording"] = {
+            "words": f"answer {answer} to “{question}” in {endorsement.council_name}",
+            "done": f"our answer to “{question}” in {endorsement.council_name} is: {answer}",
+        }
     motion = instruct_seat(
         signer, effect, answer, params, f"The answer is sent to {clean_text(endorsement.council_name)} automatically."
     )

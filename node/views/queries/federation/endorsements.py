@@ -24,6 +24,7 @@ from node.views.messages.federation.referrals import find_referral, list_referra
 from node.views.messages.federation.relay_notes import build_relay_notes
 from node.views.messages.federation.waiting_details import describe_asked_effect
 from node.views.messages.people import PeopleNames
+from node.views.messages.rule_versions import join_english_names
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.endings import is_ending
 from node.views.queries.federation.endorsement_outcomes import TERMS, Outcome, find_outcome
@@ -51,6 +52,7 @@ from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
 
 _MAX_ENDED: Final = 20
+_MAX_NAMED: Final = 3
 _OUTCOME_WORDS: Final[dict[Outcome, str]] = {
     "unasked": "waits for the member councils, which have not been asked yet",
     "asked": "waits for the member councils: {tally}",
@@ -204,11 +206,17 @@ def _build_answer(
     yes = [endorser for endorser in endorsers if endorser.state == "yes"]
     people, people_endorsed = sum(endorser.people for endorser in endorsers), sum(endorser.people for endorser in yes)
     needed, people_needed = rule.threshold.needed(len(endorsers)), rule.threshold.needed(people)
-    tally = f"{len(yes)} of {len(endorsers)} councils agree, with {people_endorsed} of {people} people; {needed} councils with {people_needed} people are needed"
+    tally = f"{len(yes)} of {len(endorsers)} councils agree, with {people_endorsed} of {people} people"
+    requirement = f"{needed} councils with {people_needed} people are needed"
     if (concerned := _find_concerned(council, subject, endorsers)) is not None:
         yes, people_needed = [one for one in yes if one is not concerned], 0
         needed = _count_needed_others(subject, rule, endorsers, concerned)
-        tally = f"{len(yes)} of the councils other than {concerned.name} agree; {needed} are needed"
+        tally = f"{len(yes)} of the councils other than {concerned.name} agree"
+        requirement = f"{needed} are needed"
+    standing = None if ballot is None or ballot.certified else find_standing(service, council, ballot)
+    if standing is not None and len(yes) >= needed and people_endorsed >= people_needed:
+        requirement = f"that is enough so far, but {_describe_wait(endorsers, takes_answers=standing.takes_votes)}"
+    tally += f"; {requirement}"
     outcome = find_outcome(service, council, subject.id, ballot, subject.referral)
     state, details = TERMS[outcome].state, {"tally": tally, "refusals": _describe_refusals(endorsers)}
     description = _word_outcome(service, council, subject, ballot, outcome, details)
@@ -221,7 +229,6 @@ def _build_answer(
         entered = council.branch.links[subject.referral.end[0]]
     envelope = None if entered is None else service.find_envelope(council.id, entered.operation)
     referred = None if subject.proposal is None else council.head.referred.get(subject.proposal)
-    standing = None if ballot is None or ballot.certified else find_standing(service, council, ballot)
     return EndorsementAnswer(
         council=format_operation_id(council.id),
         council_name=names.council(council.id),
@@ -257,6 +264,17 @@ def _build_answer(
         closed=subject.passes is None
         and (subject.id not in council.head.waiting() or subject.referral is not find_referral(council, subject.id)),
     )
+
+
+def _describe_wait(endorsers: Sequence[EndorserAnswer], *, takes_answers: bool) -> str:
+    """Say why a decision still waits although enough councils agree."""
+    if not takes_answers:
+        return "the answers have not been counted yet"
+    deciding = [one.name for one in endorsers if one.state == "deciding"]
+    if not deciding:
+        return "the time for answers has not ended yet"
+    who = join_english_names(deciding) if len(deciding) <= _MAX_NAMED else f"{len(deciding)} others"
+    return f"{who} can still answer"
 
 
 def _find_concerned(

@@ -9,7 +9,7 @@ from node.views.queries.federation.endorsements import build_endorsements, get_e
 from node.views.queries.motions.decisions import list_decisions
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, wire
-from tests.support.federations.endorsing_federations import found_commune, found_federation
+from tests.support.federations.endorsing_federations import found_commune, found_federation, found_named_commune
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import run_tellers
 
@@ -52,6 +52,20 @@ async def test_a_result_that_a_new_seat_outdates_is_explained_and_never_promised
         words = describe_repetition(asked.endorsement, asked.answer, audience_language(service))
         assert "has changed. Last time, we said yes." in words
         assert "has to ask again" in str(list_inbox_items(service, home, home.id, 0))
+
+
+async def test_a_text_with_enough_agreement_says_who_can_still_answer(tmp_path):
+    communes = [found_named_commune(name, 1) for name in ("Alder", "Birch", "Cedar")]
+    valley = found_federation(*communes, endorsement={"threshold": ["at_least", 2, 3], "notice": 0})
+    ballot = valley.ask(decide(valley, "text"), deadline=valley.world.clock + WEEK)
+    communes[0].world.clock = valley.world.clock
+    async with open_pages(tmp_path, communes[0].world) as pages:
+        service = pages.node.service
+        for place, ending in enumerate(("are needed", "that is enough so far, but Cedar can still answer")):
+            valley.answer(place, ballot, "yes")
+            await service.submit([wire(one) for one in communes[0].world.said])
+            parent, _ = await load(service, valley)
+            assert get_endorsement(service, parent, ballot).words.endswith(ending)
 
 
 @pytest.mark.parametrize("kind", ["text", "effect"])
