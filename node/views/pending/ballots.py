@@ -189,6 +189,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             answered=frozenset(asked - requests.keys()).difference(*(request.members for request in proxies)),
             participants=frozenset(cast.voter for cast in ballot.casts.values()) & snapshot.members,
             page=f"assembly/{format_operation_id(ballot.body.call)}" if isinstance(ballot, ItemBallot) else "",
+            has_own_command=isinstance(ballot, ItemBallot),
             warning=describe_reversal(council, ballot, snapshot.names.language),
             how=None
             if ballot.secret

@@ -187,6 +187,8 @@ class PendingItem(NamedTuple):
     """`(the shares of those who agree, all shares)`, if they also need more than half of the shares."""
     warning: str = ""
     """For a vote that would undo a decision, the sentence that says so. Notifications mention it."""
+    has_own_command: bool = False
+    """True if the commands of the other items on its `page` do not answer it, so that a terminal has to list it too."""
 
     @property
     def lacks_shares(self) -> bool:

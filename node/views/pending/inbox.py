@@ -30,12 +30,14 @@ def list_inbox_items(
     *,
     zone: tzinfo | None = None,
     only: Collection[str] | None = None,
+    each: bool = False,
 ) -> list[TurnAnswer]:
     """List the votes, questions and tasks that the membership `me` is asked about, or any member if it is None.
 
     seen: when they last looked (ms). Notices that only inform are left out if they are older than that.
     zone: the time zone in which days begin; None for the computer's own.
     only: restrict the list to these kinds (`ItemKind`).
+    each: list every item that needs a command of its own. Otherwise, the first item on a page stands for all there.
     """
     names, now = PeopleNames(service, council), service.clock()
     items, cached = find_open_requests(service, council, seen, zone, only)
@@ -55,9 +57,10 @@ def list_inbox_items(
             if entry is not None:
                 entries.append(entry)
     entries.sort(key=lambda entry: (entry.urgency, entry.until or entry.time, entry.id))
-    shared_pages = {item.page for item, _ in pairs if item.page}
+    separate_ids = {item.id for item, _ in pairs if each and item.has_own_command and item.page}
+    shared_pages = {item.page for item, _ in pairs if item.page and item.id not in separate_ids}
     first_by_page = {entry.page: entry for entry in reversed(entries) if entry.page in shared_pages}
-    return [entry for entry in entries if first_by_page.get(entry.page, entry) is entry]
+    return [entry for entry in entries if entry.id in separate_ids or first_by_page.get(entry.page, entry) is entry]
 
 
 def list_votes_to_cast(service: CouncilSource, council: Council, me: bytes) -> list[TurnAnswer]:

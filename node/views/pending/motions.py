@@ -181,6 +181,7 @@ def _build_item(
         idle=alike.nearest.idle,
         shares=alike.nearest.shares,
         page=get_shared_page(snapshot.service, council, motion.effect),
+        has_own_command=True,
         is_optional=too_few and not count.yes,
     )
 

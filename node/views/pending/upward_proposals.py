@@ -29,7 +29,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         is_old = snapshot.has_passed(text.time + _ASKING_PERIOD)
         request = ActionRequest("take-up", delegates, text.time, text.by, text.destination_name, fresh=is_old)
         page = f"p/{text.proposal}?text={text.version}"
-        yield PendingItem(text.version, (request,), text.title, page=page, is_optional=True)
+        yield PendingItem(text.version, (request,), text.title, page=page, is_optional=True, has_own_command=True)
 
 
 FEATURE: Final = Feature(

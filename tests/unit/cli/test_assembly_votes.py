@@ -12,6 +12,7 @@ from node.engine.home.keystore import Keystore
 from node.engine.storage.store import Store
 from node.formats.parsing.dates import today
 from node.runtime.run import read_clock
+from node.views.schemas.pending import TurnAnswer
 from protocol.ids import format_operation_id
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person
@@ -59,6 +60,13 @@ def test_nothing_is_signed_that_the_assembly_rules_out(tmp_path: Path) -> None:
             done = home.moot(*words, passphrase=PASSPHRASE)
             assert (done.code, reason in done.err) == (1, True), done.err
         assert len(running.node.service.councils[us.world.council.id].dag.rows) == len(us.world.said)
+        path = f"/v1/councils/{format_operation_id(us.world.council.id)}/turns"
+        for_pages, for_commands = (
+            home.client().get(path, list[TurnAnswer], membership=format_operation_id(us.member(DOV)), each=each)
+            for each in ("false", "true")
+        )
+        assert [one.page for one in for_pages].count(f"assembly/{format_operation_id(call)}") == 1
+        assert {one.id for one in for_commands if one.kind == "vote"} == {ticked, secret, public}
         home.sign("touched", public)
         home.sign("ballot", "cast", public, "abstain")
         home.sign("ballot", "cast", "The board", "Cyd")

@@ -8,6 +8,7 @@ import pytest
 from node.client import Client
 from node.views.schemas.nodes import StaysOnAnswer
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
+from tests.walkthroughs.terminal import Step, Terminal
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 
@@ -32,7 +33,7 @@ def found_common(home: Home, name: str) -> str:
 
 
 @pytest.mark.slow
-def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path) -> None:
+def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path, real_time_moot) -> None:
     with run_in_thread(tmp_path / "hall") as node:
         home = node.home
         for name in ("ana", "ben", "cleo"):
@@ -47,17 +48,26 @@ def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path
         assert "No one in Mill is called 'cleo'" in run_refused(home, *ana, way, "--delegate", "cleo")
         assert home.moot("motion", "list", "-c", "Mill", "--json").json["motions"] == []
 
+        terminal = Terminal(home.path, {}, warm=real_time_moot)
+        join = Step(f"moot --as ben federation join {way} -c Mill", ["Sign this? [y/N]: n"])
+        assert "add --stays-on" in terminal.run(join, 1)
+        assert "add --stays-on" not in terminal.run(join, 1)
+        (code,) = re.findall("Valley's code, it is: (.+)", home.moot("federation", "invite", "-c", "Valley").err)
+
         first = home.sign(*ben, way, "--delegate", "me", "--for", "90d").out
+        assert code in home.moot("motion", "list", "-c", "Mill", "--json").out
         assert "You agreed to this: join Valley. 1 of 2" in first
         assert "You agreed to this: let ben represent us in Valley for 90 days. 1 of 2" in first
 
         # Agreeing to join is no agreement to the delegate.
-        joined = home.sign(*ana, "Valley", *WAIT).out
-        assert joined.splitlines() == [
+        joined = home.sign(*ana, "Valley", *WAIT)
+        assert "Mill still needs a delegate" in joined.err
+        assert joined.out.splitlines() == [
             "Decided: we agreed to join Valley.",
             "It is also proposed to let ben represent us in Valley for 90 days. To agree to that, add: --delegate NAME",
         ]
         assert home.moot("mandate", "show", "-c", "Mill").out.startswith("No one represents Mill")
+        assert "Mill still needs a delegate" in terminal.run(Step("moot federation show -c Mill"))
         chosen = home.sign(*ana, "Valley", "--delegate", "ben", *WAIT).out
         assert chosen == "Decided: we chose ben to represent us in Valley for 90 days.\n"
         for option, expected in (("--stays-on", True), ("--no-stays-on", False)):
@@ -106,6 +116,19 @@ def test_a_delegate_is_not_chosen_before_the_council_has_joined(tmp_path: Path) 
             return home.sign("--as", name, "seat", "join", "-c", "Mill", *words).out
 
         join("ana", way, "--delegate", "me", "--for", "90d")
-        join("ben", "Valley", "--delegate", "ana")
+
+        # Ben follows the suggested commands. Each signs one motion, and names the other.
+        def assent(name: str, *words: str) -> str:
+            return home.sign("--as", name, "assent", *words, "-c", "Mill").err
+
+        joining, choosing = re.findall(r"moot assent (\w+)", home.moot("--as", "ben").out)
+        assert home.moot("--as", "ben", "remind", "-c", "Mill").out.count("ben can agree to") == 2
+        notes = assent("ben", joining)
+        assert "To apply to Valley, Mill still needs a delegate." in notes
+        assert f"represent us in Valley for 90 days:\n  moot assent {choosing} -c " in notes
+        assent("ben", joining, "--withdraw")
+        assert f"decide to join.\nTo agree to join Valley:\n  moot assent {joining}" in assent("ben", choosing)
+        assert "moot assent" not in assent("ben", joining)
+
         assert "You have not agreed to the delegate yet" in join("cleo", "Valley", "--delegate", "ana")
         assert "Decided: we chose ana to represent us" in join("dan", "Valley", "--delegate", "ana", *WAIT)

@@ -3,6 +3,7 @@
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from node.cli.actions.federation.application_steps import describe_missing_delegate
 from node.cli.actions.federation.delegate_offers import parse_candidates, preview_delegate_offer
 from node.cli.actions.federation.mandates import parse_mandate_end
 from node.cli.actions.federation.seats import describe_own_code, get_seats
@@ -94,6 +95,7 @@ def join_parent(signer: Signer, parent: str, delegates: Mandated | None, params:
     if delegates is None:
         propose_or_assent(signer, effect, [], params)
         if not signer.caller.as_json:
+            print_notes(describe_missing_delegate(fetch_mandate(signer, parent)))
             print_lines(describe_next_step(signer, parent))
         return None
     joining = sign_in_favour(signer, effect, [], params["reason"])

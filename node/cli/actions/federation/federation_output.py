@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator
 from typing import Final
 
+from node.cli.actions.federation.application_steps import describe_missing_delegate
 from node.cli.actions.federation.seats import describe_own_code, get_seats
 from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.terminal.formatting import one_line, pluralize, print_columns, print_lines
@@ -12,6 +13,7 @@ from node.client.federation_margins import fetch_federation_margins
 from node.formats.parsing.durations import format_local_time
 from node.views.schemas import CouncilLine
 from node.views.schemas.federation_state import FederationActivity
+from node.views.schemas.mandates import MandateAnswer
 from node.views.schemas.seats import BranchLine
 
 _DAY: Final = "%Y-%m-%d"
@@ -71,6 +73,9 @@ def show_applications(client: Client, councils: Iterable[CouncilLine]) -> None:
         for parent in seats.parents:
             if parent.code is not None and not parent.lost:
                 print_lines(["", f"{one_line(line.name)} has decided to join. {describe_own_code(parent)}"])
+                path = f"/v1/councils/{line.council}/mandates"
+                (mandate,) = client.get(path, list[MandateAnswer], parent=parent.council)
+                print_lines(describe_missing_delegate(mandate))
 
 
 def _show_margin(label: str, count: str, needed: int, spare: int) -> None:

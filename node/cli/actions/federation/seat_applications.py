@@ -17,6 +17,7 @@ from node.cli.terminal.formatting import clean_text, print_lines, print_notes, s
 from node.client import Client
 from node.client.invitations import count_newer_versions, create_seat_invitation, list_contact_nodes
 from node.client.motions import MotionPlan
+from node.engine.serialization.effect_code import format_effect_code
 from node.errors import Refused
 from node.support.name_matching import find_by_name
 from node.views.schemas import CharterAnswer
@@ -36,6 +37,8 @@ def show_seat_invitation(caller: CommandContext, client: Client, council: str, n
     (print_lines if sys.stdout.isatty() else print_notes)(
         "Send this text to the other councils. In each, the member who would be its delegate types: moot federation join TEXT --delegate me"
     )
+    code = format_effect_code({"kind": "join", "parent": parse_operation_id(council)})
+    print_notes([f"If they ask for {clean_text(name)}'s code, it is: {code}"])
     rules = client.get(f"/v1/councils/{council}/charter", CharterAnswer).charter["rules"]
     # At a terminal, the founder learns of an outdated program when that council applies.
     if count_newer_versions({"rules": rules}) and not is_read_at_terminal():
