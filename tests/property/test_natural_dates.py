@@ -108,6 +108,9 @@ def test_any_text_is_parsed_or_refused(now: datetime, text: str) -> None:
         ("12 am 8 January", "2027-01-08 00:00"),
         ("Freitag 12 am", "2026-12-25 00:00"),
         ("12 Uhr am 8. Januar", "2027-01-08 12:00"),
+        ("12 Uhr am 10. Januar", "2027-01-10 12:00"),
+        ("12.30 am tomorrow", "2026-12-21 00:30"),
+        ("Friday-12:30am", "2026-12-25 00:30"),
         ("um 12 am 8.1.", "2027-01-08 12:00"),
         ("12:30 am Samstag", "2026-12-26 12:30"),
         ("8.1.2027 am Abend", "2027-01-08 20:00"),
@@ -166,6 +169,8 @@ def test_dates_typed_on_a_sunday_are_understood(text: str, meant: str) -> None:
         "3 days noon 5",
         "8.1.2027 25.30",
         "12.24",
+        "8.10 am Abend",
+        "\u22123 days",
     ],
 )
 def test_text_without_a_time_is_refused(text: str) -> None:

@@ -127,6 +127,6 @@ def test_a_printed_option_reads_back_but_not_with_another_sign_digit_or_emoji(co
 
 
 def test_an_option_is_found_with_other_case_accents_or_punctuation() -> None:
-    question = BallotQuestion("approval/1", ["Tür „grün“ \u22123 %", "100 € each", "❤\ufe0f Café", "‼"])
-    typed = ("tuer gruen -3%", "100", "❤ cafe", "?")
-    assert [read_or_none(parse_choice, question, text) for text in typed] == [[0], [1], [2], None]
+    question = BallotQuestion("approval/1", ["Tür „grün“ \u22123 %", "100 € each", "❤\ufe0f Café", "‼", "19:00"])
+    typed = ("tuer gruen -3%", "100", "❤ cafe", "?", "19")
+    assert [read_or_none(parse_choice, question, text) for text in typed] == [[0], [1], [2], None, [4]]

@@ -24,8 +24,8 @@ from protocol.tellers.ballot_question import check_choice
 from protocol.tellers.question_fields import BallotQuestion
 
 _BLANK_WORDS = ("", "none", "nobody", "nothing")
-_INSIDE_NUMBER = re.compile(r"(?<=\d)(?:[.,:/']?\d| \d{3}(?!\d))|(?<=\d[.,:/'])\d")
-"""Matches at a position at which a number has begun and goes on."""
+_INSIDE_NUMBER = re.compile(r"(?<=\d)(?![.,:]00?(?!\d))(?:[.,:/']?\d| \d{3}(?!\d))|(?<=\d[.,:/'])\d")
+"""Matches at a position at which a number goes on, unless only with zeros, as `19` does in `19:00`."""
 
 
 def parse_choice(question: BallotQuestion, text: str) -> Any:

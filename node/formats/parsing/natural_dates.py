@@ -55,6 +55,9 @@ _FILLER_WORDS: Final = (
     "hasta|günü|kadar|sonra|tarihinde|حتى|يوم|من|و|في|@coming|@at|@in"
 )
 """Words in a date that do not change its meaning, such as `on` and `the`."""
+_HOUR_AND_AM: Final = re.compile(
+    r"(?<!\d)(?P<hour>\d\d?(?::\d\d){1,2}|(?<!\d[.:/-])\d\d?(?:\.\d\d)?)(?P<clock> uhr| h| o'clock)? am(?!\w)"
+)
 _NOON: Final = 12
 _MIDNIGHT: Final = 24
 _MONTHS: Final = 12
@@ -69,7 +72,7 @@ def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59)) ->
     hour: the hour and minute to use if only a day is given.
     """
     words = _replace_phrases(text)
-    if re.search(r"(?<![\d.:/-])12(?::\d\d)? @am \d{1,2}\.", words) and re.search(r"am \d", _fold_text(text)):
+    if re.search(r"(?<![\d.:/-])12(?:[:.]\d\d)? @am \d{1,2}\.", words) and re.search(r"am \d", _fold_text(text)):
         raise Refused("deadline", f"In {text!r}, 'am' can be English or German. Write 00:00 or 12:00, without 'am'.")
     unread = _UnreadText(words)
     duration = _take_duration(unread)
@@ -345,14 +348,18 @@ def _replace_phrases(text: str) -> str:
 
 
 def _resolve_am(text: str) -> str:
-    """Replace `am` after an hour: with `a.m.`, or with `uhr` if it is the German "on", as in `12 am samstag`."""
+    """Replace `am` after an hour: with `a.m.`, or with `uhr on` if it is German, as in `12 am samstag`."""
     is_german = not _list_german_words().isdisjoint(re.findall(r"\w+", text))
 
     def replace(match: re.Match[str]) -> str:
         is_preposition = match["clock"] == " uhr" or (is_german and match.end() < len(text))
-        return f"{match['hour']} {'uhr' if is_preposition else 'a.m.'}"
+        if not is_preposition:
+            return f"{match['hour']} a.m."
+        if not match["clock"] and re.search(r"\.(?:0[1-9]|1[0-2])$", match["hour"]):
+            return f"{match['hour']} @unclear"  # In "8.10 am Abend", the number can be a day or a time.
+        return f"{match['hour']} uhr on"
 
-    return re.sub(r"(?<![\d.:/-])(?P<hour>\d{1,2}(?::\d\d){0,2})(?P<clock> uhr| h| o'clock)? am(?!\w)", replace, text)
+    return _HOUR_AND_AM.sub(replace, text)
 
 
 @cache
