@@ -124,6 +124,7 @@ def test_a_hint_is_still_shown_if_the_home_cannot_record_it(tmp_path, monkeypatc
     assert [claim_hint(config, "unlock") for _ in range(2)] == [True, False]
 
 
+@pytest.mark.slow
 def test_a_vote_with_a_proposals_title_warns_that_it_does_not_adopt_it(mill, real_time_moot) -> None:
     mill.sign("propose", "A shed", "--text", "Build one.")
     advice = "does not adopt it.\nTo decide on the proposal, add: --proposal 'A shed' --adopt"
