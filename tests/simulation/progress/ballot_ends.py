@@ -26,6 +26,8 @@ from .violation import Violation
 __all__ = ["check_ballot_end"]
 
 _DECLINED: Final = "its tellers declined it"
+_KNOWN_LIMIT: Final = "it waits for a liar, since an honest teller was exchanged before it had accepted"
+"""The one way in which a ballot may stay without an end. docs/limits/council.md lists it."""
 
 
 def check_ballot_end(story: Story, id: bytes, now: int) -> str:
@@ -44,6 +46,8 @@ def check_ballot_end(story: Story, id: bytes, now: int) -> str:
         return decode(ballot.final.record, MAX_PARTS)["outcome"]
     else:
         standing = find_standing(build_service(story.hall, now), council, ballot)
+        if standing.phase == "counting" and not is_owed and facts.needs_a_liar_since_exchange():
+            return _KNOWN_LIMIT
         if standing.phase != "failed":
             raise Violation("ballots", f"a {facts.sort} ballot stays {standing.phase}")
         reason = _DECLINED if standing.state == "declined" else standing.void
@@ -119,6 +123,14 @@ class _BallotFacts:
         serving = present | self._list_promising_tellers()
         holders = self._list_counting_tellers() & self._list_reliable_tellers() & serving
         return self.sort == "secret" and len(holders) < quorum
+
+    def needs_a_liar_since_exchange(self) -> bool:
+        """Return whether an honest teller's term ended before it accepted, and the other honest ones are no quorum."""
+        keys, quorum = get_team(self._epoch)
+        present, _ = get_team(self._links[-1])
+        honest = keys & {node.key for node in self._story.tellers()}
+        remaining = honest & (present | self._list_promising_tellers())
+        return len(remaining) < quorum <= len(honest)
 
     def is_closed_but_sealed(self) -> bool:
         """Return whether a quorum has closed it, although no quorum of reliable tellers can decrypt it."""
