@@ -7,7 +7,6 @@ result with the tellers' signatures.
 
 import json
 from base64 import b64decode, b64encode
-from codecs import BOM_UTF8
 from typing import Any, Final
 
 from msgspec import UnsetType
@@ -27,6 +26,8 @@ from node.formats.parsing.choice import format_choice
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.member_classes import describe_weights
 from node.formats.parsing.opened_ballots import get_ballot_question, wins_only_by_chosen_weights
+from node.support.travelled_text import decode_message, find_json
+from protocol.codec import encode
 from protocol.council.charter import TELLER_PROFILES, UnknownRules, parse_charter
 from protocol.council.operations.assemblies import CallAssembly, CastProxy, OpenItem
 from protocol.council.operations.ballots import CastBody, OpenBallot
@@ -40,12 +41,23 @@ from protocol.log.operation import decode_envelope
 from protocol.tellers.question_fields import BallotQuestion
 from protocol.tellers.secret_votes import decode_secret_choice
 
+FIRST_CERTIFICATE_FIELDS: Final = tuple(map(encode, ("back", "keys", "roll", "sort")))
+"""The keys with which a certificate in CBOR can begin."""
 _FORMAT: Final = "folkmoot certificate, readable"
+_BEGINNING_BYTES: Final = 1 << 16
 
 
-def begins_like_json(data: bytes) -> bool:
-    """Return whether a file begins with a JSON object, also after the byte order mark that some editors add."""
-    return data.removeprefix(BOM_UTF8).lstrip()[:1] == b"{"
+def is_readable_certificate(beginning: bytes) -> bool:
+    """Return whether a file begins like JSON, or like a message that contains a certificate as JSON."""
+    if beginning[1:].startswith(FIRST_CERTIFICATE_FIELDS):
+        return False
+    message = decode_message(beginning[:_BEGINNING_BYTES])
+    return message.lstrip().startswith("{") or _FORMAT in message
+
+
+def has_text_around(data: bytes) -> bool:
+    """Return whether a certificate's file also has other text, such as a greeting, which no check covers."""
+    return is_readable_certificate(data) and find_json(decode_message(data)).has_other_text
 
 
 def read_certificate_file(data: bytes) -> Certificate:
@@ -54,14 +66,16 @@ def read_certificate_file(data: bytes) -> Certificate:
     Raises `Malformed` with the reason if it is invalid. If it has rules that this program does not know, the readable
     part of a JSON file cannot be checked, and is ignored.
     """
-    if not begins_like_json(data):
+    if not is_readable_certificate(data):
         return read_certificate(data)
     try:
-        value = json.loads(data)
+        value = json.loads(find_json(decode_message(data)).text, object_pairs_hook=_build_object)
     except (ValueError, RecursionError) as error:
         raise Malformed("certificate-json", f"The file starts like JSON, but is not valid: {error}.") from error
     if not isinstance(value, dict) or value.get("format") != _FORMAT or not isinstance(value.get("cbor"), str):
         raise Malformed("certificate-json", "This JSON file is not a Folkmoot certificate.")
+    if not value.keys() <= {"format", "reads", "cbor"}:
+        raise Malformed("certificate-reads", "This file has fields that were added to the certificate.")
     try:
         encoded = b64decode(value["cbor"], validate=True)
     except ValueError as error:
@@ -89,6 +103,14 @@ def read_certificate_file(data: bytes) -> Certificate:
     if not any(say_the_same(value.get("reads"), json.loads(json.dumps(one))) for one in descriptions):
         raise Malformed("certificate-reads", "The readable part of this file does not match the certificate in it.")
     return certificate
+
+
+def _build_object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    """Refuse a repeated key, since a person would read its first value, and the check only its last."""
+    fields = dict(pairs)
+    if len(fields) < len(pairs):
+        raise Malformed("certificate-reads", "This file has a field twice.")
+    return fields
 
 
 def to_json(certificate: Certificate) -> dict[str, Any]:

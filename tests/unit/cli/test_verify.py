@@ -10,6 +10,7 @@ from random import Random
 import msgspec
 import pytest
 
+from node.cli.actions.proofs.files import check_file
 from node.cli.actions.proofs.votes import check_votes
 from node.engine.serialization.log_archive import read_archived_log
 from node.engine.serialization.log_export import LogHead, pack_log
@@ -132,6 +133,31 @@ def test_both_checks_refuse_a_malformed_result_that_a_teller_signed(tmp_path, fi
     assert check_votes(data, set()).refusal is not None
     if not fields.get("result"):  # The page leaves the details of a count to the command.
         assert check_files(tmp_path, [data]) == ["damaged"]
+
+
+def test_a_json_proof_survives_its_message_but_no_added_field(tmp_path) -> None:
+    cases = RuleCases(charter=small_charter(name='Mühle: "a\\"'))
+    ballot = cases.ballot(cases.open())
+    cases.count(ballot.id, [cases.cast(cases.founder, ballot.id, "no")])
+    load = {envelope.operation.id: envelope for envelope in cases.said}.__getitem__
+    text = json.dumps(to_json(build_certificate(ballot, ballot.final, load, casts=True)), indent=2, ensure_ascii=False)
+
+    def check(data):
+        return check_file(io.BytesIO(data), set(), None, details=False)
+
+    clean = check(text.encode())
+    assert clean.refusal is None
+    saved = [text.replace("\n", "\r\n").encode(encoding) for encoding in ("utf-8-sig", "utf-16")]
+    assert [check(data).fields for data in saved] == [clean.fields] * 2
+    quoted = check("\n> ".join(["Grüße! It was adopted:", *text.splitlines(), "Ben"]).encode("windows-1252"))
+    assert quoted.fields["reads"] == clean.fields["reads"]
+    assert [claim[:25] for claim in quoted.unproved if claim not in clean.unproved] == ["The text before and after"]
+
+    forged = [text.replace("{", f'{{"{key}": "Adopted.",', 1).encode() for key in ("result", "reads")]
+    assert [check(data).refusal.rule for data in forged] == ["certificate-reads"] * 2
+    outcomes = check_files(tmp_path, [*saved, *forged])
+    assert [outcome == "edited" for outcome in outcomes] == [False, False, True, True]
+    assert outcomes[0] == outcomes[1] == check_files(tmp_path, [text.encode()])[0]
 
 
 def test_every_file_says_that_only_a_committee_voted(tmp_path, monkeypatch) -> None:

@@ -12,12 +12,11 @@ from node.cli.actions.proofs.report import FileKind, ProofReport
 from node.engine.serialization.log_archive import read_archived_log
 from node.engine.serialization.log_export import LOG_NAME, ZIP_MAGIC, ChunkReader, check_log
 from node.errors import Refused
-from node.formats.documents.certificate_file import begins_like_json
+from node.formats.documents.certificate_file import FIRST_CERTIFICATE_FIELDS, is_readable_certificate
 from protocol.codec import encode
 from protocol.council.assembly.assembly_file import is_assembly_file
 
 _CHUNK_BYTES: Final = 1 << 16
-_FIRST_CERTIFICATE_FIELDS: Final = tuple(map(encode, ("back", "keys", "roll", "sort")))
 _KINDS: Final = "a council's log, the proof of a vote or an assembly, or a trace"
 
 
@@ -68,7 +67,7 @@ def _guess_kind(beginning: bytes) -> FileKind:
         return "assembly"
     if beginning[1:].startswith(encode("own")):
         return "trace"
-    if begins_like_json(beginning) or beginning[1:].startswith(_FIRST_CERTIFICATE_FIELDS):
+    if beginning[1:].startswith(FIRST_CERTIFICATE_FIELDS) or is_readable_certificate(beginning):
         return "certificate"
     raise Refused("archive", f"This is not a file that Folkmoot can check. Name {_KINDS}.")
 

@@ -26,7 +26,12 @@ from node.formats.documents.assembly_proof import (
     describe_invitation,
     is_withdrawn,
 )
-from node.formats.documents.certificate_file import describe_certificate, list_agenda_titles, read_certificate_file
+from node.formats.documents.certificate_file import (
+    describe_certificate,
+    has_text_around,
+    list_agenda_titles,
+    read_certificate_file,
+)
 from node.formats.documents.minutes import format_long_date, format_long_time
 from node.formats.documents.proof_limits import EFFECT_UNPROVED, complete_findings, list_unseated_winners
 from node.support.library_check import check_libsodium
@@ -37,6 +42,7 @@ from protocol.council.voting.seal import compute_seal
 from protocol.errors import Malformed
 
 _UNFINISHED: Final = "That there was no later vote on this item: the votes in the file do not finish it."
+_TEXT_AROUND: Final = "The text before and after the proof in this file: it was not checked."
 _NO_FINDINGS: Final = CertificateFindings((), ())
 
 
@@ -53,7 +59,8 @@ def check_votes(
     try:
         if is_assembly:
             return _check_assembly(data, seals, tellers, repeats_findings)
-        return _check_certificate(read_certificate_file(data), seals, tellers)
+        limits = [_TEXT_AROUND] if has_text_around(data) else []
+        return _check_certificate(read_certificate_file(data), seals, tellers, limits)
     except UnknownRules as rules:
         report = _refuse(refuse_unknown_rules(str(rules)))
     except Malformed as fault:
@@ -72,11 +79,15 @@ def _refuse(refusal: Refused, findings: CertificateFindings = _NO_FINDINGS) -> P
     )
 
 
-def _check_certificate(file: Certificate, seals: Set[str], tellers: frozenset[bytes] | None) -> ProofReport:
+def _check_certificate(
+    file: Certificate, seals: Set[str], tellers: frozenset[bytes] | None, limits: Sequence[str]
+) -> ProofReport:
+    """Check one certificate. limits: what else is not proved, because of the file that it came in."""
     findings = complete_findings(verify_certificate(file, tellers), seals)
     if findings.refusal is not None:
         report = _refuse(Refused(findings.refusal.rule, f"This certificate proves nothing: {findings.refusal.message}"))
         return replace(report, fields=_to_json(findings, None))
+    findings = replace(findings, unproved=(*findings.unproved, *limits))
     certificate = findings.verified
     assert certificate is not None
     try:

@@ -11,7 +11,8 @@ import { checkTrace } from "./proof_trace.js";
 
 export const MAX_BYTES = 64 * 1024 * 1024;
 const CBOR_MAP = 5;  // the major type with which all proofs begin
-const decodeText = (bytes) => new TextDecoder().decode(bytes);
+const ENCODING_BY_MARK = { fffe: "utf-16le", feff: "utf-16be" };  // Windows PowerShell saves a command's output as UTF-16.
+const decodeText = (bytes) => new TextDecoder(ENCODING_BY_MARK[hex(bytes.subarray(0, 2))]).decode(bytes);
 const compact = (text) => text?.replace(/[\s\p{Cc}]/gu, "") ?? null;
 const READABLE_FIELDS = [
   "council", "ballot", "title", "text", "question", "terms", "deadline", "weights", "hidden", "drawn", "committee", "remit", "epoch", "people", "voted",
@@ -68,10 +69,16 @@ function listClaims(reads, vote) {
   return claims;
 }
 
+// Return the number of keys in all objects of a valid JSON text.
+const countKeys = (json) => json.replace(/\\./g, "").replace(/"[^"]*"/g, "").split(":").length - 1;
+
 async function checkReadable(text) {
   insist(text.includes("folkmoot certificate, readable"), "other");
-  const { format, reads, cbor } = JSON.parse(text);
+  const parsed = JSON.parse(text);
+  const { format, reads, cbor, ...added } = parsed;
   insist(format === "folkmoot certificate, readable");
+  // Of a repeated key, a person would read the first value, and `JSON.parse` keeps the last.
+  insist(!Object.keys(added).length && countKeys(text) === countKeys(JSON.stringify(parsed)), "edited");
   insist(btoa(atob(cbor)) === cbor);  // `atob` alone would skip spaces, which the command refuses
   const vote = await checkCertificate(Uint8Array.from(atob(cbor), (letter) => letter.charCodeAt(0)));
   insist(listClaims(reads, vote).every(([claimed, proven]) => formatJson(claimed) === formatJson(proven)), "edited");
