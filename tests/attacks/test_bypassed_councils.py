@@ -82,9 +82,9 @@ def test_a_council_that_was_left_out_counts_against_the_threshold(share, people,
     assert is_enough or valley.endorse(text)["kind"] == "in-force"
 
 
-@pytest.mark.parametrize(("agreed", "fault"), [(1, lapse_reasons.TOO_FEW_AGREED), (2, "")])
-def test_a_relay_needs_most_councils_even_if_the_charter_has_no_threshold_today(agreed, fault):
-    communes = [found_commune(name, 1) for name in ("mill", "barn", "weir")]
+@pytest.mark.parametrize(("councils", "agreed", "fault"), [(2, 1, lapse_reasons.TOO_FEW_AGREED), (3, 2, "")])
+def test_a_relay_needs_most_councils_even_if_the_charter_has_no_threshold_today(councils, agreed, fault):
+    communes = [found_commune(name, 1) for name in ("mill", "barn", "weir")[:councils]]
     valley = TieredWorld(found_parent(), VALLEY, communes)
     state, seats = valley.world.council.head, frozenset(valley.seats)
     assert state.charter.endorsement is None

@@ -115,6 +115,9 @@ def _add_false_owners(files: StatedCertificates) -> None:
     ungranted = replace(true, devices=[(EVA.device(1), member(EVA), None)])
     files.accept("a phone without its grant", ungranted, 5, [], doubts={"ungranted": 1})
     files.refuse("a phone claimed without its consent", count(*without_eva, devices=[claim(EVA.device(1))]), _DEVICE)
+    body = cases.prove_device(EVA, EVA.device_seed(1)) | {"grant": bytes(64)}
+    self_made = (EVA.device(1), member(EVA), cases.draft(EVA.device_seed(1), "device.enrol", body).encode())
+    files.refuse("a phone whose grant its member did not sign", replace(true, devices=[self_made]), _DEVICE)
     stolen = sorted([*true.devices, claim(CYD.device()), claim(DAN.device())])
     files.refuse("phones on the roll that another member claims", count(ADA, BEN, EVA, devices=stolen), _DEVICE)
     stolen = sorted([*true.devices, *((who.device(), _INVENTED, None) for who in (CYD, DAN))])
@@ -142,11 +145,15 @@ def _add_votes_that_no_log_has(files: StatedCertificates) -> None:
     cases.vote(ballot, "yes", "no", "no")
     true = certify_ballot(cases, ballot)
     vote = {"ballot": ballot, "revision": 0, "choice": "no"}
-    for why, kind, body, rule in (
-        ("a vote for someone else outside an assembly", "proxy.cast", {**vote, "for": _INVENTED}, "certificate-cast"),
-        ("an open vote with a commitment", "ballot.cast", {**vote, "commitment": bytes(32)}, "cast-open"),
+    for_another = {**vote, "for": _INVENTED}
+    committed = {**vote, "commitment": bytes(32)}
+    stranger = seed("a stranger")
+    for why, author, kind, body, rule in (
+        ("a vote for someone else outside an assembly", stranger, "proxy.cast", for_another, "certificate-cast"),
+        ("an open vote with a commitment", stranger, "ballot.cast", committed, "cast-open"),
+        ("a member's open vote with a commitment", BEN.device_seed(), "ballot.cast", committed, "cast-open"),
     ):
-        casts = sorted([*true.casts, cases.draft(seed("a stranger"), kind, body).encode()], key=_get_id)
+        casts = sorted([*true.casts, cases.draft(author, kind, body).encode()], key=_get_id)
         files.refuse(why, _list_other_votes(cases, true, [*map(_get_id, casts)], [], casts=casts), rule)
     shared = _move_devices(cases, true, {cases.membership(BEN): [BEN.device(), CYD.device()]})
     files.refuse("a roll on which several members have one device", shared, _DEVICE)

@@ -1,6 +1,7 @@
 """Tests of checks in traces and carried epochs, each with data that no other check refuses."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 import msgspec
 import pytest
@@ -16,7 +17,7 @@ from protocol.light_client.epoch_link import EpochLink, follow_epoch, read_resum
 from protocol.light_client.founding import read_founding_link
 from protocol.light_client.instruction import MAX_CHOICES, MAX_INSTRUCTIONS, apply_instruction, check_instruction
 from protocol.light_client.mandate import delegate_message
-from protocol.light_client.trace import TRACE_FORMAT, Trace, verify_trace
+from protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep, verify_leg, verify_trace
 from protocol.light_client.trace_leg import TracedCouncil, TraceLeg, read_traced_council
 from protocol.log.operation import MAX_PARTS
 from protocol.tellers.signatures import unpack_signatures
@@ -34,7 +35,7 @@ from tests.support.federations.federations import (
     roll_summary,
     synced_light_client,
 )
-from tests.support.federations.traced_decisions import ChainLevel, CouncilChain
+from tests.support.federations.traced_decisions import ChainLevel, CouncilChain, require_valid_trace
 from tests.vectors.council_histories import open_ballot
 
 
@@ -65,6 +66,33 @@ def test_a_trace_has_only_the_epochs_that_the_parent_counted() -> None:
     )
 
 
+def test_a_trace_proves_only_the_latest_instruction_for_its_ballot() -> None:
+    chain = CouncilChain(ChainLevel("elm"), ChainLevel("oak"))
+    elm, oak = chain.floors
+    ballot = open_ballot(elm.world, elm.duties, SIMPLE)
+    for about, choice in ((ballot, "yes"), (ballot, "no"), (seed("another ballot"), "yes")):
+        instruct = {"kind": "instruct", "parent": elm.id, "ballot": about, "split": [[1, 1, choice]]}
+        decide(oak.world, oak.people, instruct)
+    chain.bring(elm, oak)
+    chain.tells(elm, ballot)
+    chain.count(0, ballot)
+    top, below = chain.legs(ballot)
+    answer = require_valid_trace(Trace(1, TRACE_FORMAT, [top, below], None)).steps[-1].word
+    assert (answer.decided["ballot"], answer.decided["split"]) == (ballot, [[1, 1, "no"]])
+    *_, earlier, replaced, _, last = epochs_from(oak.world, 1)
+    assert get_rule(top, below, [earlier, replaced, last]) == "trace-epochs"
+
+    def follow(kind: str) -> TraceStep | Refusal:
+        """Verify a further epoch with an effect of this kind, as if the parent had counted that epoch."""
+        record = forge_epoch(oak.world, [{**answer.decided, "kind": kind}]).data
+        voices = {digest(encode([elm.seat, digest(record)])): (elm.seat, oak.world.council.head.number + 1)}
+        leg = msgspec.structs.replace(below, epochs=[(record, pack_seals(record, oak.world.teller), None)])
+        return verify_leg(replace(verify_leg(None, top), voices=voices), leg)
+
+    assert isinstance(follow("instruct"), TraceStep)
+    assert broken_rule(follow("other")) == "trace-seat"
+
+
 def test_a_mandate_for_another_parent_proves_nothing() -> None:
     chain = CouncilChain(ChainLevel("elm"), ChainLevel("oak"))
     elm, oak = chain.floors
@@ -73,6 +101,9 @@ def test_a_mandate_for_another_parent_proves_nothing() -> None:
     chain.count(0, ballot)
     mandate = {**build_mandate(oak.world, ChainLevel("ash").world, oak.people[1]), "assents": []}
     record = forge_epoch(oak.world, [mandate]).data
+    assert get_rule(*chain.legs(ballot), [(record, pack_seals(record, oak.world.teller), None)]) == "trace-mandate"
+    other_kind = {**build_mandate(oak.world, elm.world, oak.people[1]), "assents": [], "kind": "other"}
+    record = forge_epoch(oak.world, [other_kind]).data
     assert get_rule(*chain.legs(ballot), [(record, pack_seals(record, oak.world.teller), None)]) == "trace-mandate"
 
 
@@ -118,13 +149,15 @@ def test_a_light_client_forgets_the_matters_of_a_council_that_has_left() -> None
     assert not synced_light_client(world.council, world.said).tip.matters
 
 
-def test_a_mandate_that_is_shortened_to_before_the_deadline_cancels_the_vote() -> None:
+@pytest.mark.parametrize(("missing", "voted"), [(1, 4), (0, 5)])
+def test_a_mandate_that_is_shortened_to_before_the_deadline_cancels_the_vote(missing: int, voted: int) -> None:
     vote = FederationBallot()
-    vote.says("yes")
-    decide(vote.child, vote.people, build_mandate(vote.child, vote.parent, vote.ben, until=vote.parent.clock + 1000))
+    vote.says("no")
+    until = vote.parent.council.box.ballots[vote.ballot].body.deadline - missing
+    decide(vote.child, vote.people, build_mandate(vote.child, vote.parent, vote.ben, until=until))
     vote.bring()
     vote.tells()
-    assert vote.answers() == {"voted": 4, "no": 4}
+    assert vote.answers() == {"voted": voted, "no": voted}
 
 
 def test_the_key_of_a_parents_teller_cannot_become_a_delegates() -> None:

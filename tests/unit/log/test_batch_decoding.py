@@ -37,6 +37,12 @@ def encode_without_contents(*contents: Content) -> bytes:
     return encode([header, signature, [None] * len(contents)])
 
 
+def encode_with_padded_depth() -> bytes:
+    """Return an encoded operation whose depth of 23 takes two bytes, where canonical CBOR has one."""
+    header, signature, contents = decode(encode_with_field(3, 24), 1000)
+    return encode([header.replace(b"\x18\x18", b"\x18\x17"), signature, contents])
+
+
 TEXTS = (Content(bytes(16), b"Yes."), Content(bytes(16), b"So."))
 
 
@@ -101,6 +107,8 @@ BAD = {
     "a short council": encode_with_field(1, ID[1:]),
     "an author that is a text": encode_with_field(2, "a" * 32),
     "no depth": encode_with_field(3, 0),
+    "a depth with a needless byte": encode_with_padded_depth(),
+    "no deps": encode_with_field(4, []),
     "no list of deps": encode_with_field(4, {}),
     "the same dep twice": encode_with_field(4, [ID, ID]),
     "a council in Base64": encode_with_field(1, b64encode(ID).decode()),

@@ -119,3 +119,16 @@ def test_only_numbers_beyond_64_bits_become_text() -> None:
     edge = 1 << 63
     converted = question_module._convert_large_numbers({"sums": [-edge - 1, -edge, edge - 1, edge]})
     assert converted == {"sums": [str(-edge - 1), -edge, edge - 1, str(edge)]}
+
+
+def test_a_result_is_only_shortened_beyond_its_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+    def tally(limit: int) -> Any:
+        monkeypatch.setattr(question_module, "MAX_RESULT", limit)
+        return tally_votes(BallotQuestion("irv/1", list("abcdef")), [(1, [])] * 3, 3, 3, bytes(32))
+
+    whole = tally(MAX_RESULT)
+    assert tally(len(encode(whole))) == whole
+    without_rounds = tally(len(encode(whole)) - 1)
+    assert without_rounds["rounds"] != whole["rounds"]
+    assert without_rounds["ties"] == whole["ties"]
+    assert tally(len(encode(without_rounds))) == without_rounds

@@ -71,8 +71,10 @@ def test_a_file_is_refused_if_it_does_not_prove_the_announcement(evening: Assemb
     teller = evening["t0"].seed
     assert teller is not None
     late = sign_again(shown.noticed[0], teller, time=evening.now)
+    header, _, contents = decode(shown.call, len(shown.call))
     rows: list[tuple[str, Any]] = [
         ("certificate-call", None),
+        ("certificate-call", msgspec.structs.replace(shown, call=encode([header, bytes(64), contents]))),
         ("certificate-call", msgspec.structs.replace(shown, call=other)),
         ("certificate-notice", msgspec.structs.replace(shown, noticed=shown.noticed[:1])),
         ("certificate-notice", msgspec.structs.replace(shown, noticed=[late.encode(), *shown.noticed[1:]])),

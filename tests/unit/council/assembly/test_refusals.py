@@ -142,6 +142,16 @@ def check_invalid_proxies(evening: AssemblyEvening) -> None:
     assert evening.attempt("Ben", "proxy.cast", vote | {"revision": 64}, board, give) == "cast-revision"
     assert evening.attempt("Ben", "proxy.cast", vote, board, give) is None
     assert evening.attempt("Ben", "proxy.cast", vote, board, give) == "cast-revision"
+    ballot = evening.council.box.ballots[board]
+    (bens,) = ballot.proxy_votes
+    assert evening.attempt("Dov", "proxy.give", plain | {"to": member["Cleo"]}, call) is None
+    *_, dovs = ballot.proxies.kept
+    changed = vote | {"for": member["Dov"], "revision": 1, "replaces": bens}
+    assert evening.attempt("Cleo", "proxy.cast", changed, board, dovs, bens) == "cast-revision"
+    for revision in range(1, ballot.proxy_share + 1):
+        *_, last = ballot.proxy_votes
+        rule = evening.attempt("Ben", "proxy.cast", vote | {"revision": revision, "replaces": last}, board, give, last)
+        assert rule == (None if revision < ballot.proxy_share else "cast-revision")
     assert evening.attempt("Gil", "ballot.early", {"ballot": board}, board) == "early-ballot"
     assert evening.attempt("Eve", "ballot.withdraw", {"ballot": call}, call) == "call-cancel"
     assert evening.attempt("Eve", "ballot.support", {"proposal": call}, call) is None

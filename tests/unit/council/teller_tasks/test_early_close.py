@@ -21,7 +21,7 @@ from tests.unit.council.voting.test_ballot import (
     get_certificate,
     open_adoption_ballot,
 )
-from tests.unit.council.voting.test_withdrawal import PROFILES, ineffective_rule, make_council
+from tests.unit.council.voting.test_withdrawal import PROFILES, ineffective_rule, make_council, withdraw
 
 MINUTE = 60_000
 
@@ -171,6 +171,10 @@ def test_a_ballot_ends_early_under_all_rules() -> None:
         hall.cast(who, ballot, "yes")
     hall.until(hall.now + 15 * MINUTE)
     assert has_ended(hall, ballot)
+    withdraw(hall, ADA, ballot)
+    vote = hall.world.council.box.ballots[ballot]
+    assert vote.withdrawals
+    assert not vote.withdrawn(), "the opener cannot pass an early result off as a withdrawal"
 
 
 @pytest.mark.parametrize("more", [{"hidden": True}, {"question": {"rule": "sortition/1", "options": ["a", "b"]}}])

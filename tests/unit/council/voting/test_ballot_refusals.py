@@ -168,6 +168,7 @@ def test_invalid_ballot_terms_are_refused(hall: BallotCouncil) -> None:
     for more, expected_rule in (
         ({"weights": [[who, 1, 1], [who, 2, 1]]}, "ballot-weights"),
         ({"weights": [[stranger, 1, 1]]}, "ballot-weights"),
+        ({"weights": [[member, 2, 1] for member in hall.world.council.head.members]}, None),
         ({"effect": {"kind": "dance"}}, "ballot-effect"),
         ({"effect": effect, "question": {"rule": "irv/1", "options": ["Stove", "Pump"]}}, "ballot-effect"),
         ({"effect": effect, "question": low}, "ballot-effect"),

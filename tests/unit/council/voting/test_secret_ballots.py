@@ -218,7 +218,7 @@ def test_ballots_that_cannot_be_secret_are_refused(lane: SecretCouncil) -> None:
         ({"secret": key_ids[:1]}, "ballot-keys"),
         ({"secret": twice}, "ballot-keys"),
         ({"secret": [*key_ids[:2], key_ids[0]]}, "ballot-keys"),
-        ({"secret": [*key_ids[:2], lane.council.heads()[0]]}, "ballot-keys"),
+        ({"secret": [*key_ids[:2], lane.council.id]}, "ballot-keys"),
         ({"hidden": True}, "ballot-secret"),
         ({"weights": [[who, 2, 1]]}, "ballot-secret"),
         ({"classes": classes}, "ballot-classes"),
