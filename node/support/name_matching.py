@@ -7,6 +7,7 @@ from functools import lru_cache
 from typing import Final, TypeVar
 
 from node.support.signs import list_signs
+from node.support.spellings import simplify_spelling
 
 _T = TypeVar("_T")
 LATEST_WORDS: Final = ("last", "latest", "the last one", "the latest")
@@ -18,9 +19,6 @@ _PUNCTUATION: Final = str.maketrans("\u2018\u2019\u02bc\u201c\u201d\u201e\u2010\
 _DIGRAPHS: Final = str.maketrans({"ä": "ae", "ö": "oe", "ü": "ue", "ø": "oe", "å": "aa"})
 _MAX_CACHED_LENGTH: Final = 100
 """The longest text whose normalized form is cached, in characters. Most titles are shorter."""
-_PLAIN_LETTERS: Final = str.maketrans({"ø": "o", "ł": "l", "đ": "d", "ı": "i", "æ": "ae", "œ": "oe"})
-"""What people type in place of letters that Unicode does not split into a plain letter and an accent."""
-
 _VARIATION_SELECTORS: Final = frozenset(map(chr, range(0xFE00, 0xFE10)))
 """Characters that select the style in which another one is drawn."""
 
@@ -71,8 +69,8 @@ def list_spellings(text: str) -> frozenset[str]:
     """
     normalized = normalized_name(text)
     return frozenset(
-        " ".join(split_words(re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFKD", variant))))
-        for variant in (normalized.translate(_PLAIN_LETTERS), normalized.translate(_DIGRAPHS).translate(_PLAIN_LETTERS))
+        " ".join(split_words(unicodedata.normalize("NFKD", simplify_spelling(variant))))
+        for variant in (normalized, normalized.translate(_DIGRAPHS))
     )
 
 

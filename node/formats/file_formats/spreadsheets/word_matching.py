@@ -6,27 +6,16 @@ import unicodedata
 from functools import lru_cache
 
 from node.support.name_matching import split_words
-from node.support.text_files import normalize_digits
+from node.support.spellings import SIMILAR_LETTERS, simplify_spelling
 
-_SIMILAR_LETTERS = str.maketrans({"ø": "o", "ł": "l", "đ": "d", "ı": "i", "æ": "ae", "œ": "oe", "ـ": "", "ى": "ي"})
-"""Letters that are not composed of a letter and an accent -> the letters that people use instead."""
 _ACCENTS = frozenset((*range(27, 36), 202, 220, 230))
 """Unicode combining classes of accents on Latin, Greek and Cyrillic letters, and of Arabic vowels and hamza."""
-
-_OPTIONAL_MARKS = frozenset((1, 7, *range(10, 37), *range(200, 241)))
-"""Unicode combining classes of marks that people often omit: accents, and Arabic and Hebrew vowels.
-
-The others change the word, for example in Hindi and Thai.
-"""
 
 
 @lru_cache(20_000)
 def normalize_words(text: str) -> str:
     """Return ``text`` in lower case, without accents and punctuation: ``E-Mail-Adresse`` becomes ``e mail adresse``."""
-    letters = unicodedata.normalize("NFKD", text.casefold().translate(_SIMILAR_LETTERS))
-    if not letters.isascii():
-        letters = normalize_digits("".join(c for c in letters if unicodedata.combining(c) not in _OPTIONAL_MARKS))
-    return " ".join(split_words(letters))
+    return " ".join(split_words(unicodedata.normalize("NFKD", simplify_spelling(text))))
 
 
 def remove_accents(text: str) -> str:
@@ -34,7 +23,7 @@ def remove_accents(text: str) -> str:
 
     Marks that turn a letter into a different one are kept.
     """
-    letters = unicodedata.normalize("NFD", text.casefold().translate(_SIMILAR_LETTERS))
+    letters = unicodedata.normalize("NFD", text.casefold().translate(SIMILAR_LETTERS))
     return unicodedata.normalize("NFC", "".join(c for c in letters if unicodedata.combining(c) not in _ACCENTS))
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import Final, NamedTuple
 from unicodedata import category, east_asian_width, normalize
 
+from node.support.spellings import simplify_spelling
 from node.views.messages.people import PeopleNames
 from protocol.council.council import Council
 
@@ -13,7 +14,6 @@ _SIGN: Final = re.compile(r"(?<![A-Za-z0-9_/@])[@＠](?=([^\s@＠][^\n@＠]{0,99
 """An `@` that is not part of an email or web address, and what follows it."""
 _UNSPACED_SCRIPTS: Final = re.compile("[\u0e00-\u0eff\u1000-\u109f\u1780-\u17ff]")
 """Thai, Lao, Burmese and Khmer, which have no spaces between words, like the wide characters of East Asia."""
-_ACCENTS: Final = re.compile("[\u0300-\u036f]")
 _QUOTATION: Final = re.compile(r"^>.*", re.MULTILINE)
 
 
@@ -71,7 +71,7 @@ def has_mention_sign(text: str) -> bool:
 
 
 def _fold(text: str) -> str:
-    return _ACCENTS.sub("", normalize("NFKD", text)).casefold().replace("’", "'")
+    return normalize("NFKD", simplify_spelling(text))
 
 
 def _ends_word(last: str, following: str) -> bool:
