@@ -18,6 +18,7 @@ from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.discussion.suggestions import is_base_erased
 from node.views.queries.federation.councils_above import find_item_above
 from node.views.queries.ineffective_operations import reason_without_effect
+from node.views.queries.latest_first import sort_latest_first
 from node.views.schemas import ContentAnswer, OperationAnswer, Resolved
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
@@ -248,7 +249,7 @@ def _find_by_title(
         }
         candidates = [id for id, _ in titles + talks if not kinds or _get_titled_kind(council, id) in kinds]
         candidates += [id for name in kinds if name in untitled for id in untitled[name]]
-        matches = {max(candidates, key=lambda id: _get_signing_time(service, council, id))} if candidates else set()
+        matches = set(sort_latest_first(council, {id for id in candidates if id in council.dag.rows})[:1])
     withdrawn = {id for id in matches if id in council.talk.proposals and council.withdrawn(id)}
     return sorted(matches - withdrawn or matches or _match_titles(talks, query))
 
@@ -267,12 +268,6 @@ def _match_titles(titles: list[tuple[bytes, str]], query: str) -> set[bytes]:
 
 def _get_titled_kind(council: Council, id: bytes) -> str:
     return "ballot.open" if id in council.box.ballots else "talk.open" if id in council.talks.said else "proposal.open"
-
-
-def _get_signing_time(service: CouncilSource, council: Council, id: bytes) -> int:
-    """Return when an operation was signed (ms since 1970), by its author's clock. 0 if this node does not have it."""
-    envelope = service.find_envelope(council.id, id)
-    return 0 if envelope is None else envelope.operation.time
 
 
 def find_title(service: CouncilSource, council: Council, id: bytes) -> str | None:

@@ -3,7 +3,7 @@
 from bisect import insort
 from collections.abc import Container, Mapping
 from functools import partial
-from heapq import nlargest, nsmallest
+from heapq import nlargest
 from typing import Literal
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -31,6 +31,7 @@ from node.views.queries.discussion.proposal_status import (
 from node.views.queries.discussion.suggestions import build_suggestion_answer, list_suggestions
 from node.views.queries.federation.endorsements import find_proposal_endorsement
 from node.views.queries.federation.matters import list_bound_councils
+from node.views.queries.latest_first import sort_latest_first
 from node.views.queries.motions.assignments import build_assignment_answer
 from node.views.queries.motions.motions import build_motion_answer
 from node.views.queries.motions.rules_and_tasks import is_rule
@@ -48,22 +49,17 @@ from protocol.ids import format_operation_id
 def list_proposals(
     service: CouncilSource, council: Council, since: int = 0, most: int | None = None
 ) -> list[ProposalLine]:
-    """List the proposals, the latest first by their authors' clocks.
+    """List the proposals, the latest first.
 
     since: only those with a version signed after this time (ms).
     most: the largest number to return.
     """
-    statuses, proposals = (
-        ProposalStatuses(service, council, PeopleNames(service, council)),
-        council.talk.proposals.values(),
-    )
+    statuses = ProposalStatuses(service, council, PeopleNames(service, council))
     selected = [
-        item for item in proposals if since <= 0 or any(version.time > since for version in item.versions.values())
+        item
+        for item in _sort_proposals(council)
+        if since <= 0 or any(version.time > since for version in item.versions.values())
     ]
-    if most is not None:  # Preselecting avoids sorting years of proposals to return a few.
-        top_keys = nsmallest(max(0, most), (_get_sort_key(item)[0] for item in selected))
-        selected = [item for item in selected if top_keys and _get_sort_key(item)[0] <= top_keys[-1]]
-    selected.sort(key=lambda item: (_get_sort_key(item)[0], format_operation_id(item.id)))
     return service.faults.build_each(
         "features",
         "a proposal in a list",
@@ -94,34 +90,38 @@ def is_erased(council: Council, proposal: Proposal) -> bool:
 
 
 def list_open_proposals(council: Council) -> list[Proposal]:
-    """List the proposals that are neither adopted, withdrawn nor erased, the latest first by their authors' clocks."""
-    untouched, others = _list_unadopted(council)
+    """List the proposals that are neither adopted, withdrawn nor erased, the latest first."""
+    untouched, others, places = _list_unadopted(council)
     proposals = list(untouched)
     for proposal in others:
         if _get_state(council, proposal) == "open" and not is_erased(council, proposal):
-            insort(proposals, proposal, key=_get_sort_key)
+            insort(proposals, proposal, key=lambda one: places[one.id])
     return proposals
 
 
 @cached_by_texts
-def _list_unadopted(council: Council) -> tuple[list[Proposal], list[Proposal]]:
-    """Return the proposals that were not adopted as two lists, `(untouched, others)`, each with the latest first.
+def _list_unadopted(council: Council) -> tuple[list[Proposal], list[Proposal], dict[bytes, int]]:
+    """Return the proposals that were not adopted as `(untouched, others, places)`, each list with the latest first.
 
     untouched: the proposals with no withdrawal and no erased version. These are open without a further check.
     others: the rest, some of which may still be open.
+    places: the position of each proposal among all of them, by its id.
     """
     erased = council.talk.erasures.keys() | {operation for operation, _ in council.head.erased}
-    unadopted = sorted(
-        (item for id, item in council.talk.proposals.items() if id not in council.head.adopted), key=_get_sort_key
-    )
+    unadopted = [item for item in _sort_proposals(council) if item.id not in council.head.adopted]
+    places = {item.id: place for place, item in enumerate(unadopted)}
     others = [item for item in unadopted if item.withdrawn or not erased.isdisjoint(item.versions)]
     other_ids = {item.id for item in others}
-    return [item for item in unadopted if item.id not in other_ids], others
+    return [item for item in unadopted if item.id not in other_ids], others, places
 
 
-def _get_sort_key(proposal: Proposal) -> tuple[int, bytes]:
-    """Return the key by which proposals are sorted, the latest first by their authors' clocks."""
-    return -(proposal.versions.get(proposal.id) or proposal.ordered()[0]).time, proposal.id
+@cached_by_texts
+def _sort_proposals(council: Council) -> list[Proposal]:
+    """Return all proposals, the latest first."""
+    by_first_version = {
+        (item.versions.get(id) or item.ordered()[0]).id: item for id, item in council.talk.proposals.items()
+    }
+    return [by_first_version[id] for id in sort_latest_first(council, by_first_version)]
 
 
 def _get_state(council: Council, proposal: Proposal) -> Literal["open", "adopted", "withdrawn"]:
