@@ -278,19 +278,6 @@ def list_past_gatherings(visit: Visit, /) -> Iterable[Gathering]:
 
 
 @list_hook("pages")
-def list_ballot_notes(visit: Visit, ballot: bytes, /) -> Iterable[str]:
-    """List sentences that voters read before they answer a ballot, on its page and on its voting paper."""
-
-
-@list_hook("pages")
-def list_text_warnings(visit: Visit, version: bytes, /) -> Iterable[str]:
-    """List sentences that members read before they agree to a version of a proposal, or vote on it.
-
-    If there are any, its card on "Now" has no buttons.
-    """
-
-
-@list_hook("pages")
 def list_shared_items(visit: Visit, /) -> Iterable[SharedItem]:
     """List rows for the page "Us" and its screen "Tools"."""
 

@@ -10,6 +10,7 @@ from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.people import PeopleNames
 from node.views.pending.registry import get_member_actions
 from node.views.queries.ballots import ballots
+from node.views.queries.ballots.ballot_consequences import list_ballot_consequences
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.ballots.secret_ballots import build_secrecy_answer
 from node.views.queries.ballots.short_notice import list_notice_warnings
@@ -48,6 +49,9 @@ def one_ballot(
     )
     if answer.phase == "open":
         answer = replace(answer, votes=[_add_permission(local, target, answer.ballot, one) for one in answer.votes])
+    if answer.takes_votes:
+        consequences = list_ballot_consequences(local.service, target, PeopleNames(local.service, target), found)
+        answer = replace(answer, notes=[*answer.notes, *consequences])
     accepted = sum(teller.answer == "accepted" for teller in answer.tellers)
     if answer.state != "waiting" or answer.void or accepted > answer.liars:
         return answer

@@ -1,6 +1,6 @@
 """An assembly in session: the open votes on members' phones, and the chair's buttons for opening more."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from litestar import post
@@ -9,7 +9,6 @@ from msgspec import Struct
 
 from node.errors import Refused
 from node.features.assembly import queries
-from node.features.assembly.agenda_messages import describe_round
 from node.features.assembly.queries import ItemStatus
 from node.features.assembly.share_messages import describe_needed_shares, is_quorate
 from node.views.messages.ballots.ballot_status import describe_extension
@@ -186,16 +185,6 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
         replaced=[(one.who.name, one.line) for one in former if one.who and one.line],
         cancel=build_cancellation(visit, ballot),
     )
-
-
-@hooks.list_ballot_notes.implement
-def list_item_notes(visit: Visit, ballot: bytes) -> Iterator[str]:
-    """Yield the terms of the invitation for a vote at an assembly, and what a further round needs."""
-    vote = visit.council.box.ballots[ballot]
-    if isinstance(vote, ItemBallot) and (
-        terms := describe_round(vote.agenda_item, vote.earlier, visit.names, get_reader(visit).language)
-    ):
-        yield terms
 
 
 def _list_non_voters(visit: Visit, ballot: ItemBallot) -> list[str]:

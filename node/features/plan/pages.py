@@ -11,11 +11,10 @@ from node.errors import Refused
 from node.features.plan.amounts import to_decimal
 from node.features.plan.messages import SPREADSHEET_TYPE, STATES, describe_figures, describe_gap, export_plan
 from node.features.plan.postings_queries import index_plans
-from node.features.plan.proposals_queries import has_totals, list_source_plans
-from node.features.plan.queries import Plan, build_plan_answer, get_plan, list_plans, list_threads
+from node.features.plan.queries import build_plan_answer, get_plan, list_plans, list_threads
 from node.features.plan.schemas import PlanStepAsked, PlanStepDraft
+from node.features.plan.source_queries import find_source_plan
 from node.features.plan.steps_queries import draft_step
-from node.views.messages.discussion.attachments import attachment_text
 from node.web import hooks
 from node.web.delegate_roles import find_represented_council
 from node.web.hooks import FormDefaults, SharedItem
@@ -109,36 +108,12 @@ def prefill_form(visit: Visit, id: str, _what: str) -> FormDefaults | None:
     return FormDefaults(draft.fields["title"], draft.fields["text"], sources=tuple(draft.needs))
 
 
-def _find_source(visit: Visit, proposal: bytes) -> Plan | None:
-    """Return the plan from which a proposal was made, or None."""
-    for source in list_source_plans(visit.council, proposal):
-        try:
-            plan = get_plan(visit.service, visit.council, format_operation_id(source))
-        except Refused:
-            continue  # It was deleted.
-        if plan.own and any(one.proposal == format_operation_id(proposal) for one in plan.own.texts):
-            return plan
-    return None
-
-
 @hooks.list_decision_sections.implement
 def list_decision_sections(visit: Visit, id: bytes) -> Iterator[hooks.AnswerForm]:
     """Yield a link from a text to its plan."""
-    if (plan := _find_source(visit, id)) and plan.own:
+    if (plan := find_source_plan(visit.service, visit.council, id)) and plan.own:
         values = {"title": plan.own.words.title, "address": f"{visit.path}/plans/{plan.id}"}
         yield hooks.AnswerForm("plan_section.html", values)
-
-
-@hooks.list_text_warnings.implement
-def list_text_warnings(visit: Visit, version: bytes) -> Iterator[str]:
-    """Warn of a text that lacks the present totals of the plan from which it was made."""
-    proposal = visit.council.talk.proposals[visit.council.talk.proposal_of[version]]
-    if (plan := _find_source(visit, proposal.id)) and plan.own:
-        text = attachment_text(visit.service, visit.council, version, proposal.versions[version].body.text)
-        if text is not None and not has_totals(text, plan.own.words, plan.own.totals):
-            yield visit.names.language.gettext(
-                "The figures in this text may differ from the plan’s present totals. Compare them."
-            )
 
 
 ROUTES = hooks.page_routes.provide([check_plan_step, download_plan, show_plan, show_plan_form, show_plans])

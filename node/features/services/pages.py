@@ -12,10 +12,11 @@ from node.features.accounts.amounts import Money, format_amount, guess_currency,
 from node.features.accounts.amounts_messages import describe_amount_error
 from node.features.services.assessment_queries import MAX_POOL, MAX_SECONDS, map_versions
 from node.features.services.draft_queries import draft_text, draft_vote, find_title, get_base
-from node.features.services.queries import build_service, list_service_ids, list_warnings, read_terms
+from node.features.services.queries import build_service, list_service_ids, read_terms
 from node.features.services.renewal_queries import Period, add_period, infer_period, read_history
 from node.features.services.schemas import ServiceAsked, ServiceDraft
 from node.features.services.terms import MAX_PROMISES, Terms, to_line
+from node.features.services.warning_queries import is_service
 from node.formats.i18n.languages import Language
 from node.formats.parsing.dates import today
 from node.views.messages.discussion.current_text import find_current_text
@@ -168,7 +169,7 @@ def list_decision_sections(visit: Visit, proposal: bytes) -> Iterator[hooks.Answ
         return
     shown = get_version(record, visit.browser.query_params.get("text")) or find_current_text(council, record).version
     version, terms = shown.id, read_terms(service, council, shown.id)
-    if terms is None and not _is_service(visit, proposal):
+    if terms is None and not is_service(visit.service, council, proposal):
         return
     values: dict[str, Any] = {"service": None, "vote": None, "graded": None}
     text = council.head.in_force(proposal)
@@ -182,34 +183,14 @@ def list_decision_sections(visit: Visit, proposal: bytes) -> Iterator[hooks.Answ
             latest = service.clock() + (council.charter.durations.notice + MAX_SECONDS) * 1000
             values["vote"] = draft_vote(service, council, visit.names, it)
             values |= {"ends": [end for end in ends if end <= latest], "usual": ends[0] if can_draw else usual}
-    elif text is not None and version not in map_versions(council).get(proposal, ()) and _is_service(visit, proposal):
+    elif (
+        text is not None
+        and version not in map_versions(council).get(proposal, ())
+        and is_service(visit.service, council, proposal)
+    ):
         it = build_service(service, council, visit.names, proposal)
         values["graded"] = next((one for one in (it.terms, *it.earlier) if one and one.ballots), None)
     yield hooks.AnswerForm("service_section.html", {"what": values})
-
-
-def _is_service(visit: Visit, proposal: bytes) -> bool:
-    return any(read_terms(visit.service, visit.council, id) for id in map_versions(visit.council).get(proposal, ()))
-
-
-@hooks.list_text_warnings.implement
-def list_text_warnings(visit: Visit, version: bytes) -> Iterator[str]:
-    """Warn of terms that the form would not have accepted, since anyone can write them by hand."""
-    council, language = visit.council, visit.names.language
-    proposal, terms = council.talk.proposal_of[version], read_terms(visit.service, council, version)
-    if terms is None:
-        if _is_service(visit, proposal):
-            yield language.gettext(
-                "The terms of the service cannot be read from this text, so it cannot be assessed. They have to come first, in their original form."
-            )
-        return
-    yield from list_warnings(council, visit.names, version, terms)
-    if terms.is_ended or version in map_versions(council).get(proposal, ()):
-        return
-    if not terms.lot and terms.committee not in council.head.committees:
-        yield language.gettext("We have no committee called “%(name)s” to assess this service.", name=terms.committee)
-    if terms.review < today(visit.service.clock(), language.zone):
-        yield language.gettext("The review date has passed, so this service could be graded at once.")
 
 
 @hooks.list_beginnings.implement

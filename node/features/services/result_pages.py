@@ -4,13 +4,12 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from node.features.services.assessment_queries import find_drawn, list_assessments, list_draws
-from node.features.services.queries import build_terms, read_terms
+from node.features.services.queries import build_terms
 from node.features.services.schemas import ServiceTermsAnswer
-from node.features.services.terms import Terms
+from node.features.services.warning_queries import find_pinned_terms
 from node.web import hooks
 from node.web.rendering import get_reader
 from node.web.visits import Visit
-from protocol.council.voting.ballot import Ballot
 
 
 class ServiceResult(NamedTuple):
@@ -27,18 +26,10 @@ class ServiceResult(NamedTuple):
     graded: ServiceTermsAnswer | None = None
 
 
-def _find_service(visit: Visit, ballot: Ballot) -> tuple[bytes, Terms] | None:
-    """Return the first version with terms that a ballot with options pins."""
-    for version in ballot.body.pins if ballot.body.question.options else ():
-        if version in visit.council.talk.proposal_of and (terms := read_terms(visit.service, visit.council, version)):
-            return version, terms
-    return None
-
-
 def _build_result(visit: Visit, id: bytes) -> ServiceResult | None:
     council, names, language = visit.council, visit.names, get_reader(visit).language
     ballot = council.box.ballots.get(id)
-    if ballot is None or (found := _find_service(visit, ballot)) is None:
+    if ballot is None or (found := find_pinned_terms(visit.service, council, ballot)) is None:
         return None
     version, terms = found
     address = visit.get_page_path(council.talk.proposal_of[version])
@@ -71,20 +62,3 @@ def list_decision_sections(visit: Visit, id: bytes) -> Iterator[hooks.AnswerForm
     """Yield the grades or a note for a ballot's result, with a link to the service."""
     if result := _build_result(visit, id):
         yield hooks.AnswerForm("service_result.html", {"result": result})
-
-
-@hooks.list_ballot_notes.implement
-def list_ballot_notes(visit: Visit, id: bytes) -> Iterator[str]:
-    """Tell voters whether a ballot that pins the text of a service is its assessment, whatever its title claims."""
-    council, ballot, gettext = visit.council, visit.council.box.ballots[id], get_reader(visit).language.gettext
-    if (found := _find_service(visit, ballot)) is None:
-        return
-    if ballot in list_assessments(council, visit.names, *found):
-        yield gettext("0 means that a promise was not kept at all, and 5 that it was fully kept.")
-        yield gettext(
-            "Grades are shown with the service, however few take part. If there are several such votes, your grades count from the one that ends first."
-        )
-    elif ballot not in list_draws(council, visit.names, *found):
-        yield gettext("This vote does not count as the assessment of the service.")
-    elif find_drawn(council, visit.names, *found):
-        yield gettext("Only the first draw for a service counts.")

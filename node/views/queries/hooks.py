@@ -12,9 +12,11 @@ from node.support.hook_registry import find_hook, function_hook, list_hook, stat
 
 if TYPE_CHECKING:
     from node.engine.councils.visitor_view import CouncilSource
+    from node.views.messages.people import PeopleNames
     from node.views.schemas.news import NewsAnswer
     from protocol.council.council import Council
     from protocol.council.discussion.proposals import Proposal
+    from protocol.council.voting.ballot import Ballot
     from protocol.ids import Membership
 
 QuestionFilter = Callable[[bytes, int, int], bool]
@@ -57,6 +59,21 @@ def find_carried_data(service: CouncilSource, council: Council, version: bytes, 
 @list_hook("queries")
 def list_adoption_effects(service: CouncilSource, council: Council, version: bytes, /) -> Iterable[str]:
     """List sentences on what adopting a version does besides its words and files, which need not mention it."""
+
+
+@list_hook("queries")
+def list_ballot_notes(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot, /) -> Iterable[str]:
+    """List sentences that voters read before they answer a ballot: on its page, on paper and at a terminal."""
+
+
+@list_hook("queries")
+def list_text_warnings(
+    service: CouncilSource, council: Council, names: PeopleNames, version: bytes, /
+) -> Iterable[str]:
+    """List sentences that members read before they agree to a version of a proposal, or vote on it.
+
+    If there are any, its card on "Now" has no buttons.
+    """
 
 
 @find_hook("queries")

@@ -685,7 +685,10 @@ class BallotAnswer(BallotHead, frozen=True, kw_only=True):
     without_shares: list[str] = msgspec.field(default_factory=list)
     """The memberships of the people who are not asked, and who have no shares."""
     notes: list[str] = msgspec.field(default_factory=list)
-    """Sentences about classes, and about the weights, quotas and misleading labels that the opener chose."""
+    """Sentences about classes, and about the weights, quotas and misleading labels that the opener chose.
+
+    While it takes votes, also about consequences that its title need not name.
+    """
     needs: list[str] = msgspec.field(default_factory=list)
     """While there is no result: sentences on what it needs from today's members in order to take effect."""
     doubt: str | None = None
@@ -694,7 +697,7 @@ class BallotAnswer(BallotHead, frozen=True, kw_only=True):
     Also set for the result of an assembly under terms that the council had given up.
     """
     warnings: list[str] = msgspec.field(default_factory=list)
-    """While there is no result: sentences on a decision that it would undo, or a seat that would lose its voice."""
+    """While there is no result: warnings about a reversed decision, a seat without a voice, or a candidate who left."""
     effect_title: str | None = None
     """The title of the change for people, such as `Let Ana join`; null without one. Its words may change."""
     effect_rows: list[EffectRow] = msgspec.field(default_factory=list)

@@ -79,6 +79,9 @@ async def test_every_form_of_a_further_round_has_its_terms_and_a_second_chair_is
             page = await read(hall, BEN, path)
             assert "Elected so far: Cyd. One seat is still free." in page
             assert "Dov has left, and cannot get the role." in page
+        answer = await ask_api(hall, f"/ballots/{vote}")  # what `moot vote` and `moot ballot show` print
+        assert "Elected so far: Cyd. One seat is still free." in " ".join(answer["notes"])
+        assert "Dov has left, and cannot get the role." in answer["warnings"]
         request = {"items": [0], "candidates": [format_operation_id(us.member(BEN))]}
         assert "perhaps by another chair" in str(await hall.press(BEN, f"{address}/openings", request))
         page = await read(hall, BEN, f"/b/{second}")

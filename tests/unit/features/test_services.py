@@ -26,6 +26,7 @@ from tests.life.commune import Commune, ImpossibleAction
 from tests.life.services import read_service, write_terms
 from tests.support.federations.delegate_federations import DelegateFederation, read_part
 from tests.support.pages.page_client import open_pages
+from tests.unit.plugins.test_running_plugins import ask_api
 from tests.unit.web.pages.test_matters import open_commune_pages, sync_logs
 from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 
@@ -322,7 +323,10 @@ async def test_pages_tell_a_false_assessment_from_the_true_one(tmp_path):
     async with open_pages(tmp_path, care.c.world) as pages:
         page = await pages.page(ada, f"/p/{id}?text={unusable}")
         assert page.index("no committee called") < page.index("review date has passed") < page.index('id="text"')
+        assert "no committee called" in " ".join(await ask_api(pages, f"/changes/{unusable}"))
         for ballot in (true, false):
+            notes = " ".join((await ask_api(pages, f"/ballots/{format_operation_id(ballot)}"))["notes"])
+            assert ("does not count as the assessment" in notes) == (ballot == false)
             page = await pages.page(ada, f"/b/{format_operation_id(ballot)}")
             assert ("does not count as the assessment" in page, "fully kept" in page) == (
                 ballot == false,

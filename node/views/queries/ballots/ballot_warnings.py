@@ -1,12 +1,14 @@
-"""Warn voters if a ballot would undo an instruction, a recall or an appointment, or leave a seat without a voice."""
+"""Warn voters if a ballot would undo a decision or leave a seat without a voice, or has a candidate who has left."""
 
 from collections.abc import Iterator
 from typing import Any, Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
+from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.acceptance_time import find_acceptance_time
 from node.views.queries.ballots.handovers import list_handover_warnings
+from node.views.queries.ballots.proxies import find_present_member
 from node.views.queries.federation.mandate_renewal import list_former_keys, list_lost_mandates
 from node.views.queries.federation.mandates import MANDATE_WARNING_MS, get_delegate_name
 from protocol.codec import decode
@@ -28,6 +30,8 @@ def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballo
     """List the warnings about a running ballot. They can arise after members have voted."""
     warnings, effect = [describe_reversal(council, ballot, language)], read_effect(ballot.body.effect)
     warnings += list_handover_warnings(service, council, ballot.body, language)
+    if isinstance(effect, Elect):
+        warnings.append(_describe_departed(service, council, effect, language))
     if isinstance(effect, Mandated | ElectDelegates):
         former = list_former_keys(service, council, effect.parent)
         warnings += [
@@ -40,6 +44,20 @@ def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballo
             if one.device in former
         ]
     return [*filter(None, warnings), *list_lost_mandates(service, council, effect, language)]
+
+
+def _describe_departed(service: CouncilSource, council: Council, effect: Elect, language: Language) -> str:
+    """Name the candidates who are no longer members. Empty if there are none."""
+    departed = [one for one in effect.candidates if one is not None and find_present_member(council, one) is None]
+    if not departed:
+        return ""
+    names = PeopleNames(service, council)
+    return language.ngettext(
+        "%(people)s has left, and cannot get the role.",
+        "%(people)s have left, and cannot get the role.",
+        len(departed),
+        people=language.format_list([names.person(one).name for one in departed]),
+    )
 
 
 def describe_reversal(council: Council, ballot: Ballot, language: Language) -> str:

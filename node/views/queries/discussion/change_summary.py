@@ -18,6 +18,7 @@ from node.views.queries.discussion.text_changes import (
     find_lookalike,
     list_assents,
     list_effects,
+    list_text_warnings,
     locate_version,
 )
 from protocol.council.council import Council
@@ -70,4 +71,4 @@ async def _describe_version(service: CouncilSource, council: Council, id: bytes,
         return lines
     # Member councils read these lines too, but what was said is only for this council's own members.
     blocks = format_blocks(service, council, names, id, reasons=me is not None)
-    return [*lines, *blocks, *list_effects(service, council, id)]
+    return [*lines, *blocks, *list_effects(service, council, id), *list_text_warnings(service, council, names, id)]

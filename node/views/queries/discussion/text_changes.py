@@ -14,6 +14,7 @@ from node.formats.texts.paragraphs import list_paragraphs
 from node.formats.texts.text_diff import MAX_TEXT_LENGTH
 from node.views.messages.discussion.attachments import attachment_text, list_attached_files, load_title, proposal_title
 from node.views.messages.motions.objections import list_objections
+from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
 from node.views.queries.discussion.proposal_status import map_proposed_matters
 from node.views.queries.discussion.suggestions import read_suggested_text
@@ -163,6 +164,11 @@ def find_lookalike(service: CouncilSource, council: Council, id: bytes) -> bytes
 def list_effects(service: CouncilSource, council: Council, id: bytes) -> list[str]:
     """Return sentences on what adopting a version does besides its words and files, such as setting a rota."""
     return list(hooks.list_adoption_effects.collect(service.faults, service, council, id))
+
+
+def list_text_warnings(service: CouncilSource, council: Council, names: PeopleNames, id: bytes) -> list[str]:
+    """Return the features' warnings about a version, such as terms of a service that cannot be read."""
+    return list(hooks.list_text_warnings.collect(service.faults, service, council, names, id))
 
 
 def _load_outline(service: CouncilSource, council: Council, id: bytes) -> tuple[int, frozenset[int]] | None:

@@ -3,20 +3,19 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from node.formats.parsing.opened_ballots import has_chosen_weights, list_candidates, opens_election
+from node.formats.parsing.opened_ballots import list_candidates, opens_election
 from node.views.messages.ballots.door_needs import NEEDS_BACKING, list_ballot_needs
 from node.views.messages.ballots.opener_choices import describe_counting_choices, describe_people_choices
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.motions.committees import format_committee_name
-from node.views.messages.motions.motion_details import list_motion_consequences
 from node.views.messages.phrases import format_task
+from node.views.queries.ballots.ballot_consequences import list_ballot_consequences
 from node.views.queries.ballots.ballot_warnings import list_ballot_warnings
-from node.views.queries.ballots.proxies import find_present_member
-from node.web import hooks
+from node.views.queries.discussion.text_changes import list_text_warnings
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.operations.kinds import CharterChange, Elect
+from protocol.council.operations.kinds import Elect
 from protocol.council.voting.ballot import Ballot
 from protocol.counting.elections import RankedElection
 from protocol.counting.rules import COUNTING_RULES
@@ -49,22 +48,14 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
     """List the sentences that go with the form of a running ballot."""
     notes = [
         *list_ballot_warnings(visit.service, visit.council, ballot, visit.names.language),
-        *hooks.list_ballot_notes.collect(visit.service.faults, visit, ballot.id),
+        *list_ballot_consequences(visit.service, visit.council, visit.names, ballot),
         *_describe_voters(visit, ballot),
         *describe_counting_choices(visit.names, ballot),
         *(needs := list_ballot_needs(visit.council, ballot, visit.names.language)),
     ]
     effect, language = read_effect(ballot.body.effect), visit.names.language
     if ballot.adopts and ballot.adopts in visit.council.talk.proposal_of:
-        notes += hooks.list_text_warnings.collect(visit.service.faults, visit, ballot.adopts)
-    if isinstance(effect, CharterChange):
-        notes += list_motion_consequences(visit.council, visit.names, effect, language)
-    if ballot.body.committee is not None and opens_election(ballot.body) and not has_chosen_weights(ballot.body):
-        notes.append(
-            language.gettext(
-                "The result replaces any earlier election for this role in this committee, even if no candidate wins."
-            )
-        )
+        notes += list_text_warnings(visit.service, visit.council, visit.names, ballot.adopts)
     if not isinstance(effect, Elect):
         return notes
     if not isinstance(ballot, ItemBallot) and not (ballot.drawn and needs):
@@ -76,20 +67,6 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
             )
         else:
             notes.append(language.gettext("The winners get the role “%(office)s”.", office=office))
-    departed = [
-        visit.names.person(candidate).name
-        for candidate in effect.candidates
-        if candidate is not None and find_present_member(visit.council, candidate) is None
-    ]
-    if departed:
-        notes.append(
-            language.ngettext(
-                "%(people)s has left, and cannot get the role.",
-                "%(people)s have left, and cannot get the role.",
-                len(departed),
-                people=language.format_list(departed),
-            )
-        )
     return notes
 
 

@@ -1,0 +1,27 @@
+"""Say what a running ballot would do that neither its title nor its effect tells voters."""
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.parsing.opened_ballots import has_chosen_weights, opens_election
+from node.views.messages.motions.motion_details import list_motion_consequences
+from node.views.messages.people import PeopleNames
+from node.views.queries import hooks
+from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import CharterChange
+from protocol.council.voting.ballot import Ballot
+
+
+def list_ballot_consequences(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot) -> list[str]:
+    """List the features' notes on a running ballot, what new rules entail, and what a committee's election replaces."""
+    effect = read_effect(ballot.body.effect)
+    language = names.language
+    notes = list(hooks.list_ballot_notes.collect(service.faults, service, council, names, ballot))
+    if isinstance(effect, CharterChange):
+        notes += list_motion_consequences(council, names, effect, language)
+    if ballot.body.committee is not None and opens_election(ballot.body) and not has_chosen_weights(ballot.body):
+        notes.append(
+            language.gettext(
+                "The result replaces any earlier election for this role in this committee, even if no candidate wins."
+            )
+        )
+    return notes
