@@ -78,7 +78,7 @@ def test_comments_are_restored_directly_and_decisions_are_validated(shelf: Counc
 
 
 @pytest.mark.parametrize(
-    "body", [{"text": 0}, {"on": None}, {"text": 2}, {"text": -1}, {"text": True}, {"text": "0"}, {"more": 0}], ids=repr
+    "body", [{"text": 0}, {"on": None}, {"text": 1}, {"text": -1}, {"text": True}, {"text": "0"}, {"more": 0}], ids=repr
 )
 def test_comments_without_effect_are_validated_again(shelf: CouncilWithCopy, body: dict[str, Any]) -> None:
     proposal = shelf.world.proposal(ADA)

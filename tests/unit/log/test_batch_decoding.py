@@ -37,10 +37,10 @@ def encode_without_contents(*contents: Content) -> bytes:
     return encode([header, signature, [None] * len(contents)])
 
 
-def encode_with_padded_depth() -> bytes:
-    """Return an encoded operation whose depth of 23 takes two bytes, where canonical CBOR has one."""
-    header, signature, contents = decode(encode_with_field(3, 24), 1000)
-    return encode([header.replace(b"\x18\x18", b"\x18\x17"), signature, contents])
+def encode_with_raw_depth(raw: bytes) -> bytes:
+    """Return an encoded operation whose depth is this piece of CBOR."""
+    header, signature, contents = decode(encode_with_field(3, 300), 1000)
+    return encode([header.replace(encode(300), raw), signature, contents])
 
 
 TEXTS = (Content(bytes(16), b"Yes."), Content(bytes(16), b"So."))
@@ -107,7 +107,8 @@ BAD = {
     "a short council": encode_with_field(1, ID[1:]),
     "an author that is a text": encode_with_field(2, "a" * 32),
     "no depth": encode_with_field(3, 0),
-    "a depth with a needless byte": encode_with_padded_depth(),
+    "a depth of 23 in two bytes": encode_with_raw_depth(bytes.fromhex("1817")),
+    "a depth of 255 in three bytes": encode_with_raw_depth(bytes.fromhex("1900ff")),
     "no deps": encode_with_field(4, []),
     "no list of deps": encode_with_field(4, {}),
     "the same dep twice": encode_with_field(4, [ID, ID]),
@@ -122,6 +123,7 @@ BAD = {
     "a text of another size than was signed": encode_with_text([0, TEXTS[0].reference().hash, 5]),
     "a part with a salt": encode_with_text([1, TEXTS[0].reference().hash, 4]),
     "a text that is too long to send": encode_operation("album.show", Content(bytes(16), bytes(MAX_INLINE + 1))),
+    "texts that are too long together": encode_operation("album.show", Content(bytes(16), bytes(MAX_INLINE)), *TEXTS),
     "a salt that is too short": encode_operation("album.show", Content(bytes(15), b"So.")),
     "contents of no sort": encode_with_field(8, [[2, ID, 5]]),
 }

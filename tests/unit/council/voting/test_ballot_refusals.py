@@ -18,6 +18,7 @@ from protocol.tellers.agreement import NIL_VALUE
 from protocol.tellers.ballot_close import CastVote, CountedCasts
 from protocol.tellers.votes_hidden_until_close import BOX_SIZE, compute_commitment, seal_boxes
 from tests.support.councils.small_councils import Person, attachment
+from tests.vectors.council_histories import accept_anyway
 
 from .test_ballot import ADA, BEN, CYD, HOUR, BallotCouncil, open_adoption_ballot
 
@@ -562,3 +563,27 @@ def test_a_dropped_certificate_ends_no_other_ballot(hall: BallotCouncil) -> None
     # A ballot that loses its certificate is running again.
     box.discard(min(box.ballots[certified].certificates), certified)
     assert box.running.keys() == {certified, running}
+
+
+@pytest.mark.parametrize(
+    ("accepting", "declining", "is_late", "joins"),
+    [
+        pytest.param([0, 0], [], False, False, id="one teller twice"),
+        pytest.param([0, 1], [], False, True, id="more than may lie"),
+        pytest.param([0, 1], [], True, False, id="no quorum by the deadline"),
+        pytest.param([0, 1], [2, 3], False, False, id="declined"),
+        pytest.param([0, 1, 2], [], True, True, id="a quorum"),
+    ],
+)
+def test_teller_sets_its_objections_aside_only_if_enough_others_accept(
+    hall: BallotCouncil, accepting: list[int], declining: list[int], is_late: bool, joins: bool
+) -> None:
+    id = hall.world.say(ADA, "ballot.open", opening_body(hall), texts=("A stove?",))
+    ballot = hall.world.council.box.ballots[id]
+    tasks = [one for _, one in hall.tellers]
+    accept_anyway(hall.world, [tasks[number] for number in accepting], id)
+    assert len(ballot.accepts) == len(accepting)
+    for number in declining:
+        assert by_teller(hall, number, "teller.decline", {"ballot": id, "rule": "notice"}, (id,)) is None
+    now = ballot.body.deadline if is_late else ballot.body.deadline - 1
+    assert tasks[3]._ballots._answers.joins(ballot, now) is joins
