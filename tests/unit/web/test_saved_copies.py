@@ -18,6 +18,7 @@ from tests.support.councils.small_councils import Person, Teller
 from tests.support.pages.phone_copies import PhoneFailure, run_phones
 from tests.support.pages.rescues import enrol_device
 from tests.support.pages.saved_copies import BEN, CLEO, build_council, move_text, pack_copy, read_copy
+from tests.vectors.rule_cases import FOUR_TELLERS, RuleCases
 
 ADDED_UP = "This page added up the votes again, and got the same totals."
 VALID = "The signatures are valid."
@@ -61,6 +62,19 @@ def test_honest_copy_shows_the_seal_the_texts_and_the_results(phone, world):
     assert "Buy a stove." in report["Ben"]
     with pytest.raises(PhoneFailure, match="foreign"):
         read_copy(phone, pack_copy(world.said), "0" * 20)
+
+
+def test_a_copy_that_ends_as_the_sealed_tellers_take_over_gets_a_warning(phone):
+    cases = RuleCases()
+    cases.replace_tellers("4", FOUR_TELLERS, cases.founder)
+
+    def has_warning():
+        report = read_copy(phone, pack_copy(cases.said), compute_council_seal(cases.council))
+        return "with this seal take over" in str(report["warning"])
+
+    assert has_warning()
+    cases.gather(BEN)
+    assert not has_warning()
 
 
 def test_instruction_is_listed_in_words(phone, world):

@@ -30,6 +30,7 @@ const VERDICTS = {
   two: ["warning", gettext("This vote has two different signed results. Do not act on either. Tell the others.")],
 };
 const UNBACKED = gettext("This copy does not show that members agreed to this.");
+const SEAL_UNUSED = gettext("The file ends when the counting computers with this seal take over, so it does not show that they accept this history. Ask for a later copy.");
 const LIMITS = [
   gettext("Whether the copy is up to date. Anything after its latest decision can be left out unnoticed, and so can whatever the server never passed on."),
   gettext("Whether members meant what their devices signed. Only they can tell. Names and dates are what the devices claimed."),
@@ -151,6 +152,8 @@ export async function describeSavedCopy(copy, seals = "", comparison = { lines: 
     ["heading", gettext("The council’s seal")],
     ["code", (await computeSeal(sealed)).match(/.{5}/g).join("-")],
     ...(isSealed ? [["plain", gettext("The file has the seal that you typed.")]] : []),
+    // Tellers do not sign the epoch that appoints them, so any history can end with the true seal.
+    ...(isSealed && !comparison.isOwn && latest.effects.some(({ kind }) => kind === "tellers") ? [["warning", SEAL_UNUSED]] : []),
     ["heading", gettext("Code of the latest decision")],
     ["code", formatEpochCode(latest)],
     ["note", formatTime(copy.operations.get(latest.operation))],
