@@ -61,7 +61,7 @@ def _decode_beginning(prefix: str, pieces: Sequence[str], max_length: int) -> by
         except Malformed:
             return None
         # Decoding the whole text again for each piece would take cubic time.
-        number = number * 58 ** len(letters) + value
+        number = number * int(58 ** len(letters)) + value
         body = text[len(prefix) :]
         zeros = bytes(len(body) - len(body.lstrip("1")))
         decoded = zeros + number.to_bytes((number.bit_length() + 7) // 8, "big")

@@ -225,16 +225,16 @@ def _describe_joint_observers(openers: Sequence[str], needed: int, language: Lan
 
 
 def summarize_secrecy(
-    openers: Sequence[str], needed: int, language: Language, question: QuestionAnswer, server: ServerRole
+    openers: Sequence[str], needed: int, language: Language, options: Sequence[str], server: ServerRole
 ) -> list[str]:
     """Return the sentence of `describe_vote_secrecy` for a page, and a warning if a candidate could look alone."""
     observer = find_sole_observer(openers, needed)
-    warnings = [] if observer is None else _warn_of_candidates(observer, language, question)
+    warnings = [] if observer is None else _warn_of_candidates(observer, language, options)
     return [describe_vote_secrecy(openers, needed, language, server), *warnings]
 
 
-def _warn_of_candidates(observer: str, language: Language, question: QuestionAnswer) -> list[str]:
-    options = {option.casefold() for option in question.options}
+def _warn_of_candidates(observer: str, language: Language, labels: Sequence[str]) -> list[str]:
+    options = {label.casefold() for label in labels}
     candidates = [name for name in dict.fromkeys((observer, *observer.split("/"))) if name.casefold() in options]
     return [language.gettext("%(who)s is also one of the people you can vote for.", who=name) for name in candidates]
 
@@ -252,7 +252,7 @@ def list_main_secrecy_notes(
     notes = [describe_vote_secrecy(openers, needed, language), language.gettext("Everyone can see that you voted.")]
     observer = find_sole_observer(openers, needed)
     if observer is not None and question is not None:
-        notes += _warn_of_candidates(observer, language, question)
+        notes += _warn_of_candidates(observer, language, question.options)
     if people < _SMALL_GROUP:
         notes.append(language.gettext("If everyone votes the same way, everyone knows how each person voted."))
     return notes

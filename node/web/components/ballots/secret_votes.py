@@ -91,7 +91,7 @@ def describe_ballot_secrecy(visit: Visit, ballot: Ballot) -> list[str]:
     epoch = visit.council.branch.links[ballot.epoch]
     server = find_server_role(visit.names, epoch, openers, needed, visit.service.node)
     question = build_shown_question(visit.names, ballot)
-    return summarize_secrecy(openers, needed, get_reader(visit).language, question, server)
+    return summarize_secrecy(openers, needed, get_reader(visit).language, question.options, server)
 
 
 def get_secrecy_options(visit: Visit, *, in_committee: bool = False) -> SecrecyOptions:
