@@ -125,6 +125,10 @@ BAD = {
     "a text that is too long to send": encode_operation("album.show", Content(bytes(16), bytes(MAX_INLINE + 1))),
     "texts that are too long together": encode_operation("album.show", Content(bytes(16), bytes(MAX_INLINE)), *TEXTS),
     "a salt that is too short": encode_operation("album.show", Content(bytes(15), b"So.")),
+    "a short salt whose length is padded": encode_operation("album.show", Content(b"s" * 15, b"So.")).replace(
+        encode(b"s" * 15), bytes.fromhex("580f") + b"s" * 15
+    ),
+    "no list of contents": encode([*decode(encode_operation(), 1000)[:2], None]),
     "contents of no sort": encode_with_field(8, [[2, ID, 5]]),
 }
 

@@ -13,14 +13,20 @@ from protocol.council.assembly.assembly_file import (
     read_assembly_file,
     verify_assembly,
 )
+from protocol.council.assembly.evidence import EvidenceFindings, check_evidence
+from protocol.council.charter import parse_charter
 from protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.certificate import Certificate, read_certificate, verify_certificate
-from protocol.errors import Malformed
+from protocol.council.voting.certificate_format import AssemblyEvidence
+from protocol.errors import Malformed, Refusal
 from protocol.ids import digest
+from protocol.log.operation import decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, forge_certificate, make_lookup, sign_again
 from tests.support.assemblies.assembly_evenings import DAY, AssemblyEvening, describe_result
-from tests.support.councils.small_councils import public_key
+from tests.support.councils.small_councils import broken_rule, public_key
 
+STRANGER = public_key(bytes(32))
 LINES = [
     "-30 10:00 Eve writes rules",
     "-21 18:00 Ana calls accounts=ordinary house=ordinary:rules laws=statutes:rules+",
@@ -52,6 +58,21 @@ def get_refusal_rule(certificate: Certificate) -> str:
     return "" if refusal is None else refusal.rule
 
 
+def remove_signature(envelope: bytes) -> bytes:
+    """Return an encoded operation with the same id, and a signature that is not valid."""
+    header, _, contents = decode(envelope, len(envelope))
+    return encode([header, bytes(64), contents])
+
+
+def check_changed_evidence(
+    certificate: Certificate, evidence: AssemblyEvidence, tellers: list[bytes], **changed: Any
+) -> EvidenceFindings | Refusal:
+    """Check this evidence as if these tellers had counted the vote. changed: new fields of its opening."""
+    opening = decode_envelope(certificate.opening)
+    body = msgspec.structs.replace(parse_body(opening.operation), **changed)
+    return check_evidence(evidence, opening, body, parse_charter(certificate.charter), tellers)
+
+
 @pytest.mark.parametrize("casts", [True, False])
 def test_a_certificate_shows_that_the_vote_was_announced(evening: AssemblyEvening, casts: bool) -> None:
     certificate = read_certificate(certify(evening, "house", casts=casts).encode())
@@ -71,10 +92,9 @@ def test_a_file_is_refused_if_it_does_not_prove_the_announcement(evening: Assemb
     teller = evening["t0"].seed
     assert teller is not None
     late = sign_again(shown.noticed[0], teller, time=evening.now)
-    header, _, contents = decode(shown.call, len(shown.call))
     rows: list[tuple[str, Any]] = [
         ("certificate-call", None),
-        ("certificate-call", msgspec.structs.replace(shown, call=encode([header, bytes(64), contents]))),
+        ("certificate-call", msgspec.structs.replace(shown, call=remove_signature(shown.call))),
         ("certificate-call", msgspec.structs.replace(shown, call=other)),
         ("certificate-notice", msgspec.structs.replace(shown, noticed=shown.noticed[:1])),
         ("certificate-notice", msgspec.structs.replace(shown, noticed=[late.encode(), *shown.noticed[1:]])),
@@ -85,9 +105,21 @@ def test_a_file_is_refused_if_it_does_not_prove_the_announcement(evening: Assemb
     assert whole.assembly is not None
     assert whole.assembly.gives
     stranger = sign_again(whole.assembly.gives[0], bytes(32)).encode()
-    for give, expected in ((other, "certificate-proxy"), (stranger, "certificate-missing")):
+    unsigned = remove_signature(whole.assembly.gives[0])
+    gives = ((other, "certificate-proxy"), (unsigned, "certificate-proxy"), (stranger, "certificate-missing"))
+    for give, expected in gives:
         changed = msgspec.structs.replace(whole.assembly, gives=[give])
         assert get_refusal_rule(msgspec.structs.replace(whole, assembly=changed)) == expected
+
+
+def test_only_a_quorum_of_these_tellers_proves_the_notice(evening: AssemblyEvening) -> None:
+    good = certify(evening, "accounts", casts=False)
+    alone = msgspec.structs.replace(good.assembly, noticed=good.assembly.noticed[:1])
+    named = [decode_envelope(alone.noticed[0]).operation.id]
+    assert broken_rule(check_changed_evidence(good, alone, good.tellers, noticed=named)) == "item-notice"
+    findings = check_changed_evidence(good, good.assembly, [STRANGER])
+    assert not any("in time" in line for line in findings.proved)
+    assert any("in time" in line for line in findings.unproved)
 
 
 def test_a_second_call_needs_the_first_vote() -> None:
@@ -101,6 +133,9 @@ def test_a_second_call_needs_the_first_vote() -> None:
     for first in (None, (opening, opening), (certificate, house.opening)):
         changed = msgspec.structs.replace(good.assembly, first=first)
         assert get_refusal_rule(msgspec.structs.replace(good, assembly=changed)) == "certificate-first"
+    assert isinstance(check_changed_evidence(good, good.assembly, good.tellers), EvidenceFindings)
+    assert broken_rule(check_changed_evidence(good, good.assembly, [STRANGER])) == "certificate-first"
+    assert broken_rule(check_changed_evidence(good, good.assembly, good.tellers, again=STRANGER)) == "certificate-first"
 
 
 @pytest.mark.parametrize(
@@ -187,3 +222,20 @@ def test_a_second_vote_on_an_item_is_reported() -> None:
     (problem,) = verify_assembly(msgspec.structs.replace(alone, epochs=[])).problems
     assert problem.startswith("Item 1 has a result, but the file does not show that it counts.")
     assert verify_assembly(msgspec.structs.replace(alone, certificates=[])).problems == ("The file has no votes.",)
+
+
+def test_a_proxys_vote_without_a_valid_proof_is_not_chosen(evening: AssemblyEvening) -> None:
+    """A single teller can list a secret vote, which could be a copy of someone else's."""
+    ballot = evening.get_ballot("accounts")
+    listed = {*ballot.list_votes(), *ballot.proxies.kept}
+    assert len(ballot.choose(listed, ballot.roll, lambda id: True)) == 4
+    assert len(ballot.choose(listed, ballot.roll, lambda id: id not in ballot.proxy_votes)) == 3
+
+
+def test_a_teller_lists_no_vote_that_arrived_after_the_deadline() -> None:
+    evening = AssemblyEvening([*LINES, "0 20:12 Dov votes accounts no"])
+    teller = evening["t0"]
+    ballot = teller.council.box.ballots[evening.get_ballot("accounts").id]
+    *timely, late = ballot.casts
+    assert ballot.casts[late].voter == evening.member["Dov"]
+    assert set(teller.duty._ballots._time.casts(ballot, ballot.current)) == {*timely, *ballot.proxy_votes}

@@ -138,6 +138,7 @@ def check_invalid_proxies(evening: AssemblyEvening) -> None:
     assert evening.attempt("Ben", "proxy.cast", vote | {"ballot": call}, call, give) == "ballot"
     assert evening.attempt("Ben", "proxy.cast", vote, board) == "cast-proxy"
     assert evening.attempt("Cleo", "proxy.cast", vote, board, give) == "cast-proxy"
+    assert evening.attempt("Ben", "proxy.cast", vote | {"for": member["Eve"]}, board, give) == "cast-proxy"
     assert evening.attempt("Ben", "proxy.cast", vote | {"choice": "yes"}, board, give) == "choice"
     assert evening.attempt("Ben", "proxy.cast", vote | {"revision": 64}, board, give) == "cast-revision"
     assert evening.attempt("Ben", "proxy.cast", vote, board, give) is None

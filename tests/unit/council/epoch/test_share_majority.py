@@ -4,8 +4,11 @@ from collections.abc import Callable
 
 import pytest
 
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.council.voting.decision_record import lacks_shares
 from tests.attacks.councils import copy_council
+from tests.support.councils.small_councils import Person
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA
 from tests.vectors.share_rules import STORIES, build_rekey, found_owners, secret_shares_vector, share_rules_vector
@@ -51,3 +54,15 @@ def test_an_owner_has_two_weeks_to_object_to_new_keys(rules: str, days: int, acc
     ballot = cases.ballot(cases.ask(build_rekey(cases, ADA), deadline=cases.clock + days * DAY))
     run_tellers(cases, [TellerTasks(cases.council, cases.teller.seed, PunctualWitness())], 0)
     assert (ballot.accepted(), ballot.refused()) == (accepted, not accepted)
+
+
+@pytest.mark.parametrize(("third", "is_lacking"), [(None, True), (DAN, False)])
+def test_exactly_half_of_the_shares_is_too_little_in_a_ballot(third: Person | None, is_lacking: bool) -> None:
+    cases = found_owners()
+    id = cases.ask(build_rekey(cases, ADA), deadline=cases.clock + 15 * DAY)
+    cases.cast(BEN, id, "yes")
+    cases.cast(CYD, id, "no")
+    if third is not None:
+        cases.cast(third, id, "yes")
+    ballot = cases.ballot(id)
+    assert lacks_shares(ballot, read_effect(ballot.body.effect), [*ballot.casts.values()], None) is is_lacking
