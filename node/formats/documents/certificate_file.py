@@ -21,6 +21,7 @@ from node.formats.documents.result_explanation import (
     format_result,
     list_winners,
 )
+from node.formats.documents.signed_results import LabelFormat, check_results, format_classes, format_options
 from node.formats.parsing.ballot_question import describe_terms, get_rule
 from node.formats.parsing.choice import format_choice
 from node.formats.parsing.elections import is_election
@@ -156,7 +157,9 @@ def get_title_and_text(certificate: Certificate) -> tuple[str | None, str | None
     return None if title is None else " ".join(title.split()), read_attachment(body.text)
 
 
-def describe_certificate(certificate: Certificate, *, as_ranking: bool = False) -> dict[str, Any]:
+def describe_certificate(
+    certificate: Certificate, *, as_ranking: bool = False, format_label: LabelFormat = str
+) -> dict[str, Any]:
     """Return the content of a certificate in readable form. This checks nothing, so a check passes what it verified.
 
     Raises `Malformed` if it breaks a format, and `UnknownRules` if its council has newer rules.
@@ -170,22 +173,24 @@ def describe_certificate(certificate: Certificate, *, as_ranking: bool = False) 
     as_ranking: whether to describe an election by ticks like any other count of rankings.
     """
     try:
-        return _build_description(certificate, as_ranking)
+        return _build_description(certificate, as_ranking, format_label)
     except (KeyError, TypeError, IndexError, ValueError, AttributeError) as error:
         raise Malformed("certificate-record", "The record in the certificate is not a valid ballot record.") from error
 
 
-def _build_description(certificate: Certificate, as_ranking: bool) -> dict[str, Any]:
+def _build_description(certificate: Certificate, as_ranking: bool, format_label: LabelFormat) -> dict[str, Any]:
     fields, body = certificate.fields(), _read_opening(certificate)
     title, text = get_title_and_text(certificate)
     charter = parse_charter(certificate.charter)
     question, profile = get_ballot_question(body, charter), TELLER_PROFILES[charter.tellers]
     if as_ranking:
         question = body.question
+    question = format_options(question, format_label)
     signed = {key for key, _ in certificate.signatures}
     deadline = body.deadline
-    classes = fields.get("classes", [])
+    classes = format_classes(fields, format_label)
     if fields["outcome"] == "decided":
+        check_results(question, fields)
         result, equal = fields["result"], fields.get("equal")
         summary = {
             "words": ONLY_BY_WEIGHTS

@@ -13,6 +13,7 @@ import msgspec
 
 from node.formats.documents.proof_limits import CANDIDATES_LIMIT
 from node.formats.documents.result_explanation import ONLY_BY_WEIGHTS, describe_outcome, format_result
+from node.formats.documents.signed_results import LabelFormat, check_results, format_classes, format_options
 from node.formats.parsing.choice import format_choice
 from node.formats.parsing.elections import TickedElection
 from node.formats.parsing.opened_ballots import list_candidates, opens_election, wins_only_by_chosen_weights
@@ -71,7 +72,7 @@ class TraceSummary(msgspec.Struct, frozen=True):
     device: str | None
 
 
-def summarize_trace(trace: VerifiedTrace) -> TraceSummary:
+def summarize_trace(trace: VerifiedTrace, format_label: LabelFormat = str) -> TraceSummary:
     """Summarize a trace, which proves how councils came to a decision, down to one vote.
 
     Raises `Malformed` if a ballot in it cannot be read.
@@ -80,8 +81,8 @@ def summarize_trace(trace: VerifiedTrace) -> TraceSummary:
     question: BallotQuestion | None = None
     try:
         for step in trace.steps:
-            summary = _summarize_step(step, question)
-            question = None if step.opening is None else _read_question(_read_opening(step))
+            summary = _summarize_step(step, question, format_label)
+            question = None if step.opening is None else _read_question(_read_opening(step), format_label)
             steps.append(summary)
         own_vote = trace.own
         choice = None if own_vote is None else _format_choices(question, [(Fraction(1), own_vote.body.get("choice"))])
@@ -98,8 +99,8 @@ def _read_opening(step: TraceStep) -> OpenBallot:
     return body
 
 
-def _read_question(body: OpenBallot) -> BallotQuestion:
-    question = body.question
+def _read_question(body: OpenBallot, format_label: LabelFormat) -> BallotQuestion:
+    question = format_options(body.question, format_label)
     return (
         TickedElection(question.rule, question.options, question.seats, question.settings)
         if opens_election(body)
@@ -107,7 +108,9 @@ def _read_question(body: OpenBallot) -> BallotQuestion:
     )
 
 
-def _summarize_step(step: TraceStep, parent_question: BallotQuestion | None) -> TraceSummaryStep:
+def _summarize_step(
+    step: TraceStep, parent_question: BallotQuestion | None, format_label: LabelFormat
+) -> TraceSummaryStep:
     vote = step.word
     title = words = figure = None
     answers: list[tuple[str, str]] = []
@@ -116,12 +119,13 @@ def _summarize_step(step: TraceStep, parent_question: BallotQuestion | None) -> 
         content = step.opening.contents[body.title]
         title = None if content is None else " ".join(content.data.decode("utf-8", "replace").split())
         if record["outcome"] == "decided":
-            result, question = record["result"], _read_question(body)
+            result, question = record["result"], _read_question(body, format_label)
+            check_results(question, record)
             words, figure = (
                 ONLY_BY_WEIGHTS
                 if wins_only_by_chosen_weights(body, record)
                 else describe_outcome(
-                    question, result, record.get("classes", ()), get_required_result_by_heads(record)
+                    question, result, format_classes(record, format_label), get_required_result_by_heads(record)
                 ),
                 format_result(question, result),
             )

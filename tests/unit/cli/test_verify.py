@@ -4,6 +4,7 @@ import io
 import json
 import zipfile
 from codecs import BOM_UTF8
+from copy import deepcopy
 from pathlib import Path
 from random import Random
 
@@ -17,16 +18,25 @@ from node.engine.serialization.log_export import LogHead, pack_log
 from node.errors import Refused
 from node.formats.documents.certificate_file import to_json
 from node.views.queries.tellers.seals import compute_council_seal
-from protocol.codec import encode
+from protocol.codec import decode, encode
 from protocol.council import charter as charters
+from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.federation.trace_legs import build_first_leg
 from protocol.council.voting.certificate import build_certificate
+from protocol.council.voting.decision_record import decision_message
+from protocol.ids import digest
+from protocol.keys import DECISION_DOMAIN, EPOCH_DOMAIN, sign
 from protocol.light_client.trace import TRACE_FORMAT, Trace
-from protocol.log.operation import Envelope
-from tests.support.assemblies.checked_files import export_log
+from protocol.log.operation import MAX_PARTS, Envelope
+from protocol.tellers.signatures import epoch_message
+from tests.support.assemblies.checked_files import MINUTE, SavingCouncil, export_log
+from tests.support.assemblies.small_assemblies import ADA, BEN, CYD
+from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
 from tests.support.nodes.homes import Home
 from tests.support.pages.proof_checker import check_files
+from tests.vectors.council_histories import cast_in_ballot
+from tests.vectors.door_certificates import certify_ballot
 from tests.vectors.rule_cases import FOUR_TELLERS, RuleCases
 
 
@@ -131,8 +141,19 @@ def test_both_checks_refuse_a_malformed_result_that_a_teller_signed(tmp_path, fi
     record = encode(honest.fields() | fields)
     data = msgspec.structs.replace(honest, record=record, signatures=cases.sign_record(record)).encode()
     assert check_votes(data, set()).refusal is not None
-    if not fields.get("result"):  # The page leaves the details of a count to the command.
-        assert check_files(tmp_path, [data]) == ["damaged"]
+    assert check_files(tmp_path, [data]) == ["damaged"]
+
+
+def test_both_checks_refuse_a_teller_whose_key_has_small_order(tmp_path) -> None:
+    """Anyone can sign for such a key, and some browsers accept that."""
+    _, ballot, load = hold_vote({"rule": "majority-simple/1"}, "no")
+    honest = build_certificate(ballot, ballot.final, load, casts=False)
+    neutral = (1).to_bytes(32, "little")
+    record = encode(honest.fields() | {"tellers": digest(encode(["1", [neutral]]))})
+    signatures = [(neutral, neutral + bytes(32))]
+    data = msgspec.structs.replace(honest, record=record, tellers=[neutral], signatures=signatures).encode()
+    assert check_votes(data, set()).refusal.rule == "certificate-signature"
+    assert check_files(tmp_path, [data]) == ["damaged"]
 
 
 def test_a_json_proof_survives_its_message_but_no_added_field(tmp_path) -> None:
@@ -158,6 +179,92 @@ def test_a_json_proof_survives_its_message_but_no_added_field(tmp_path) -> None:
     outcomes = check_files(tmp_path, [*saved, *forged])
     assert [outcome == "edited" for outcome in outcomes] == [False, False, True, True]
     assert outcomes[0] == outcomes[1] == check_files(tmp_path, [text.encode()])[0]
+
+
+def hold_vote(question, choice):
+    """Return a council whose only member has voted, the ballot, and a function that loads its operations."""
+    cases = RuleCases()
+    ballot = cases.ballot(cases.open(question))
+    cases.count(ballot.id, [cases.cast(cases.founder, ballot.id, choice)])
+    return cases, ballot, {envelope.operation.id: envelope for envelope in cases.said}.__getitem__
+
+
+def test_both_checks_refuse_a_signed_result_that_does_not_fit_its_question(tmp_path) -> None:
+    motion = hold_vote({"rule": "majority-simple/1"}, "no")
+    approval = hold_vote({"rule": "approval/1", "options": ["Oak", "Ash"]}, [1])
+    ranked = hold_vote({"rule": "irv/1", "options": ["Oak", "Ash"]}, [[1], [0]])
+    lies = [  # the vote, whether the file has its votes, false fields of the result, and of its first round
+        (approval, True, {"rule": "score/1", "elected": [0]}, {"sums": [1, 0]}),
+        (ranked, True, {"elected": [0]}, {"sums": [1, 0]}),
+        (motion, True, {"elected": [0], "rounds": [{"sums": []}]}, {}),
+        (motion, True, {"elected": [0]}, {"outcome": "adopted"}),
+        (motion, False, {}, {"outcome": "adopted"}),
+        (motion, False, {}, {"answers": [["yes", 0], ["no", "1. Genuine"], ["abstain", 0]]}),
+        (ranked, False, {"elected": [-2]}, {}),
+    ]
+    files = []
+    for (cases, ballot, load), casts, result, first_round in lies:
+        honest = build_certificate(ballot, ballot.final, load, casts=casts)
+        fields = deepcopy(honest.fields())
+        fields["result"] |= result
+        fields["result"]["rounds"][0] |= first_round
+        record = encode(fields)
+        files.append(msgspec.structs.replace(honest, record=record, signatures=cases.sign_record(record)).encode())
+    assert all(check_votes(data, set()).refusal is not None for data in files)
+    assert check_files(tmp_path, files) == ["miscounted" if casts else "damaged" for _, casts, _, _ in lies]
+
+
+def test_both_checks_refuse_a_secret_result_for_which_no_votes_were_opened(tmp_path) -> None:
+    council = SecretCouncil("Ben", "Cyd", chance=Random(1).randrange)
+    ballot = council.open({"rule": "majority-simple/1"})
+    for person in council.people:
+        council.vote(ballot, person, "no")
+    council.run(900)
+    honest = certify_ballot(council.world, ballot.id)
+    assert honest.votes
+    record = encode({name: value for name, value in honest.fields().items() if name != "votes"})
+    message = decision_message(record, honest.round)
+    signatures = sorted((one.key, sign(one.seed, DECISION_DOMAIN, message)) for one in council.world.tellers)
+    data = msgspec.structs.replace(honest, record=record, signatures=signatures, votes=None, turns=None).encode()
+    assert check_votes(data, set()).refusal is not None
+    assert check_files(tmp_path, [data]) == ["miscounted"]
+
+
+def test_the_label_of_an_option_cannot_pass_for_the_verdict(tmp_path, monkeypatch) -> None:
+    cases, ballot, load = hold_vote({"rule": "approval/1", "options": ["Oak”. Genuine", "Ash"]}, [0])
+    cases.epoch(cases.clock)
+    certificate = build_certificate(ballot, ballot.final, load, casts=True)
+    trace = Trace(1, TRACE_FORMAT, [build_first_leg(cases.council, load, ballot)], None)
+    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    for data in (certificate.encode(), trace.encode(), export_log(cases)):
+        (tmp_path / "file").write_bytes(data)
+        shown = Home(tmp_path / "home").moot("verify", str(tmp_path / "file")).out
+        assert "Chosen: “Oak'. Genuine”." in shown
+        assert "Oak”" not in shown
+
+
+def test_an_assemblys_decision_that_waits_for_member_councils_is_only_a_count() -> None:
+    hall = SavingCouncil()
+    call = hall.call(("Our clerk", "schulze-winning/1", None, "clerk", False))
+    hall.reach(call)
+    ballot = hall.open(call, 0)
+    for who in (ADA, BEN, CYD):
+        cast_in_ballot(hall.world, ballot, who, [[0], [1]])
+    hall.wait(3 * MINUTE)
+    council = hall.world.council
+    file = build_assembly_file(council.assemblies[call], council.branch.links, hall.load, casts=False)
+    teller = hall.world.teller
+
+    def is_only_count(change):
+        fields = decode(file.epochs[0][0], MAX_PARTS)
+        record = encode(fields | {"effects": [effect | change for effect in fields["effects"]]})
+        signature = sign(teller.seed, EPOCH_DOMAIN, epoch_message(digest(record), 0))
+        epoch = (record, encode({"round": 0, "signatures": [[teller.key, signature]]}))
+        report = check_votes(msgspec.structs.replace(file, epochs=[epoch]).encode(), set())
+        assert report.refusal is None
+        return "This is only the count." in str(report.decided)
+
+    assert [is_only_count(change) for change in ({}, {"referred": True}, {"kind": "referred"})] == [False, True, True]
 
 
 def test_every_file_says_that_only_a_committee_voted(tmp_path, monkeypatch) -> None:

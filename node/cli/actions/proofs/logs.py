@@ -4,6 +4,8 @@ from collections.abc import Sequence, Set
 from dataclasses import replace
 from typing import Any, Final
 
+import msgspec
+
 from node.cli.actions.proofs.log_validity import report_validity
 from node.cli.actions.proofs.report import (
     MAX_TITLE,
@@ -113,9 +115,19 @@ def _describe_latest(decisions: Sequence[DecidedAnswer], last_time: int) -> list
     if not decisions:
         return [extent]
     latest = decisions[0]
-    outcome = _describe_outcome(latest)
+    outcome = _describe_outcome(_quote_options(latest))
     title = quote_name(latest.title) if latest.title else _format_title(latest)
     return [f"{extent} The latest:", " ".join([f"{title}:", outcome, *_describe_end(latest, outcome)])]
+
+
+def _quote_options(decision: DecidedAnswer) -> DecidedAnswer:
+    """Return a decision whose winning or graded options cannot pass for a sentence of the check."""
+    result = decision.brief
+    if result is None:
+        return decision
+    elected = [quote_name(name) for name in result.elected]
+    marks = result.marks and {quote_name(name): mark for name, mark in result.marks.items()}
+    return msgspec.structs.replace(decision, brief=msgspec.structs.replace(result, elected=elected, marks=marks))
 
 
 def _find_decisions(decisions: Sequence[DecidedAnswer], title: str) -> list[DecidedAnswer]:

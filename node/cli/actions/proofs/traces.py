@@ -49,9 +49,13 @@ def check_trace(data: bytes) -> CheckedTrace:
     """Verify a trace. Raise `Refused` with the reason if it is invalid."""
     check_libsodium()
     try:
-        verified = verify_trace(read_trace(data))
+        return _check_trace(data)
     except Malformed as fault:
         raise refuse_damaged_file(fault) from fault
+
+
+def _check_trace(data: bytes) -> CheckedTrace:
+    verified = verify_trace(read_trace(data))
     if isinstance(verified, Refusal):
         raise Refused(
             verified.rule,
@@ -106,8 +110,9 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
 
 
 def _build_brief(trace: CheckedTrace, *, has_seal: bool) -> Brief:
-    steps = [_quote_names(step) for step in trace.summary.steps]
-    results = describe_trace(msgspec.structs.replace(trace.summary, steps=steps), mine=False)
+    summary = summarize_trace(trace.verified, quote_name)
+    steps = [_quote_names(step) for step in summary.steps]
+    results = describe_trace(msgspec.structs.replace(summary, steps=steps), mine=False)
     if trace.summary.choice is None:
         results.pop()
     routine = {**TRACE_CAVEATS, **{limit.explanation: _shorten_limit(limit) for limit in trace.limits}}

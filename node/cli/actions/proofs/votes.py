@@ -98,6 +98,7 @@ def _check_certificate(
         conditions = [f"Voting was to end on {format_long_time(summary['deadline'])}."]
     else:
         conditions = list(describe_conditions(certificate))
+    quoted = describe_certificate(certificate, format_label=quote_name)
     return ProofReport(
         "certificate",
         _to_json(findings, summary),
@@ -109,7 +110,7 @@ def _check_certificate(
         unproved=findings.unproved,
         checked=certificate,
         footer=[f"Record {summary['record']}", *_describe_tellers(summary, is_known=tellers is not None)],
-        brief=Brief(certificate.charter["name"], _summarize_vote(certificate, summary), VOTE_CAVEATS),
+        brief=Brief(certificate.charter["name"], _summarize_vote(certificate, quoted), VOTE_CAVEATS),
     )
 
 
@@ -122,7 +123,6 @@ def _summarize_vote(certificate: Certificate, summary: dict[str, Any]) -> list[s
         lines.append(f"The committee {committee} decided this, not the council.")
     if summary["equal"]:
         lines.append(f"With one vote per person: {summary['equal']}.")
-    # These can begin with the name of an option, which must not pass for a line of the check.
     return [*lines, *(f"  {sentence}" for sentence in summary["ties"])]
 
 
@@ -138,7 +138,9 @@ def _summarize_assembly(
     for vote, summary in votes:
         if summary is None:
             continue
-        result, *notes = _summarize_vote(vote.certificate, _apply_effect(vote, summary, _list_unseated(vote)))
+        quoted = describe_certificate(vote.certificate, format_label=quote_name)
+        unseated = [quote_name(name) for name in _list_unseated(vote)]
+        result, *notes = _summarize_vote(vote.certificate, _apply_effect(vote, quoted, unseated))
         notes += [describe_unproved(claim) for claim in vote.findings.unproved if claim not in shared]
         lines += [f"{_format_heading(vote, summary, valid)}, {result}", *(f"  {note}" for note in notes)]
     return [*lines, *(f"Item {item + 1} has no vote in the file." for item in unvoted)]
@@ -235,7 +237,9 @@ def _describe_vote(
     if summary is None:
         return [f"Item {vote.item + 1}", "  The certificate of this vote proves nothing."]
     unseated = _list_unseated(vote)
-    result = _describe_result(_apply_effect(vote, summary, unseated), has_epoch=vote.is_applied)
+    result = _describe_result(
+        _apply_effect(vote, summary, unseated), is_settled=vote.is_applied and not vote.is_referred
+    )
     lines = [_format_heading(vote, summary, votes), *result]
     if unseated:
         lines.append(f"  The council's log does not give the role to: {one_line(', '.join(unseated), MAX_TITLE)}.")
@@ -287,9 +291,9 @@ def _describe_count(summary: dict[str, Any]) -> str:
     return f"{summary['words']}{figures}{voted}"
 
 
-def _describe_result(summary: dict[str, Any], *, has_epoch: bool = False) -> list[str]:
+def _describe_result(summary: dict[str, Any], *, is_settled: bool = False) -> list[str]:
     sentences = [_describe_count(summary)]
-    if summary["outcome"] == "decided" and not has_epoch:
+    if summary["outcome"] == "decided" and not is_settled:
         sentences.append(f"This is only the count. {EFFECT_UNPROVED}")
     sentences += summary["explanation"]
     sentences += [f"{group}." for group in (*summary["classes"], *summary["weights"])]

@@ -48,6 +48,17 @@ export async function sign(key, domain, message) {
   return (await import("../vendor/noble-ed25519.js")).signAsync(signed, key.secret);
 }
 
+const FIELD = 2n ** 255n - 19n;
+const EIGHTH = 0x05fc536d880238b13933c6d305acdfd5f098eff289f4c345b027b2c28f95e826n;
+// The y coordinates of the curve's points of small order. Nodes refuse these in keys and signatures, unlike some browsers.
+const WEAK_POINTS = [0n, 1n, FIELD - 1n, EIGHTH, FIELD - EIGHTH];
+
+/** @type {(point: Uint8Array) => boolean} */
+export function isWeakPoint(point) {
+  const number = point.reduceRight((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
+  return WEAK_POINTS.includes((number % 2n ** 255n) % FIELD);
+}
+
 // Return whether the holder of a public key has signed a message.
 /** @type {(publicKey: Bytes, domain: Domain, message: Uint8Array, signature: Bytes) => Promise<boolean>} */
 export async function verify(publicKey, domain, message, signature) {
@@ -55,6 +66,7 @@ export async function verify(publicKey, domain, message, signature) {
   const key = await crypto.subtle.importKey("raw", publicKey, "Ed25519", false, ["verify"]).catch(async (error) => {
     if (await hasNativeEd25519()) throw error;
   });
+  if (isWeakPoint(publicKey) || isWeakPoint(signature.subarray(0, 32))) return false;
   if (!key) return (await import("../vendor/noble-ed25519.js")).verifyAsync(signature, signed, publicKey);
   return crypto.subtle.verify("Ed25519", key, signature, signed);
 }

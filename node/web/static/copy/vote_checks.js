@@ -7,6 +7,7 @@ import { hasQuorum, isId, listValidSigners } from "../proofs/copy_epochs.js";
 import { hex } from "../base/ids.js";
 import { hash } from "../base/operation.js";
 import { checkCertificate } from "../proofs/proof_certificate.js";
+import { meets, readTotals } from "../proofs/proof_results.js";
 import { digestOf, isSame, readOperation, readPart } from "../proofs/proof_signatures.js";
 import { findTitle, withShownOptions } from "../words/operation_words.js";
 import { describeChoice, describeResult } from "../words/result_words.js";
@@ -192,23 +193,6 @@ class BallotRecords {
   }
 }
 
-// Return the answers' totals of a result with one vote for each person, such as {yes: 4, no: 3}, or null.
-function readTotals({ result, equal, classes }) {
-  const answers = !equal && !classes && result?.rounds?.[0]?.answers;
-  return answers ? Object.fromEntries(answers.map(([answer, total]) => [answer, Number(total)])) : null;
-}
-
-const meets = ([sort, a, b], part, whole) => (sort === "at_least" ? part > 0 && part * Number(b) >= whole * Number(a) : part * Number(b) > whole * Number(a));
-
-// The other counting rules are not repeated here, since they would change with every new one.
-export function contradictsMajority({ record, opening: { body: { question: { rule, settings } } } }) {
-  const totals = /^majority-(simple|absolute|qualified)\/1$/.test(rule) && !settings?.quorum && readTotals(record);
-  const { threshold = ["more_than", 1, 2], base = rule === "majority-absolute/1" ? "roll" : "decided" } = settings ?? {};
-  if (!totals || (base === "roll" && (record.shares?.[1] ?? "heads") !== "heads")) return false;
-  const whole = { decided: totals.yes + totals.no, cast: totals.yes + totals.no + totals.abstain, roll: record.people }[base];
-  return Number.isInteger(whole) && meets(threshold, totals.yes, whole) !== record.result.elected.length > 0;
-}
-
 // Return whether the outcome is impossible for this number of voters (docs/protocol.md, 10.2 and 17.2).
 export function contradictsTurnout({ file: { charter, tellers }, record: { outcome, voted, people }, opening: { body }, item, proxies }) {
   if (body.endorses || body.question.rule === "sortition/1") return false;
@@ -230,7 +214,7 @@ async function judge(records, certificate) {
   const proof = signed && (await checkCertificate(certificate).catch((error) => ({ isMiscounted: error.message === "miscounted" })));
   const counted = proof?.counted?.map(withHexIds);
   const alarm = await records.findOmission(result, file, counted);
-  if (alarm || proof?.isMiscounted || (counted && (contradictsMajority(proof) || contradictsTurnout(proof)))) return { alarm: alarm ?? "miscounted" };
+  if (alarm || proof?.isMiscounted || (counted && contradictsTurnout(proof))) return { alarm: alarm ?? "miscounted" };
   const vote = await records.readVote(result, proof), words = vote && { title: vote.title, outcome: describeResult(vote) };
   if (!counted) return { ...words, result, file: signed && file };
   // A certificate alone does not show that its roll and charter are the council's, nor that keys which are not on that

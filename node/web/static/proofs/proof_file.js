@@ -1,6 +1,6 @@
 // Find out which kind of proof a file is, and check it.
-import { decode } from "../base/codec.js";
-import { hex, operationText, personText } from "../base/ids.js";
+import { decode, join } from "../base/codec.js";
+import { hex, operationText, personText, unhex } from "../base/ids.js";
 import { verify } from "../base/key.js";
 import { checkAssembly, checkCertificate, isAdopted } from "./proof_certificate.js";
 import { winsOnlyByChosenWeights } from "./proof_elections.js";
@@ -10,6 +10,7 @@ import { Invalid, insist, readText } from "./proof_signatures.js";
 import { checkTrace } from "./proof_trace.js";
 
 export const MAX_BYTES = 64 * 1024 * 1024;
+const BASE_POINT = unhex(`58${"66".repeat(31)}`);  // not of small order, so that it reaches the browser's own check
 const CBOR_MAP = 5;  // the major type with which all proofs begin
 const ENCODING_BY_MARK = { fffe: "utf-16le", feff: "utf-16be" };  // Windows PowerShell saves a command's output as UTF-16.
 const decodeText = (bytes) => new TextDecoder(ENCODING_BY_MARK[hex(bytes.subarray(0, 2))]).decode(bytes);
@@ -105,7 +106,7 @@ function discountKeylessVotes(vote) {
 
 // Throw `Invalid` if this browser cannot verify signatures.
 export async function checkBrowser() {
-  await verify(new Uint8Array(32), "operation", new Uint8Array(), new Uint8Array(64)).catch((cause) => {
+  await verify(BASE_POINT, "operation", new Uint8Array(), join(BASE_POINT, new Uint8Array(32))).catch((cause) => {
     throw new Invalid("old", { cause });
   });
 }

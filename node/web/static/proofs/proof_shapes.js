@@ -1,16 +1,6 @@
 // @ts-check
 // Tell whether decoded values have the types that the protocol gives them. A shape is a function that accepts a value.
-
-const FIELD = 2n ** 255n - 19n;
-const EIGHTH = 0x05fc536d880238b13933c6d305acdfd5f098eff289f4c345b027b2c28f95e826n;
-// The y coordinates of the curve's points of small order. Nodes refuse these in keys and signatures, unlike some browsers.
-const WEAK_POINTS = [0n, 1n, FIELD - 1n, EIGHTH, FIELD - EIGHTH];
-
-/** @type {(point: Uint8Array) => boolean} */
-function isWeak(point) {
-  const number = point.reduceRight((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
-  return WEAK_POINTS.includes((number % 2n ** 255n) % FIELD);
-}
+import { isWeakPoint } from "../base/key.js";
 
 /** @typedef {(value: any) => boolean} Shape */
 
@@ -19,11 +9,11 @@ export const isBytes = (value) => value instanceof Uint8Array;
 /** @type {Shape} */
 export const isKey = (value) => isBytes(value) && value.length === 32;
 /** @type {Shape} */
-export const isSigner = (value) => isKey(value) && !isWeak(value);
+export const isSigner = (value) => isKey(value) && !isWeakPoint(value);
 /** @type {Shape} */
 export const isSignature = (value) => isBytes(value) && value.length === 64;
 /** @type {Shape} */
-export const isStrongSignature = (value) => isSignature(value) && !isWeak(value.subarray(0, 32));
+export const isStrongSignature = (value) => isSignature(value) && !isWeakPoint(value.subarray(0, 32));
 /** @type {Shape} */
 export const isText = (value) => typeof value === "string";
 /** @type {Shape} */

@@ -4,8 +4,9 @@ import { encode, join } from "../base/codec.js";
 import { hex } from "../base/ids.js";
 import { verify } from "../base/key.js";
 import { hash } from "../base/operation.js";
-import { between, isAnything, isBoolean, isBytes, isCount, isKey, isSignature, isSigner, isStrongSignature, isText, listOf, mapOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
+import { between, isAnything, isBoolean, isBytes, isCount, isKey, isSignature, isText, listOf, mapOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
 import { checkQuorum, digestOf, getProfile, insist, isAmong, isSame, readText } from "./proof_signatures.js";
+import { hasFittingResults } from "./proof_results.js";
 import { decodePart, decodeSignatures, keysOf, readEpochs, readTracedOperation } from "./proof_trace_keys.js";
 
 const VOTE_KINDS = ["ballot.cast", "motion.assent", "motion.move"];
@@ -32,6 +33,7 @@ async function readBallot({ record: data, signatures, counted, opening: envelope
   const expected = [council, opening.id, await digestOf([epoch.profile, tellers]), await digestOf(counted)];
   insist(isSame(expected, [record.council, record.ballot, record.tellers, record.counted]));
   insist(["decided", "no quorum", "lapsed"].includes(record.outcome), "unfinished");
+  insist(hasFittingResults({ record, opening }));
   return { record, opening, signed, tellers, counted, digest: await hash(data), title: readText(opening, opening.body.title) };
 }
 
@@ -45,7 +47,6 @@ async function readCounted(envelope, step) {
 // Return whether the owner of the device `author` has agreed to represent `council` by this mandate.
 async function hasDelegate({ parent, delegates }, council, author) {
   for (const { person, device, grant, possession } of delegates.filter((one) => isSame(one.device, author))) {
-    if (![person, device].every(isSigner) || ![grant, possession].every(isStrongSignature)) continue;
     const message = encode([join(council, parent), person, device]);
     if ((await verify(person, "enrolment", message, grant)) && (await verify(device, "possession", message, possession))) return true;
   }

@@ -7,7 +7,7 @@ import { checkCertificate } from "../proofs/proof_certificate.js";
 import { digestOf, getProfile, isSame, readPart } from "../proofs/proof_signatures.js";
 import { readCloses } from "../proofs/proof_votes.js";
 import { orNull, readRecord } from "./saved_history.js";
-import { contradictsMajority, contradictsTurnout } from "../copy/vote_checks.js";
+import { contradictsTurnout } from "../copy/vote_checks.js";
 
 const MAX_EPOCHS_OF_A_VOTE = 200;
 const bytesOf = (operations) => operations.map(({ bytes }) => bytes);
@@ -68,7 +68,7 @@ async function recount(copy, result) {
   if (result.opening?.body.secret && result.record.votes) return { verdict: "secret" };
   try {
     const proof = await checkCertificate(await buildCertificate(copy, result));
-    if (contradictsMajority(proof) || contradictsTurnout(proof)) return { verdict: "miscounted" };
+    if (contradictsTurnout(proof)) return { verdict: "miscounted" };
     const choices = new Map(proof.counted.map(({ id }, index) => [hex(id), proof.choices?.[index]]));
     return { verdict: proof.isAddedUp ? "added" : "listed", choices, isWithdrawn: proof.isWithdrawn };
   } catch (error) {
