@@ -92,7 +92,7 @@ def test_json_certificates_seals_logs_and_survey_sums_keep_the_laws(judge):
 
 
 def test_the_search_finds_a_report_of_unchecked_votes(judge):
-    with patch.object(certificate, "count_again", lambda *_: certificate.RecountDoubts()):
+    with patch.object(certificate, "recount_votes", lambda *_: certificate.RecountDoubts()):
         start_search(judge, "open vote").try_single_edits(40)
     assert "new fact: casts" in describe(judge)
 

@@ -34,7 +34,7 @@ from .certificate_format import (
     convert_tuples,
     read_certificate,
 )
-from .certificate_recount import count_again, list_supported_casts
+from .certificate_recount import list_supported_casts, recount_votes
 from .certificate_voters import RecountDoubts, add_members_without_vote, is_enrolment_of
 from .decision_record import compute_voters_digest, decision_message, read_decision
 
@@ -237,7 +237,7 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
         unproved.append(WHOSE_TELLERS)
     if not certificate.has_evidence():
         return CertificateFindings(tuple(proved), (*unproved, NO_VOTES), verified=certificate.without_evidence())
-    doubts = count_again(certificate, charter, body, opening)
+    doubts = recount_votes(certificate, charter, body, opening)
     if isinstance(doubts, Refusal):
         return CertificateFindings((), (), doubts)
     if "votes" in fields:
