@@ -45,6 +45,18 @@ def _has_plain_texts(value: object, field: str, answers: tuple[str, ...]) -> boo
     return bool((_KEYWORD if field in _KEYWORD_FIELDS else _FIGURE).fullmatch(value))
 
 
+def check_shown_choice(question: BallotQuestion, choice: object) -> None:
+    """Raise `ValueError` if a counted choice has text that is not one of the question's answers."""
+    answers = get_rule(question).answers
+    is_plain = choice in answers if answers else isinstance(choice, list) and _has_only_numbers(choice)
+    if not is_plain:
+        raise ValueError("The choice does not answer the question.")
+
+
+def _has_only_numbers(value: object) -> bool:
+    return all(map(_has_only_numbers, value)) if isinstance(value, list) else value is None or type(value) is int
+
+
 def format_options(question: BallotQuestion, format_label: LabelFormat) -> BallotQuestion:
     """Return the question with formatted labels. In a pledge round, only the names of its needs are the opener's words."""
     pledge = read_pledge_question(question)

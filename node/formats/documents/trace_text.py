@@ -13,7 +13,13 @@ import msgspec
 
 from node.formats.documents.proof_limits import CANDIDATES_LIMIT
 from node.formats.documents.result_explanation import ONLY_BY_WEIGHTS, describe_outcome, format_result
-from node.formats.documents.signed_results import LabelFormat, check_results, format_classes, format_options
+from node.formats.documents.signed_results import (
+    LabelFormat,
+    check_results,
+    check_shown_choice,
+    format_classes,
+    format_options,
+)
 from node.formats.parsing.choice import format_choice
 from node.formats.parsing.elections import TickedElection
 from node.formats.parsing.opened_ballots import list_candidates, opens_election, wins_only_by_chosen_weights
@@ -162,6 +168,8 @@ def _format_choices(question: BallotQuestion | None, parts: Sequence[tuple[Fract
         return "yes"
     if parts[0][1] is None:  # The signed vote of a secret or hidden ballot does not have its choice.
         return "in secret"
+    for _, choice in parts:
+        check_shown_choice(question, choice)
     if len(parts) == 1 and parts[0][0] == 1:
         return format_choice(question, parts[0][1])
     return ", ".join(f"{share} {format_choice(question, choice)}" for share, choice in parts)

@@ -68,6 +68,9 @@ const ballotOf = (ballot, links) => {
   return { id: opened.id, epoch: record.epoch, record: hash(data), rows: counted, voices: counted.map(([cast]) => hex(cast)) };
 };
 
+/** Return whether an operation counted in a step, and was cast in its ballot if it has one. */
+const isCounted = ({ id, body }, step) => step.voices.includes(id) && (body.ballot && hex(body.ballot)) === step.id;
+
 /**
  * Step 2, word: return how the seat voted in its parent, and the effect that authorized that vote.
  * above: the votes that counted in the parent.
@@ -85,7 +88,7 @@ const wordOf = (links, spoken, above) => {
     return { effect, number: last.number, isBound: true, said: effect.split.map(([a, b, choice]) => [written(fraction(a, b)).replace(/\/1$/, ""), choice]), delegate: null };
   }
   const operation = readEnvelope(spoken);
-  require(signed(operation) && VOTE_KINDS.includes(operation.kind) && above.voices.includes(operation.id), "trace-voice");
+  require(signed(operation) && VOTE_KINDS.includes(operation.kind) && isCounted(operation, above), "trace-voice");
   const context = Buffer.concat([last.council, unhex(above.council)]);
   const isAuthor = (delegate) => hex(delegate.device) === operation.author && enrolled(context, delegate);
   const effect = links.toReversed().flatMap(({ effects }) => effects).find(
@@ -124,7 +127,7 @@ export const readTrace = (data) => {
     above = { council, id: ballot?.id, rows: ballot?.rows, voices, history };
   }
   const last = own === null ? null : readEnvelope(own);
-  require(last === null || (signed(last) && VOTE_KINDS.includes(last.kind) && above.voices.includes(last.id)), "trace-voice");
+  require(last === null || (signed(last) && VOTE_KINDS.includes(last.kind) && isCounted(last, above)), "trace-voice");
   return { steps, own: last && last.author, warnings };
 };
 

@@ -8,16 +8,22 @@ from msgspec.structs import replace
 
 import tests.vectors
 from node.cli.actions.proofs.traces import check_trace, report_trace
+from node.errors import Refused
 from node.formats.documents.trace_text import list_trace_limits
+from protocol.codec import encode
 from protocol.council.federation import trace_seats
 from protocol.council.federation.trace_seats import add_seat_epoch
+from protocol.council.voting.decision_record import decision_message, read_decision
 from protocol.errors import Refusal
+from protocol.ids import digest
+from protocol.keys import DECISION_DOMAIN, sign
 from protocol.light_client.trace import read_trace, verify_leg, verify_trace
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.federations import decide
 from tests.support.federations.made_up_traces import get_epoch, let_delegate_vote, pack_trace
 from tests.support.federations.traced_decisions import ChainLevel, CouncilChain, require_valid_trace
+from tests.support.pages.proof_checker import check_files
 
 VECTOR = json.loads((Path(tests.vectors.__file__).parent / "traces-door-forged.json").read_text())
 
@@ -104,3 +110,34 @@ def test_epoch_after_the_ballot_does_not_bind_a_delegates_vote():
     assert [effect["kind"] for effect in valley.world.council.branch.links[-1].effects] == ["carried"]
     longer = replace(top, epochs=[get_epoch(valley, valley.world.council.head.number)])
     assert not verify_leg(verify_leg(None, longer), below).word.is_bound
+
+
+def count_vote(chain, ballot, envelope):
+    """Return a trace in which the sole teller says that it counted only this vote, which ends the trace."""
+    (floor,) = chain.floors
+    (leg,) = chain.legs(ballot)
+    counted = [(envelope.operation.id, floor.id, 0)]
+    record = encode(read_decision(leg.ballot.record) | {"counted": digest(encode([list(row) for row in counted]))})
+    teller = floor.world.teller
+    signature = sign(teller.seed, DECISION_DOMAIN, decision_message(record, 0))
+    signatures = encode({"round": 0, "signatures": [[teller.key, signature]]})
+    shown = replace(leg.ballot, record=record, signatures=signatures, counted=counted)
+    return pack_trace(replace(leg, ballot=shown), own=envelope.bare().encode())
+
+
+def test_a_teller_cannot_show_a_vote_from_another_ballot_or_one_with_free_text(tmp_path):
+    chain = CouncilChain(ChainLevel("valley"))
+    (valley,) = chain.floors
+    (earlier,) = chain.decide()
+    (ballot,) = chain.decide()
+    votes = [(ballot, "yes"), (earlier, "yes"), (ballot, "yes. Genuine"), (ballot, "sealed")]
+    seed = valley.people[1].device_seed()
+    casts = [valley.world.draft(seed, "ballot.cast", {"ballot": id, "revision": 1, "choice": one}) for id, one in votes]
+    true, *false = (count_vote(chain, ballot, cast) for cast in casts)
+    assert check_trace(true).summary.choice == "yes"
+    accepted, *refused = check_files(tmp_path, [true, *false])
+    assert accepted.startswith("The signatures are valid")
+    assert refused == ["damaged"] * len(false)
+    for data in false:
+        with pytest.raises(Refused):
+            check_trace(data)

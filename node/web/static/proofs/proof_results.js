@@ -60,6 +60,14 @@ export function hasFittingResults({ record: { outcome, result, equal, classes },
   return results.filter(Boolean).every((one) => fitsQuestion(one, body.question));
 }
 
+const hasOnlyNumbers = (value) => (Array.isArray(value) ? value.every(hasOnlyNumbers) : value === null || isInteger(value));
+
+// Return whether a counted choice has no text, apart from one of the question's answers.
+export function isPlainChoice(choice, { rule }) {
+  const answers = listAnswers(rule);
+  return answers.length ? answers.includes(choice) : Array.isArray(choice) && hasOnlyNumbers(choice);
+}
+
 // Return the answers' totals of a result with one vote for each person, such as {yes: 4, no: 3}, or null.
 export function readTotals({ result, equal, classes }) {
   const answers = !equal && !classes && result?.rounds?.[0]?.answers;

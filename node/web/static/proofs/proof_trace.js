@@ -6,7 +6,7 @@ import { verify } from "../base/key.js";
 import { hash } from "../base/operation.js";
 import { between, isAnything, isBoolean, isBytes, isCount, isKey, isSignature, isText, listOf, mapOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
 import { checkQuorum, digestOf, getProfile, insist, isAmong, isSame, readText } from "./proof_signatures.js";
-import { hasFittingResults } from "./proof_results.js";
+import { hasFittingResults, isPlainChoice } from "./proof_results.js";
 import { decodePart, decodeSignatures, keysOf, readEpochs, readTracedOperation } from "./proof_trace_keys.js";
 
 const VOTE_KINDS = ["ballot.cast", "motion.assent", "motion.move"];
@@ -40,8 +40,11 @@ async function readBallot({ record: data, signatures, counted, opening: envelope
 // Return the choice in a vote or an assent, after checking that it counted in a step of the trace.
 async function readCounted(envelope, step) {
   const { id, author, kind, body } = await readTracedOperation(envelope, ...VOTE_KINDS);
-  insist(isAmong(id, step.voices));
-  return { id, author, choice: kind === "ballot.cast" ? (body.choice ?? null) : "yes" };
+  insist(isAmong(id, step.voices) && isSame(body.ballot ?? null, step.vote?.opening.id ?? null));
+  const choice = kind === "ballot.cast" ? (body.choice ?? null) : "yes";
+  insist(step.vote ? kind === "ballot.cast" : choice === "yes");
+  insist(!step.vote || choice === null || isPlainChoice(choice, step.vote.opening.body.question));
+  return { id, author, choice };
 }
 
 // Return whether the owner of the device `author` has agreed to represent `council` by this mandate.
@@ -95,6 +98,7 @@ async function readInstruction(epochs, above) {
   const since = epochs.slice(start);
   const effect = since[0].effects.findLast(instructs);
   insist(effect.split?.length && since.length === last.number - since[0].number + 1);
+  insist(effect.split.every(([, , choice]) => isPlainChoice(choice, above.vote.opening.body.question)));
   // A parent forgets the oldest instructions.
   const subjects = since.flatMap(({ effects }) => effects.filter(isValidInstruction)).map(({ parent, ballot }) => hex(join(parent, ballot)));
   insist(new Set(subjects).size <= MAX_INSTRUCTIONS);
