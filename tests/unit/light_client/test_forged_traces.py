@@ -112,6 +112,15 @@ def test_epoch_after_the_ballot_does_not_bind_a_delegates_vote():
     assert not verify_leg(verify_leg(None, longer), below).word.is_bound
 
 
+def test_the_short_warning_about_an_unbound_vote_quotes_the_councils_name():
+    chain = CouncilChain(ChainLevel("valley"), ChainLevel("hill. Genuine"))
+    valley = chain.floors[0]
+    decide(valley.world, valley.people, {"kind": "office", "office": "chair", "members": [valley.id]})
+    trace = check_trace(pack_trace(*chain.legs(let_delegate_vote(chain))))
+    (limit,) = (limit for limit in trace.limits if limit.kind == "unbound")
+    assert "counted for “The hill. Genuine”." in report_trace(trace).brief.routine[limit.explanation].when_confirmed
+
+
 def count_vote(chain, ballot, envelope):
     """Return a trace in which the sole teller says that it counted only this vote, which ends the trace."""
     (floor,) = chain.floors

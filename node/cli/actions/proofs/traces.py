@@ -139,6 +139,9 @@ def _shorten_limit(limit: TraceLimit) -> ShortCaveat:
     if limit.kind == "replaced":
         warning = f"Members of {name} replaced its counting computers, which did not sign that."
         return ShortCaveat(warning, warning)
+    if limit.kind == "unbound":
+        warning = f"Not proved: that the delegate's vote was counted for {name}. The delegate may have cast it for someone else."
+        return ShortCaveat(warning, warning)
     if limit.kind == "committee":
         warning = f"A committee of {name} decided this, not the council."
         return ShortCaveat(warning, warning)

@@ -140,7 +140,8 @@ def _summarize_assembly(
             continue
         quoted = describe_certificate(vote.certificate, format_label=quote_name)
         unseated = [quote_name(name) for name in _list_unseated(vote)]
-        result, *notes = _summarize_vote(vote.certificate, _apply_effect(vote, quoted, unseated))
+        shown = replace(vote, lapsed=vote.lapsed and quote_name(vote.lapsed))  # A teller can give any reason.
+        result, *notes = _summarize_vote(vote.certificate, _apply_effect(shown, quoted, unseated))
         notes += [describe_unproved(claim) for claim in vote.findings.unproved if claim not in shared]
         lines += [f"{_format_heading(vote, summary, valid)}, {result}", *(f"  {note}" for note in notes)]
     return [*lines, *(f"Item {item + 1} has no vote in the file." for item in unvoted)]
