@@ -37,10 +37,10 @@ def encode_without_contents(*contents: Content) -> bytes:
     return encode([header, signature, [None] * len(contents)])
 
 
-def encode_with_raw_depth(raw: bytes) -> bytes:
-    """Return an encoded operation whose depth is this piece of CBOR."""
-    header, signature, contents = decode(encode_with_field(3, 300), 1000)
-    return encode([header.replace(encode(300), raw), signature, contents])
+def encode_with_raw_field(index: int, raw: str) -> bytes:
+    """Return an encoded operation whose header field at `index` is this piece of CBOR, in hexadecimal."""
+    header, signature, contents = decode(encode_with_field(index, "placeholder"), 1000)
+    return encode([header.replace(encode("placeholder"), bytes.fromhex(raw)), signature, contents])
 
 
 TEXTS = (Content(bytes(16), b"Yes."), Content(bytes(16), b"So."))
@@ -107,8 +107,9 @@ BAD = {
     "a short council": encode_with_field(1, ID[1:]),
     "an author that is a text": encode_with_field(2, "a" * 32),
     "no depth": encode_with_field(3, 0),
-    "a depth of 23 in two bytes": encode_with_raw_depth(bytes.fromhex("1817")),
-    "a depth of 255 in three bytes": encode_with_raw_depth(bytes.fromhex("1900ff")),
+    "a depth of 23 in two bytes": encode_with_raw_field(3, "1817"),
+    "a depth of 255 in three bytes": encode_with_raw_field(3, "1900ff"),
+    "a time of 5 in nine bytes": encode_with_raw_field(5, "1b0000000000000005"),
     "no deps": encode_with_field(4, []),
     "no list of deps": encode_with_field(4, {}),
     "the same dep twice": encode_with_field(4, [ID, ID]),

@@ -106,17 +106,28 @@ def test_a_file_is_refused_if_it_does_not_prove_the_announcement(evening: Assemb
     assert whole.assembly.gives
     stranger = sign_again(whole.assembly.gives[0], bytes(32)).encode()
     unsigned = remove_signature(whole.assembly.gives[0])
-    gives = ((other, "certificate-proxy"), (unsigned, "certificate-proxy"), (stranger, "certificate-missing"))
-    for give, expected in gives:
+    elsewhere = sign_again(whole.assembly.gives[0], evening.people["Olga"].device_seed(), call=STRANGER).encode()
+    for give, expected in (
+        (other, "certificate-proxy"),
+        (unsigned, "certificate-proxy"),
+        (elsewhere, "certificate-proxy"),
+        (stranger, "certificate-missing"),
+    ):
         changed = msgspec.structs.replace(whole.assembly, gives=[give])
         assert get_refusal_rule(msgspec.structs.replace(whole, assembly=changed)) == expected
 
 
 def test_only_a_quorum_of_these_tellers_proves_the_notice(evening: AssemblyEvening) -> None:
     good = certify(evening, "accounts", casts=False)
-    alone = msgspec.structs.replace(good.assembly, noticed=good.assembly.noticed[:1])
-    named = [decode_envelope(alone.noticed[0]).operation.id]
-    assert broken_rule(check_changed_evidence(good, alone, good.tellers, noticed=named)) == "item-notice"
+    first, *others = good.assembly.noticed
+    for noticed, expected in (
+        ([first], "item-notice"),
+        ([first, first], "certificate-notice"),
+        ([remove_signature(first), *others], "certificate-notice"),
+    ):
+        evidence = msgspec.structs.replace(good.assembly, noticed=noticed)
+        named = [decode_envelope(one).operation.id for one in noticed]
+        assert broken_rule(check_changed_evidence(good, evidence, good.tellers, noticed=named)) == expected
     findings = check_changed_evidence(good, good.assembly, [STRANGER])
     assert not any("in time" in line for line in findings.proved)
     assert any("in time" in line for line in findings.unproved)
@@ -212,9 +223,16 @@ def test_a_second_vote_on_an_item_is_reported() -> None:
     assert sorted(vote.lapsed for vote in findings.votes) == ["", "the item was decided already"]
     (problem,) = findings.problems
     assert problem == "Item 1 was decided by two votes. The council's epochs show that only one of them counts."
-    unsigned = [(record, pack_signatures(0, [])) for record, _ in build_file(evening).epochs]
-    (problem,) = verify_assembly(msgspec.structs.replace(build_file(evening), epochs=unsigned)).problems
-    assert problem == "Item 1 was decided by two votes. The file does not show which of them counts."
+    file, tellers = build_file(evening), findings.votes[0].certificate.tellers
+    strangers = [bytes([number]) * 32 for number in range(3)]
+    for forge in (
+        lambda record: [],
+        lambda record: [(key, bytes(64)) for key in tellers],
+        lambda record: [(public_key(seed), sign_epoch(seed, digest(record), 0)) for seed in strangers],
+    ):
+        forged = [(record, pack_signatures(0, forge(record))) for record, _ in file.epochs]
+        (problem,) = verify_assembly(msgspec.structs.replace(file, epochs=forged)).problems
+        assert problem == "Item 1 was decided by two votes. The file does not show which of them counts."
 
     (void,) = [vote.certificate.encode() for vote in findings.votes if vote.lapsed]
     alone = msgspec.structs.replace(build_file(evening), certificates=[void])

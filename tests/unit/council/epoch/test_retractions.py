@@ -28,6 +28,17 @@ def test_withdrawing_a_superseded_assent_changes_nothing(between: bool) -> None:
     assert street.holder() == "Ben"
 
 
+def test_naming_someone_elses_assent_withdraws_nothing() -> None:
+    street = V3World()
+    world, (ada, ben, cyd, *_) = street.world, street.people
+    motion = world.move(ada, cashier_effect(street, "Ben"))
+    bens = world.assent(ben, motion)
+    world.say(ada, "motion.withdraw", {"assent": bens}, (bens,))
+    world.assent(cyd, motion)
+    sign_due_changes(world)
+    assert street.holder() == "Ben"
+
+
 def test_an_invitation_withdrawn_by_two_admits_no_one_after_either_withdrawal() -> None:
     street = V3World(rules=["folkmoot/6"])
     world, (ada, ben, cyd, dov, eve) = street.world, street.people
