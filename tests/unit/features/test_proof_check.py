@@ -120,6 +120,21 @@ def test_results_of_every_counting_rule_are_described(tmp_path: Path) -> None:
         assert "They are not signed." in readable
 
 
+def test_weighted_marks_are_not_shown_as_pledges(tmp_path: Path) -> None:
+    world, (ada, _) = found_with_members("Ben", rules=["folkmoot/5"], durations={"discussion": 0, "notice": 0})
+    tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
+    pledges = build_pledge_question([("", 100)], 2, secret=False)
+    asked = {name: getattr(pledges, name) for name in ("rule", "options", "seats", "settings")}
+    ballot = open_ballot(world, tellers, asked, weights=[[world.council.id, 50, 1]])
+    cast_in_ballot(world, ballot, ada, [4, 0, 0])
+    run_tellers(world, tellers, 900)
+    state = world.council.box.ballots[ballot]
+    load = {envelope.operation.id: envelope for envelope in world.said}.__getitem__
+    (report,) = check_files(tmp_path, [build_certificate(state, state.final, load, casts=True).encode()])
+    assert "Easy 200" in report
+    assert "Pledged" not in report
+
+
 def test_vectors_are_accepted_and_refused_as_by_nodes(tmp_path: Path) -> None:
     valid, refused = read_vectors("valid"), read_vectors("refused")
     reports = check_files(tmp_path, [file for _, file in (*valid, *refused)])

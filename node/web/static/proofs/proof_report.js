@@ -37,9 +37,12 @@ export class Report {
 
   // --- one vote ---
 
-  // Return the sentences about a round of pledges, or nothing if the question is something else.
-  describePledges({ options = [], settings: { budget, costs } = {} }, { rounds }) {
-    const needs = [budget].flat(), sums = rounds?.[0]?.sums;
+  // Return the sentences about a round of pledges, or nothing if the vote has other options, an effect or weights.
+  // Otherwise an opener could disguise an election as one, or multiply her own amounts by a weight.
+  describePledges({ record: { result, equal }, opening: { body } }) {
+    const { rule, options = [], seats = 1, settings: { budget, costs } = {} } = body.question;
+    if (rule !== "score/1" || seats !== options.length || body.effect || body.endorses || body.weights?.length || body.classes || equal) return [];
+    const needs = [budget].flat(), sums = result?.rounds?.[0]?.sums;
     if (!sums || costs?.length !== options.length || options.length !== 3 * needs.length || !options.every((option) => PLEDGE_OPTIONS.test(option))) return [];
     return needs.map((needed, index) => {
       const totals = [1, 2, 3].map((count) => sums.slice(3 * index, 3 * index + count).reduce((sum, amount) => sum + Number(amount), 0) * Number(costs[3 * index]));
@@ -77,7 +80,7 @@ export class Report {
   *describeOutcome(vote) {
     const { outcome, result, equal, shares, classes = [] } = vote.record, { question } = vote.opening.body;
     if (!result || result.refused) return yield this.say(vote.isWithdrawn ? "withdrawn" : outcome === "no quorum" ? "few" : "void");
-    const pledges = this.describePledges(question, result);
+    const pledges = this.describePledges(vote);
     if (pledges.length) return yield* pledges;
     yield this.describeDecision(vote);
     if (isTickedElection(vote.opening.body)) yield* this.describeTicks(question, result);

@@ -31,10 +31,10 @@ export function describeResult(vote) {
   const { outcome, result } = vote.record, { question } = vote.opening.body;
   if (vote.isWithdrawn) return gettext("This vote was cancelled.");
   if (!result || result.refused) return outcome === "no quorum" ? report.say("few") : gettext("There is no result.");
-  const pledges = report.describePledges(question, result), { sums, medians } = result.rounds?.[0] ?? {};
+  const pledges = report.describePledges(vote), { sums, medians } = result.rounds?.[0] ?? {};
   const decision = isWithoutEffect(vote) ? gettext("This vote has no effect.") : pledges.join(" ") || report.describeDecision(vote);
   return [decision, !pledges.length && (sums || medians) && report.describeFigures(question, result)].filter(Boolean).join(" ");
 }
 
 // Return a member's choice in words. Null for a pledge.
-export const describeChoice = ({ record, opening }, choice) => (report.describePledges(opening.body.question, record.result).length ? null : formatChoice(opening, choice));
+export const describeChoice = ({ record, opening }, choice) => (report.describePledges({ record, opening }).length ? null : formatChoice(opening, choice));
