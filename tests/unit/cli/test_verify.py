@@ -243,7 +243,7 @@ def test_the_label_of_an_option_cannot_pass_for_the_verdict(tmp_path, monkeypatc
         assert "Oak”" not in shown
 
 
-def test_an_assemblys_decision_that_waits_for_member_councils_is_only_a_count() -> None:
+def test_an_assemblys_decision_that_waits_for_member_councils_is_only_a_count(tmp_path) -> None:
     hall = SavingCouncil()
     call = hall.call(("Our clerk", "schulze-winning/1", None, "clerk", False))
     hall.reach(call)
@@ -255,16 +255,23 @@ def test_an_assemblys_decision_that_waits_for_member_councils_is_only_a_count() 
     file = build_assembly_file(council.assemblies[call], council.branch.links, hall.load, casts=False)
     teller = hall.world.teller
 
-    def is_only_count(change):
+    def change_effects(change):
         fields = decode(file.epochs[0][0], MAX_PARTS)
         record = encode(fields | {"effects": [effect | change for effect in fields["effects"]]})
         signature = sign(teller.seed, EPOCH_DOMAIN, epoch_message(digest(record), 0))
         epoch = (record, encode({"round": 0, "signatures": [[teller.key, signature]]}))
-        report = check_votes(msgspec.structs.replace(file, epochs=[epoch]).encode(), set())
+        return msgspec.structs.replace(file, epochs=[epoch]).encode()
+
+    def is_only_count(change):
+        report = check_votes(change_effects(change), set())
         assert report.refusal is None
         return "This is only the count." in str(report.decided)
 
     assert [is_only_count(change) for change in ({}, {"referred": True}, {"kind": "referred"})] == [False, True, True]
+
+    malformed = [change_effects(change) for change in ({"referred": 1}, {"step": "last"}, {"why": 7})]
+    assert all(check_votes(data, set()).refusal is not None for data in malformed)
+    assert check_files(tmp_path, malformed) == ["damaged"] * len(malformed)
 
 
 def test_every_file_says_that_only_a_committee_voted(tmp_path, monkeypatch) -> None:

@@ -1,11 +1,13 @@
 // Check that a signed result fits its question, and agrees with itself. Tellers can sign anything. This refuses all that
 // node/formats/documents/signed_results.py refuses.
-import { isAnything, isBytes, isInteger, isMap, isText, listOf, mapWith, optional, rowOf } from "./proof_shapes.js";
+import { isAnything, isBoolean, isBytes, isInteger, isMap, isText, listOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
 
 const FIGURE = /^-?\d+(\/[1-9]\d*)?$/;
 const KEYWORD = /^[a-z\d ./_-]{1,64}$/;
+const UNADOPTED = ["rejected", "blocked", "referred", "no quorum"];
 const KEYWORD_FIELDS = ["action", "base", "block", "digest", "outcome", "purpose", "refused", "rule"];
 const isFigure = (value) => isInteger(value) || (isText(value) && FIGURE.test(value));
+const isThreshold = mapWith({ share: isFigure, strict: isBoolean });
 const isAbsent = (value) => value === undefined;
 
 // Return the answers that a counting rule offers, in the order of its totals. There are none if it has options.
@@ -36,8 +38,10 @@ function getRoundShape({ rule, options = [] }, isAdopted) {
   return mapWith({
     ...totals,
     answers: rowOf(...answers.map((answer) => rowOf((name) => name === answer, isFigure))),
-    outcome: (outcome) => (outcome === "adopted") === isAdopted,
-    threshold: mapWith({ share: isFigure }),
+    outcome: (outcome) => (isAdopted ? outcome === "adopted" : UNADOPTED.includes(outcome)),
+    base: optional((base) => ["decided", "cast", "roll"].includes(base)),
+    quorum: nullOr(isThreshold),
+    threshold: isThreshold,
     whole: isFigure,
   });
 }
@@ -48,9 +52,9 @@ function fitsQuestion(result, question) {
   if (!listOf(isOption)(elected) || new Set(elected).size < elected.length) return false;
   if (!hasPlainTexts(result, "", listAnswers(question.rule))) return false;
   if ("refused" in result) return !elected.length && isText(result.refused) && isAbsent(rounds);
-  const lots = result.ties?.lots ?? [];
-  const hasLots = listOf(mapWith({ among: optional(listOf(isOption)) }))(lots);
-  return rule === question.rule && hasLots && Array.isArray(rounds) && getRoundShape(question, elected.length > 0)(rounds[0] ?? {});
+  const isTies = mapWith({ lots: listOf(mapWith({ among: optional(listOf(isOption)) })) });
+  const hasLists = mapWith({ ranking: listOf(listOf(isOption)), rounds: listOf(isMap), ties: optional(nullOr(isTies)) });
+  return rule === question.rule && hasLists(result) && getRoundShape(question, elected.length > 0)(rounds[0] ?? {});
 }
 
 // Return whether each result in a record could be a count of the question in the ballot's opening.
