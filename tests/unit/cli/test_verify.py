@@ -274,6 +274,20 @@ def test_an_assemblys_decision_that_waits_for_member_councils_is_only_a_count(tm
     assert check_files(tmp_path, malformed) == ["damaged"] * len(malformed)
 
 
+def test_the_certificate_of_a_withdrawn_vote_does_not_blame_the_turnout() -> None:
+    hall = SavingCouncil()
+    call = hall.call(("Our clerk", "schulze-winning/1", None, "clerk", False))
+    hall.reach(call)
+    id = hall.open(call, 0)
+    hall.world.say(ADA, "ballot.withdraw", {"ballot": id}, (id,))
+    hall.wait(1000)
+    hall.wait(3 * MINUTE)
+    ballot = hall.world.council.box.ballots[id]
+    report = check_votes(build_certificate(ballot, ballot.final, hall.load, casts=True).encode(), set())
+    for lines in (report.decided, report.brief.results):
+        assert "This vote was withdrawn." in str(lines)
+
+
 def test_every_file_says_that_only_a_committee_voted(tmp_path, monkeypatch) -> None:
     cases = RuleCases()
     members = [cases.membership(cases.founder)]

@@ -98,14 +98,15 @@ def _check_certificate(
         conditions = [f"Voting was to end on {format_long_time(summary['deadline'])}."]
     else:
         conditions = list(describe_conditions(certificate))
-    quoted = describe_certificate(certificate, format_label=quote_name)
+    shown = _note_withdrawal(certificate, summary)
+    quoted = _note_withdrawal(certificate, describe_certificate(certificate, format_label=quote_name))
     return ProofReport(
         "certificate",
         _to_json(findings, summary),
         summary=[f"This is the proof of one vote. Its signatures are valid, and {_describe_recount(findings)}."],
         seals=_list_seals([certificate]),
         whose=_describe_council([certificate], summary, seals),
-        decided=[*_describe_result(summary), *(f"  {line}" for line in conditions), *_describe_wording(summary)],
+        decided=[*_describe_result(shown), *(f"  {line}" for line in conditions), *_describe_wording(summary)],
         proved=findings.proved,
         unproved=findings.unproved,
         checked=certificate,
@@ -281,7 +282,14 @@ def _apply_effect(vote: AssemblyVote, summary: dict[str, Any], unseated: Sequenc
     if unseated:
         seated = [name for name in summary["elected"] if name not in unseated]
         return {**summary, "words": f"Elected: {', '.join(seated)}.", "figures": ""}
-    return {**summary, "words": "This vote was withdrawn."} if is_withdrawn(vote.certificate) else summary
+    return _note_withdrawal(vote.certificate, summary)
+
+
+def _note_withdrawal(certificate: Certificate, summary: dict[str, Any]) -> dict[str, Any]:
+    """Return the summary of a vote, which says so if the tellers ended it early. Only an assembly's vote shows that."""
+    if certificate.assembly is None or not is_withdrawn(certificate):
+        return summary
+    return {**summary, "words": "This vote was withdrawn."}
 
 
 def _describe_count(summary: dict[str, Any]) -> str:
