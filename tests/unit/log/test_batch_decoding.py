@@ -10,7 +10,7 @@ from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from protocol.keys import derive_public_key
 from protocol.log.batch_decoding import decode_envelopes, restore_operations
-from protocol.log.operation import MAX_HEADER, MAX_INLINE, Content, Draft, Envelope, decode_envelope
+from protocol.log.operation import MAX_HEADER, MAX_INLINE, MAX_PARTS, Content, Draft, Envelope, decode_envelope
 from tests.support.harness.table_tests import for_each_row
 
 SEED = bytes(range(32))
@@ -46,11 +46,14 @@ def encode_with_raw_field(index: int, raw: str) -> bytes:
 TEXTS = (Content(bytes(16), b"Yes."), Content(bytes(16), b"So."))
 
 
-def encode_with_text(reference: list[object]) -> bytes:
-    """Return an encoded operation that comes with the first of `TEXTS`, and whose header has this reference."""
-    header, signature, _ = decode(encode_with_field(8, [reference]), 1000)
-    return encode([header, signature, [[TEXTS[0].salt, TEXTS[0].data]]])
+def encode_with_contents(contents: list[Content], references: list[list[object]]) -> bytes:
+    """Return an encoded operation that comes with these contents, and whose header has these references."""
+    header, signature, _ = decode(encode_with_field(8, references), 1000)
+    return encode([header, signature, [[content.salt, content.data] for content in contents]])
 
+
+TEXT_HASH = TEXTS[0].reference().hash
+LARGE_PART = Content(b"", bytes(MAX_PARTS // 2 + 1))
 
 USUAL = [
     encode_operation(),
@@ -121,14 +124,24 @@ BAD = {
     "a part that stayed behind": encode_without_contents(Content(b"", b"1, 2")),
     "another text than was signed": encode_operation("album.show", Content(bytes(16), b"So.")).replace(b"So.", b"No."),
     "another second text": encode_operation("album.show", *TEXTS).replace(b"So.", b"No."),
-    "a text of another size than was signed": encode_with_text([0, TEXTS[0].reference().hash, 5]),
-    "a part with a salt": encode_with_text([1, TEXTS[0].reference().hash, 4]),
+    "a text of another size than was signed": encode_with_contents([TEXTS[0]], [[0, TEXT_HASH, 5]]),
+    "a part with a salt": encode_with_contents([TEXTS[0]], [[1, TEXT_HASH, 4]]),
     "a text that is too long to send": encode_operation("album.show", Content(bytes(16), bytes(MAX_INLINE + 1))),
     "texts that are too long together": encode_operation("album.show", Content(bytes(16), bytes(MAX_INLINE)), *TEXTS),
     "a salt that is too short": encode_operation("album.show", Content(bytes(15), b"So.")),
     "a short salt whose length is padded": encode_operation("album.show", Content(b"s" * 15, b"So.")).replace(
         encode(b"s" * 15), bytes.fromhex("580f") + b"s" * 15
     ),
+    "an envelope whose length is padded": bytes.fromhex("9803") + encode_operation()[1:],
+    "parts that arrive, and are too large": encode_with_contents(
+        [LARGE_PART] * 2, [[1, LARGE_PART.reference().hash, len(LARGE_PART.data)]] * 2
+    ),
+    "several texts of another size than was signed": encode_with_contents(
+        [TEXTS[0]] * 2, [[0, TEXT_HASH, 3], [0, TEXT_HASH, 5]]
+    ),
+    "a short council whose length is padded": encode_with_raw_field(1, "59001f" + ID[1:].hex()),
+    "a short signature whose length is padded": encode_operation()[:-67] + bytes.fromhex("59003f" + "00" * 63 + "80"),
+    "several parts with a salt": encode_with_contents([TEXTS[0]] * 2, [[1, TEXT_HASH, 4]] * 2),
     "no list of contents": encode([*decode(encode_operation(), 1000)[:2], None]),
     "contents of no sort": encode_with_field(8, [[2, ID, 5]]),
 }

@@ -21,7 +21,7 @@ from protocol.council.voting.certificate import Certificate, read_certificate, v
 from protocol.council.voting.certificate_format import AssemblyEvidence
 from protocol.errors import Malformed, Refusal
 from protocol.ids import digest
-from protocol.log.operation import decode_envelope
+from protocol.log.operation import Content, Draft, decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, forge_certificate, make_lookup, sign_again
 from tests.support.assemblies.assembly_evenings import DAY, AssemblyEvening, describe_result
 from tests.support.councils.small_councils import broken_rule, public_key
@@ -96,6 +96,7 @@ def test_a_file_is_refused_if_it_does_not_prove_the_announcement(evening: Assemb
         ("certificate-call", None),
         ("certificate-call", msgspec.structs.replace(shown, call=remove_signature(shown.call))),
         ("certificate-call", msgspec.structs.replace(shown, call=other)),
+        ("certificate-call", msgspec.structs.replace(shown, call=sign_again(shown.call, bytes(32)).encode())),
         ("certificate-notice", msgspec.structs.replace(shown, noticed=shown.noticed[:1])),
         ("certificate-notice", msgspec.structs.replace(shown, noticed=[late.encode(), *shown.noticed[1:]])),
     ]
@@ -147,6 +148,16 @@ def test_a_second_call_needs_the_first_vote() -> None:
     assert isinstance(check_changed_evidence(good, good.assembly, good.tellers), EvidenceFindings)
     assert broken_rule(check_changed_evidence(good, good.assembly, [STRANGER])) == "certificate-first"
     assert broken_rule(check_changed_evidence(good, good.assembly, good.tellers, again=STRANGER)) == "certificate-first"
+
+    true = decode_envelope(certificate)
+    record = true.contents[true.operation.body["record"]]
+    unsigned = Content(b"", pack_signatures(0, [(key, bytes(64)) for key in good.tellers]))
+    body = {**true.operation.body, "record": 0, "signatures": 1}
+    forged = Draft(true.operation.council, STRANGER, 1, (STRANGER,), 0, "teller.certify", body, (record, unsigned))
+    envelope = forged.signed(bytes(32))
+    evidence = msgspec.structs.replace(good.assembly, first=(envelope.encode(), opening))
+    findings = check_changed_evidence(good, evidence, good.tellers, again=envelope.operation.id)
+    assert broken_rule(findings) == "certificate-first"
 
 
 @pytest.mark.parametrize(
