@@ -21,8 +21,7 @@ from node.formats.documents.signed_results import (
     format_options,
 )
 from node.formats.parsing.choice import format_choice
-from node.formats.parsing.elections import TickedElection
-from node.formats.parsing.opened_ballots import list_candidates, opens_election, wins_only_by_chosen_weights
+from node.formats.parsing.opened_ballots import classify_question, list_candidates, wins_only_by_chosen_weights
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.decision_record import get_required_result_by_heads, read_decision
@@ -88,7 +87,7 @@ def summarize_trace(trace: VerifiedTrace, format_label: LabelFormat = str) -> Tr
     try:
         for step in trace.steps:
             summary = _summarize_step(step, question, format_label)
-            question = None if step.opening is None else _read_question(_read_opening(step), format_label)
+            question = None if step.opening is None else _read_question(step, format_label)
             steps.append(summary)
         own_vote = trace.own
         choice = None if own_vote is None else _format_choices(question, [(Fraction(1), own_vote.body.get("choice"))])
@@ -105,13 +104,11 @@ def _read_opening(step: TraceStep) -> OpenBallot:
     return body
 
 
-def _read_question(body: OpenBallot, format_label: LabelFormat) -> BallotQuestion:
-    question = format_options(body.question, format_label)
-    return (
-        TickedElection(question.rule, question.options, question.seats, question.settings)
-        if opens_election(body)
-        else question
-    )
+def _read_question(step: TraceStep, format_label: LabelFormat) -> BallotQuestion:
+    assert step.shown is not None
+    # A trace lacks the present charter, but the record shows whether that gave the votes weights.
+    has_weights = "equal" in read_decision(step.shown.record)
+    return format_options(classify_question(_read_opening(step), is_weighted=has_weights), format_label)
 
 
 def _summarize_step(
@@ -125,7 +122,7 @@ def _summarize_step(
         content = step.opening.contents[body.title]
         title = None if content is None else " ".join(content.data.decode("utf-8", "replace").split())
         if record["outcome"] == "decided":
-            result, question = record["result"], _read_question(body, format_label)
+            result, question = record["result"], _read_question(step, format_label)
             check_results(question, record)
             words, figure = (
                 ONLY_BY_WEIGHTS

@@ -54,7 +54,12 @@ def opens_election(body: OpenBallot) -> bool:
 
 
 def get_ballot_question(body: OpenBallot, charter: Charter) -> BallotQuestion:
-    """Return a ballot's question, as a `TickedElection` or a `PledgeRound` if it is one.
+    """Return a ballot's question, as a `TickedElection` or a `PledgeRound` if it is one."""
+    return classify_question(body, is_weighted=charter.ballots.classes is not None)
+
+
+def classify_question(body: OpenBallot, *, is_weighted: bool) -> BallotQuestion:
+    """Do as `get_ballot_question`, without the charter. is_weighted: whether that gives weights or classes to the votes.
 
     A ballot with any other effect is never a `PledgeRound`, so that an election cannot be disguised as one. Nor is a
     ballot whose votes have weights or are counted by classes, since the amounts would be multiplied.
@@ -63,7 +68,7 @@ def get_ballot_question(body: OpenBallot, charter: Charter) -> BallotQuestion:
     if opens_election(body):
         return TickedElection(question.rule, question.options, question.seats, question.settings)
     has_effect = body.effect is not None or body.endorses is not None
-    is_weighted = bool(body.weights) or body.classes is not None or charter.ballots.classes is not None
-    if has_effect or is_weighted or parse_pledge_settings(question) is None:
+    has_own_weights = bool(body.weights) or body.classes is not None
+    if has_effect or is_weighted or has_own_weights or parse_pledge_settings(question) is None:
         return question
     return PledgeRound(question.rule, question.options, question.seats, question.settings)

@@ -17,6 +17,7 @@ from node.engine.serialization.log_archive import read_archived_log
 from node.engine.serialization.log_export import LogHead, pack_log
 from node.errors import Refused
 from node.formats.documents.certificate_file import to_json
+from node.formats.parsing.pledges import build_pledge_question
 from node.views.queries.tellers.seals import compute_council_seal
 from protocol.codec import decode, encode
 from protocol.council import charter as charters
@@ -286,6 +287,20 @@ def test_the_certificate_of_a_withdrawn_vote_does_not_blame_the_turnout() -> Non
     report = check_votes(build_certificate(ballot, ballot.final, hall.load, casts=True).encode(), set())
     for lines in (report.decided, report.brief.results):
         assert "This vote was withdrawn." in str(lines)
+
+
+def test_every_file_shows_pledges_as_amounts_with_quoted_names(tmp_path, monkeypatch) -> None:
+    pledges = build_pledge_question([("Roof", 100), ("Door", 10)], 1, secret=False)
+    cases, ballot, load = hold_vote(msgspec.to_builtins(pledges), [60, 40, 0, 1, 1, 1])
+    cases.epoch(cases.clock)
+    certificate = build_certificate(ballot, ballot.final, load, casts=True)
+    trace = Trace(1, TRACE_FORMAT, [build_first_leg(cases.council, load, ballot)], None)
+    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    for data in (certificate.encode(), trace.encode(), export_log(cases)):
+        (tmp_path / "file").write_bytes(data)
+        shown = Home(tmp_path / "home").moot("verify", str(tmp_path / "file")).out
+        assert "“Door”" in shown
+        assert "Chosen" not in shown
 
 
 def test_every_file_says_that_only_a_committee_voted(tmp_path, monkeypatch) -> None:

@@ -121,13 +121,15 @@ def _describe_latest(decisions: Sequence[DecidedAnswer], last_time: int) -> list
 
 
 def _quote_options(decision: DecidedAnswer) -> DecidedAnswer:
-    """Return a decision whose winning or graded options cannot pass for a sentence of the check."""
+    """Return a decision whose options and needs cannot pass for a sentence of the check."""
     result = decision.brief
     if result is None:
         return decision
     elected = [quote_name(name) for name in result.elected]
     marks = result.marks and {quote_name(name): mark for name, mark in result.marks.items()}
-    return msgspec.structs.replace(decision, brief=msgspec.structs.replace(result, elected=elected, marks=marks))
+    given = [msgspec.structs.replace(need, name=need.name and quote_name(need.name)) for need in result.given]
+    quoted = msgspec.structs.replace(result, elected=elected, marks=marks, given=given)
+    return msgspec.structs.replace(decision, brief=quoted)
 
 
 def _find_decisions(decisions: Sequence[DecidedAnswer], title: str) -> list[DecidedAnswer]:
