@@ -46,7 +46,7 @@ def _has_plain_texts(value: object, field: str, answers: tuple[str, ...]) -> boo
 
 
 def check_shown_choice(question: BallotQuestion, choice: object) -> None:
-    """Raise `ValueError` if a counted choice has text that is not one of the question's answers."""
+    """Raise `ValueError` if a counted choice has a negative number, or text that is not one of the answers."""
     answers = get_rule(question).answers
     is_plain = choice in answers if answers else isinstance(choice, list) and _has_only_numbers(choice)
     if not is_plain:
@@ -54,7 +54,9 @@ def check_shown_choice(question: BallotQuestion, choice: object) -> None:
 
 
 def _has_only_numbers(value: object) -> bool:
-    return all(map(_has_only_numbers, value)) if isinstance(value, list) else value is None or type(value) is int
+    if isinstance(value, list):
+        return all(map(_has_only_numbers, value))
+    return value is None or (type(value) is int and value >= 0)
 
 
 def format_options(question: BallotQuestion, format_label: LabelFormat) -> BallotQuestion:

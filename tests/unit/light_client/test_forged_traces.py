@@ -24,6 +24,7 @@ from tests.support.federations.federations import decide
 from tests.support.federations.made_up_traces import get_epoch, let_delegate_vote, pack_trace
 from tests.support.federations.traced_decisions import ChainLevel, CouncilChain, require_valid_trace
 from tests.support.pages.proof_checker import check_files
+from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 VECTOR = json.loads((Path(tests.vectors.__file__).parent / "traces-door-forged.json").read_text())
 
@@ -132,6 +133,23 @@ def count_vote(chain, ballot, envelope):
     signatures = encode({"round": 0, "signatures": [[teller.key, signature]]})
     shown = replace(leg.ballot, record=record, signatures=signatures, counted=counted)
     return pack_trace(replace(leg, ballot=shown), own=envelope.bare().encode())
+
+
+def test_a_teller_cannot_show_a_vote_for_an_option_that_does_not_exist(tmp_path):
+    chain = CouncilChain(ChainLevel("valley"))
+    (valley,) = chain.floors
+    ballot = open_ballot(valley.world, valley.duties, {"rule": "approval/1", "options": ["Oak", "Ash"]})
+    for person in valley.people:
+        cast_in_ballot(valley.world, ballot, person, [0])
+    run_tellers(valley.world, valley.duties, 1000)
+    seed = valley.people[1].device_seed()
+    bodies = [{"ballot": ballot, "revision": 1, "choice": [option]} for option in (1, -1, 2)]
+    true, *false = (count_vote(chain, ballot, valley.world.draft(seed, "ballot.cast", body)) for body in bodies)
+    assert check_trace(true).summary.choice == "Ash"
+    assert [report == "damaged" for report in check_files(tmp_path, [true, *false])] == [False, True, True]
+    for data in false:
+        with pytest.raises(Refused):
+            check_trace(data)
 
 
 def test_a_teller_cannot_show_a_vote_from_another_ballot_or_one_with_free_text(tmp_path):

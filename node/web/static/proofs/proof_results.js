@@ -1,6 +1,6 @@
 // Check that a signed result fits its question, and agrees with itself. Tellers can sign anything. This refuses all that
 // node/formats/documents/signed_results.py refuses.
-import { isAnything, isBoolean, isBytes, isInteger, isMap, isText, listOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
+import { isAnything, isBoolean, isBytes, isCount, isInteger, isMap, isText, listOf, mapWith, nullOr, optional, rowOf } from "./proof_shapes.js";
 
 const FIGURE = /^-?\d+(\/[1-9]\d*)?$/;
 const KEYWORD = /^[a-z\d ./_-]{1,64}$/;
@@ -64,12 +64,18 @@ export function hasFittingResults({ record: { outcome, result, equal, classes },
   return results.filter(Boolean).every((one) => fitsQuestion(one, body.question));
 }
 
-const hasOnlyNumbers = (value) => (Array.isArray(value) ? value.every(hasOnlyNumbers) : value === null || isInteger(value));
+const hasOnlyNumbers = (value) => (Array.isArray(value) ? value.every(hasOnlyNumbers) : value === null || isCount(value));
 
-// Return whether a counted choice has no text, apart from one of the question's answers.
-export function isPlainChoice(choice, { rule }) {
+function listNamedOptions(choice, rule) {
+  if (["score/1", "majority-judgement/1"].includes(rule)) return [...choice.keys()];
+  return rule.startsWith("equal-shares") ? choice.map((pair) => pair?.[0]) : choice.flat();
+}
+
+// Return whether a counted choice is one of the question's answers, or only names its options.
+export function isPlainChoice(choice, { rule, options = [] }) {
   const answers = listAnswers(rule);
-  return answers.length ? answers.includes(choice) : Array.isArray(choice) && hasOnlyNumbers(choice);
+  if (answers.length) return answers.includes(choice);
+  return Array.isArray(choice) && hasOnlyNumbers(choice) && listNamedOptions(choice, rule).every((option) => isInteger(option) && option < options.length);
 }
 
 // Return the answers' totals of a result with one vote for each person, such as {yes: 4, no: 3}, or null.
