@@ -23,7 +23,11 @@ export function excludeOthers({ target }) {
 }
 
 // Keep a name's words, symbols and minus signs. "Keys, floor -1" and "Keys, floor 1" are two offices, as are two emoji.
-const normalise = (text) => (text.normalize("NFC").toLowerCase().replaceAll("\ufe0f", "").match(/[\p{L}\p{M}\p{N}]+|\p{S}|(?<![\p{L}\p{N}])-(?=\d)/gu) ?? []).join(" ");
+function normalise(text) {
+  const plain = text.normalize("NFC").toLowerCase().replaceAll("\ufe0f", "");
+  const withoutHyphens = plain.replace(/([\p{L}\p{N}])-/gu, "$1 ");
+  return (withoutHyphens.match(/[\p{L}\p{M}\p{N}]+|\p{S}|-(?=\d)/gu) ?? []).join(" ");
+}
 
 export const isSameOffice = (one, other) => one === other || (normalise(one) !== "" && normalise(one) === normalise(other));
 
