@@ -248,3 +248,11 @@ def test_the_choices_of_an_instruction_can_fill_their_limit() -> None:
     frame = len(encode([[], [bytes(MAX_CHOICES)]])) - MAX_CHOICES
     assert check_instruction([], [bytes(MAX_CHOICES - frame)]) is None
     assert broken_rule(check_instruction([], [bytes(MAX_CHOICES - frame + 1)])) == "instruction"
+
+
+def test_a_mandate_is_renewed_although_there_is_no_room_for_another(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("protocol.light_client.epoch_link.MAX_PARENTS", 1)
+    vote = FederationBallot()
+    decide(vote.child, vote.people, build_mandate(vote.child, vote.parent, vote.cyd))
+    mandate = synced_light_client(vote.child.council, vote.child.said).tip.mandates[vote.parent.council.id]
+    assert [person for person, _ in mandate.delegates] == [vote.cyd.key]

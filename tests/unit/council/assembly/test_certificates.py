@@ -19,8 +19,10 @@ from protocol.council.epoch.signatures import pack_signatures, sign_epoch
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.certificate import Certificate, read_certificate, verify_certificate
 from protocol.council.voting.certificate_format import AssemblyEvidence
+from protocol.council.voting.decision_record import decision_message, read_decision
 from protocol.errors import Malformed, Refusal
 from protocol.ids import digest
+from protocol.keys import DECISION_DOMAIN, sign
 from protocol.log.operation import Content, Draft, decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, forge_certificate, make_lookup, sign_again
 from tests.support.assemblies.assembly_evenings import DAY, AssemblyEvening, describe_result
@@ -158,6 +160,16 @@ def test_a_second_call_needs_the_first_vote() -> None:
     evidence = msgspec.structs.replace(good.assembly, first=(envelope.encode(), opening))
     findings = check_changed_evidence(good, evidence, good.tellers, again=envelope.operation.id)
     assert broken_rule(findings) == "certificate-first"
+
+    for call, is_refused in ((evening.call, False), (STRANGER, True)):
+        first = sign_again(opening, evening.people["Ana"].device_seed(), ("accounts",), call=call)
+        data = encode({**read_decision(record.data), "ballot": first.operation.id})
+        signature = sign(evening["t0"].seed, DECISION_DOMAIN, decision_message(data, 0))
+        parts = (Content(b"", data), Content(b"", pack_signatures(0, [(good.tellers[0], signature)])))
+        envelope = Draft(forged.council, STRANGER, 1, (STRANGER,), 0, "teller.certify", body, parts).signed(bytes(32))
+        evidence = msgspec.structs.replace(good.assembly, first=(envelope.encode(), first.encode()))
+        findings = check_changed_evidence(good, evidence, good.tellers, again=envelope.operation.id)
+        assert isinstance(findings, Refusal) is is_refused
 
 
 @pytest.mark.parametrize(

@@ -139,3 +139,11 @@ def test_only_a_ballot_that_fills_an_office_is_an_election(evening: ConvenedEven
     assert is_yes_no_election(body.question, read_effect(body.effect))
     assert not is_yes_no_election(body.question, None)
     assert not is_yes_no_election(replace(body.question, rule="schulze-margins/1"), read_effect(body.effect))
+
+
+def test_a_file_does_not_name_a_winner_who_left_before_the_end() -> None:
+    lines = ["0 20:05 Ana opens board 5 Dov/Eve/nobody", "0 20:06 Ana,Ben,Cleo,Dov vote board Dov+Eve"]
+    evening = ConvenedEvening(["-21 18:00 Ana calls board=election,2", *lines, "0 20:07 Eve leaves"])
+    (vote,) = verify_assembly(build_file(evening)).votes
+    assert len(vote.certificate.fields()["result"]["elected"]) == 2
+    assert vote.winners == (evening.member["Dov"],)

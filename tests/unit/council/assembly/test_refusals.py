@@ -254,3 +254,16 @@ def test_a_call_needs_the_rules_under_which_it_was_sent(changed: dict[str, int])
     evening.agree("street", evening.people.values(), effect)
     evening.happen("0 20:05 Ana opens accounts 5")
     assert evening.describe("accounts") == "the charter changed"
+
+
+def test_a_call_is_only_supported_or_cancelled_by_an_operation_that_builds_on_it(evening: AssemblyEvening) -> None:
+    """Otherwise the verdict would depend on whether a node has the call yet."""
+    assert evening.attempt("Ben", "ballot.support", {"proposal": evening.call}) == "support"
+    assert evening.attempt("Ana", "ballot.withdraw", {"ballot": evening.call}) == "ballot"
+
+
+def test_a_vote_by_shares_needs_no_majority_of_people() -> None:
+    lines = ["-22 10:00 council sets Ana=400", "-21 18:00 Ana calls house=owners:rules", "0 20:05 Ana opens house 5"]
+    votes = ["0 20:06 Ana votes house yes", "0 20:06 Ben,Cleo,Dov vote house no"]
+    evening = AssemblyEvening([WRITES[0], *lines, *votes], shares=1)
+    assert evening.texts["rules"][0] in evening.council.head.adopted

@@ -215,3 +215,16 @@ def test_remembered_ancestors_are_those_that_a_search_finds() -> None:
     order = CausalOrder(dag, dag.gather(cases.council.heads()), lambda row: None)
     pairs = [(later, earlier) for later in reversed(ids) for earlier in ids]
     assert [order.follows(*pair) for pair in pairs] == [order.knows(*pair) for pair in pairs]
+
+
+def test_an_assent_to_a_motion_that_is_too_old_does_not_count_for_its_twins() -> None:
+    cases = found_five()
+    effect = office_effect("Gardener", cases.membership(ADA))
+    old = cases.move(EVA, effect)
+    cases.decide(cases.amend(durations={"motion_epochs": 1}), ADA, BEN, CYD, DAN)
+    new = cases.move(ADA, effect)
+    cases.assent(DAN, old)
+    cases.assent(BEN, new)
+    while cases.epoch():
+        pass
+    assert not cases.council.head.offices

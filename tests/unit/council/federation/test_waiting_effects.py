@@ -218,3 +218,9 @@ def test_a_report_closes_its_period_once_it_is_in_force(rules, closed_at_once):
     assert len(world.council.book.periods()) == closed_at_once
     valley.endorse(report)
     assert [period.close for period in world.council.book.periods()] == [close]
+
+
+def test_an_effect_about_a_present_parent_does_not_wait_for_a_second_join(valley):
+    valley.enact(JOIN)
+    assert valley.decide(JOIN)["kind"] == "referred"
+    assert valley.enact({"kind": "hand-up", "parent": LAND, "matter": "water", "handed": True})["kind"] == "hand-up"

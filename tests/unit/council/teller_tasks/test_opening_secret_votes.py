@@ -8,7 +8,12 @@ import pytest
 
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.opening_secret_votes import MAX_ISOLATED_WAIT, SPARE_KEYS, has_conflicting_values
+from protocol.council.teller_tasks.opening_secret_votes import (
+    MAX_ISOLATED_WAIT,
+    SPARE_KEYS,
+    has_conflicting_values,
+    is_unopenable,
+)
 from protocol.council.voting.ballot import Ballot
 from protocol.log.operation import Content
 from protocol.secret_ballots.elliptic_curve_group import NEUTRAL_POINT, add_points, multiply_base
@@ -478,6 +483,7 @@ def test_conflicting_lists_of_votes_are_not_decrypted(lane: SecretCouncil) -> No
     lane.run(900)
     assert decryption_turns(ballot) == taken
     assert has_conflicting_values(ballot)
+    assert is_unopenable(lane.council, ballot, 0)
 
 
 def test_a_teller_whose_keys_do_not_reach_the_log_creates_only_one(lane: SecretCouncil) -> None:
