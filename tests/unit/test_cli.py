@@ -173,7 +173,8 @@ def test_help_lists_the_main_commands_and_help_all_every_one(moot: Moot) -> None
     assert (short.code, done.code) == (0, 0)
     listed = re.findall(r"(?m)^  ([a-z]+)  ", short.out)
     assert listed[:2] == ["vote", "propose"]
-    assert len(listed) <= 16
+    assert "verify" in listed
+    assert len(listed) <= 17
     assert "moot help all" in " ".join(short.out.split())
     for name in cli.moot.list_commands(click.Context(cli.moot)):
         assert f"\n  {name} " in done.out
