@@ -138,21 +138,10 @@ def check_invalid_proxies(evening: AssemblyEvening) -> None:
     assert evening.attempt("Ben", "proxy.cast", vote | {"ballot": call}, call, give) == "ballot"
     assert evening.attempt("Ben", "proxy.cast", vote, board) == "cast-proxy"
     assert evening.attempt("Cleo", "proxy.cast", vote, board, give) == "cast-proxy"
-    assert evening.attempt("Ben", "proxy.cast", vote | {"for": member["Eve"]}, board, give) == "cast-proxy"
     assert evening.attempt("Ben", "proxy.cast", vote | {"choice": "yes"}, board, give) == "choice"
     assert evening.attempt("Ben", "proxy.cast", vote | {"revision": 64}, board, give) == "cast-revision"
     assert evening.attempt("Ben", "proxy.cast", vote, board, give) is None
     assert evening.attempt("Ben", "proxy.cast", vote, board, give) == "cast-revision"
-    ballot = evening.council.box.ballots[board]
-    (bens,) = ballot.proxy_votes
-    assert evening.attempt("Dov", "proxy.give", plain | {"to": member["Cleo"]}, call) is None
-    *_, dovs = ballot.proxies.kept
-    changed = vote | {"for": member["Dov"], "revision": 1, "replaces": bens}
-    assert evening.attempt("Cleo", "proxy.cast", changed, board, dovs, bens) == "cast-revision"
-    for revision in range(1, ballot.proxy_share + 1):
-        *_, last = ballot.proxy_votes
-        rule = evening.attempt("Ben", "proxy.cast", vote | {"revision": revision, "replaces": last}, board, give, last)
-        assert rule == (None if revision < ballot.proxy_share else "cast-revision")
     assert evening.attempt("Gil", "ballot.early", {"ballot": board}, board) == "early-ballot"
     assert evening.attempt("Eve", "ballot.withdraw", {"ballot": call}, call) == "call-cancel"
     assert evening.attempt("Eve", "ballot.support", {"proposal": call}, call) is None
@@ -267,3 +256,25 @@ def test_a_vote_by_shares_needs_no_majority_of_people() -> None:
     votes = ["0 20:06 Ana votes house yes", "0 20:06 Ben,Cleo,Dov vote house no"]
     evening = AssemblyEvening([WRITES[0], *lines, *votes], shares=1)
     assert evening.texts["rules"][0] in evening.council.head.adopted
+
+
+def test_a_proxy_votes_only_for_her_member_and_within_her_share() -> None:
+    evening = begin_assembly()
+    call = evening.call
+    board = evening.votes["board"][0]
+    give = evening.said["gives", "Olga", call.hex()]
+    member = evening.member
+    plain = {"call": call, "to": member["Ben"], "revision": 0}
+    vote = {"ballot": board, "revision": 0, "choice": [[0]], "for": member["Olga"]}
+    assert evening.attempt("Ben", "proxy.cast", vote | {"for": member["Eve"]}, board, give) == "cast-proxy"
+    assert evening.attempt("Ben", "proxy.cast", vote, board, give) is None
+    ballot = evening.council.box.ballots[board]
+    (bens,) = ballot.proxy_votes
+    assert evening.attempt("Dov", "proxy.give", plain | {"to": member["Cleo"]}, call) is None
+    *_, dovs = ballot.proxies.kept
+    changed = vote | {"for": member["Dov"], "revision": 1, "replaces": bens}
+    assert evening.attempt("Cleo", "proxy.cast", changed, board, dovs, bens) == "cast-revision"
+    for revision in range(1, ballot.proxy_share + 1):
+        *_, last = ballot.proxy_votes
+        rule = evening.attempt("Ben", "proxy.cast", vote | {"revision": revision, "replaces": last}, board, give, last)
+        assert rule == (None if revision < ballot.proxy_share else "cast-revision")

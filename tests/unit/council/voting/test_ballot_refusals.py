@@ -169,7 +169,6 @@ def test_invalid_ballot_terms_are_refused(hall: BallotCouncil) -> None:
     for more, expected_rule in (
         ({"weights": [[who, 1, 1], [who, 2, 1]]}, "ballot-weights"),
         ({"weights": [[stranger, 1, 1]]}, "ballot-weights"),
-        ({"weights": [[member, 2, 1] for member in hall.world.council.head.members]}, None),
         ({"effect": {"kind": "dance"}}, "ballot-effect"),
         ({"effect": effect, "question": {"rule": "irv/1", "options": ["Stove", "Pump"]}}, "ballot-effect"),
         ({"effect": effect, "question": low}, "ballot-effect"),
@@ -178,6 +177,11 @@ def test_invalid_ballot_terms_are_refused(hall: BallotCouncil) -> None:
         ({"effect": effect}, None),
     ):
         assert try_as_ada(hall, "ballot.open", opening_body(hall, **more), title="A stove?") == expected_rule, more
+
+
+def test_every_voter_can_have_a_weight(hall: BallotCouncil) -> None:
+    weights = [[member, 2, 1] for member in hall.world.council.head.members]
+    assert try_as_ada(hall, "ballot.open", opening_body(hall, weights=weights), title="A stove?") is None
 
 
 def test_hidden_ballot_with_too_many_voters_is_refused(hall: BallotCouncil) -> None:

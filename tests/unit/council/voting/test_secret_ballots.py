@@ -214,11 +214,12 @@ def test_ballots_that_cannot_be_secret_are_refused(lane: SecretCouncil) -> None:
     classes = {"by": "each", "of": [{"name": "a", "members": [], "share": None}, {"name": "b"}]}
     lots = {"rule": "sortition/1", "options": THREE}
     high = {"rule": "score/1", "options": THREE, "settings": {"best": 255}}
+    no_key = next((head for head in lane.council.heads() if head not in lane.council.box.keys.all), lane.council.id)
     for more, rule in (
         ({"secret": key_ids[:1]}, "ballot-keys"),
         ({"secret": twice}, "ballot-keys"),
         ({"secret": [*key_ids[:2], key_ids[0]]}, "ballot-keys"),
-        ({"secret": [*key_ids[:2], lane.council.id]}, "ballot-keys"),
+        ({"secret": [*key_ids[:2], no_key]}, "ballot-keys"),
         ({"hidden": True}, "ballot-secret"),
         ({"weights": [[who, 2, 1]]}, "ballot-secret"),
         ({"classes": classes}, "ballot-classes"),
