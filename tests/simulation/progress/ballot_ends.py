@@ -122,7 +122,11 @@ class _BallotFacts:
         present, _ = get_team(self._links[-1])
         serving = present | self._list_promising_tellers()
         holders = self._list_counting_tellers() & self._list_reliable_tellers() & serving
-        return self.sort == "secret" and len(holders) < quorum
+        return self.sort == "secret" and len(holders - self._list_tellers_without_own_key()) < quorum
+
+    def has_lost_keys(self) -> bool:
+        """Return whether too few tellers have its keys. They also delete them after a withdrawal, which can stop counting."""
+        return self.lacks_key_holders() or (self.has_withdrawal() and self.has_many_declines())
 
     def needs_a_liar_since_exchange(self) -> bool:
         """Return whether an honest teller's term ended before it accepted, and the other honest ones are no quorum."""
@@ -154,6 +158,15 @@ class _BallotFacts:
         everything = [*self._story.setting.said, *self._story.said.values()]
         return frozenset(one.operation.author for one in everything if one.operation.id in self._body["secret"])
 
+    def _list_tellers_without_own_key(self) -> set[bytes]:
+        """Return the tellers that never accepted it, and whose key another ballot names too, since they had none left."""
+        story = self._story
+        operations = [one.operation for one in (*story.setting.said, *story.said.values())]
+        others = [one for one in operations if one.kind == "ballot.open" and one.id != self._id]
+        shared = {key for one in others for key in one.body.get("secret", ())} & set(self._body.get("secret", ()))
+        accepting = {accept.author for accept in list_answers(story.said, "teller.accept", self._id)}
+        return {one.author for one in operations if one.id in shared} - accepting
+
     def _list_faulty_tellers(self) -> set[bytes]:
         return {self._story.nodes[name].key for name in self._story.faulty}
 
@@ -166,7 +179,7 @@ class _BallotFacts:
 _REASONS: Final[dict[str, Callable[[_BallotFacts], bool]]] = {
     _DECLINED: _BallotFacts.has_many_declines,
     BALLOT_WITHDRAWN: _BallotFacts.has_withdrawal,
-    BALLOT_KEYS_LOST: _BallotFacts.lacks_key_holders,
+    BALLOT_KEYS_LOST: _BallotFacts.has_lost_keys,
     BALLOT_NOT_OPENED: _BallotFacts.is_closed_but_sealed,
     BALLOT_OUT_OF_TERM: _BallotFacts.is_out_of_term,
     lapse_reasons.TELLERS_REPLACED: _BallotFacts.has_successors,
