@@ -5,7 +5,7 @@ import re
 import socket
 import sys
 from collections.abc import Iterator
-from datetime import datetime
+from datetime import datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -133,9 +133,11 @@ def test_a_ballot_has_a_default_rule_and_deadline(home: Home) -> None:
     assert (asked["question"]["rule"], asked["question"]["options"]) == ("approval/1", ["Larch", "Oak", "None"])
     ends = datetime.fromtimestamp(asked["deadline"] / 1000)  # noqa: DTZ006  # local time is meant
     assert (ends.weekday(), ends.hour, ends.minute) == (6, 20, 0)
-    then = home.sign("ballot", "open", "On Friday?", "--deadline", "next Friday", "--as", "ana", "--json").json
+    # A fixed weekday would be too close on the evening before it.
+    day = datetime.now().astimezone() + timedelta(days=3)
+    then = home.sign("ballot", "open", "On that day?", "--deadline", f"{day:%A}", "--as", "ana", "--json").json
     ends = datetime.fromtimestamp(then["deadline"] / 1000)  # noqa: DTZ006  # local time is meant
-    assert (ends.weekday(), ends.hour, ends.minute) == (4, 20, 0), "as on the pages"
+    assert (ends.weekday(), ends.hour, ends.minute) == (day.weekday(), 20, 0), "as on the pages"
     told = home.sign("ballot", "open", "Now?", "--in", "1h", "--as", "ana")
     assert "Voting has to last at least 1 day here, so this vote will last that long." in told.err
     assert "Vote opened: 'Now?'" in told.out
