@@ -7,6 +7,7 @@ from typing import IO, Final
 
 from node.engine.serialization.log_export import LOG_NAME
 from node.errors import Refused
+from node.support.zip_errors import ZIP_ERRORS
 
 _CHUNK_BYTES: Final = 1 << 16
 _ENCRYPTED_FLAG: Final = 1
@@ -21,10 +22,7 @@ def read_archived_log(stream: IO[bytes], rule: str, label: str) -> Iterator[byte
         with zipfile.ZipFile(stream) as archive, archive.open(_find_log(archive, rule, label)) as log:
             while chunk := log.read(_CHUNK_BYTES):
                 yield chunk
-    except Refused:
-        raise
-    # `zipfile` passes on whatever its decompressors and `seek` raise, such as `LZMAError`, `OSError` and `ValueError`.
-    except Exception as error:
+    except ZIP_ERRORS as error:
         raise Refused(rule, f"{label} is damaged or incomplete. Copy the file again.") from error
 
 

@@ -19,8 +19,9 @@ from node.formats.file_formats.accounts.qif import is_qif, qif_rows
 from node.formats.file_formats.accounts.unknown_tables import read_tables, split_by_delimiter
 from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
-from node.formats.file_formats.spreadsheets.zip_files import ZIP_ERRORS, read_parts
+from node.formats.file_formats.spreadsheets.zip_files import read_parts
 from node.support.text_files import split_lines
+from node.support.zip_errors import ZIP_ERRORS
 from protocol.codec import encode
 from protocol.errors import Malformed
 

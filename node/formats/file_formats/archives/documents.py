@@ -6,8 +6,9 @@ from pathlib import PurePosixPath
 from typing import Final
 from zipfile import ZipFile
 
-from node.formats.file_formats.spreadsheets.zip_files import ZIP_ERRORS, read_parts
+from node.formats.file_formats.spreadsheets.zip_files import read_parts
 from node.support.text_files import split_lines
+from node.support.zip_errors import ZIP_ERRORS
 from protocol.errors import Malformed
 
 from .document_dates import find_day

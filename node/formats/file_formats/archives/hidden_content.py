@@ -5,7 +5,8 @@ from io import BytesIO
 from typing import Final
 from zipfile import ZipFile
 
-from node.formats.file_formats.spreadsheets.zip_files import ZIP_ERRORS, read_parts
+from node.formats.file_formats.spreadsheets.zip_files import read_parts
+from node.support.zip_errors import ZIP_ERRORS
 from protocol.errors import Malformed
 
 _MAX_BYTES: Final = 32 << 20

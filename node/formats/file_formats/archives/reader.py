@@ -17,8 +17,9 @@ from zipfile import ZipFile, ZipInfo
 from node.formats.file_formats.spreadsheets.html_tables import read_html_rows
 from node.formats.file_formats.spreadsheets.text_tables import parse_rows
 from node.formats.file_formats.spreadsheets.workbook import read_sheets
-from node.formats.file_formats.spreadsheets.zip_files import ZIP_ERRORS, read_parts
+from node.formats.file_formats.spreadsheets.zip_files import read_parts
 from node.support.text_files import split_lines
+from node.support.zip_errors import ZIP_ERRORS
 from protocol.errors import Malformed
 
 from .decision_table import read_decisions

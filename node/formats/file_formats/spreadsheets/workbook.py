@@ -14,11 +14,12 @@ from typing import Any, NoReturn
 from xml.parsers import expat
 from zipfile import ZipFile
 
+from node.support.zip_errors import ZIP_ERRORS
 from protocol.errors import Malformed
 
 from .hidden_columns import find_hidden_columns
 from .text_tables import MAX_CELLS, Row, clean_cell, collect_rows
-from .zip_files import ZIP_ERRORS, read_parts
+from .zip_files import read_parts
 
 MAX_UNPACKED_BYTES = 64 * 2**20
 """The limit for all unpacked parts of a file together, in bytes. A hundred thousand ballots take a third of it."""

@@ -1,14 +1,9 @@
 """Read the files in a ZIP with a size limit, since a few bytes can expand to gigabytes."""
 
-import zlib
 from collections.abc import Iterable, Iterator
-from typing import Final
-from zipfile import BadZipFile, ZipFile, ZipInfo
+from zipfile import ZipFile, ZipInfo
 
 from protocol.errors import Malformed
-
-ZIP_ERRORS: Final = (BadZipFile, zlib.error, EOFError, NotImplementedError, RuntimeError, OSError, ValueError)
-"""The exceptions that `zipfile` raises for a file that is damaged, incomplete or encrypted."""
 
 
 def read_parts(archive: ZipFile, parts: Iterable[ZipInfo], max_bytes: int, size_error: Malformed) -> Iterator[bytes]:
