@@ -18,6 +18,7 @@ from node.engine.serialization.log_export import LogHead, pack_log
 from node.errors import Refused
 from node.formats.documents.certificate_file import to_json
 from node.formats.parsing.pledges import build_pledge_question
+from node.support.bundle_detection import is_bundle
 from node.views.queries.tellers.seals import compute_council_seal
 from protocol.codec import decode, encode
 from protocol.council import charter as charters
@@ -28,6 +29,7 @@ from protocol.council.voting.decision_record import decision_message
 from protocol.ids import digest
 from protocol.keys import DECISION_DOMAIN, EPOCH_DOMAIN, sign
 from protocol.light_client.trace import TRACE_FORMAT, Trace
+from protocol.log.bundle import MAX_HEADS, BundleHeader, pack_header
 from protocol.log.operation import MAX_PARTS, Envelope
 from protocol.tellers.signatures import epoch_message
 from tests.support.assemblies.checked_files import MINUTE, SavingCouncil, export_log
@@ -340,6 +342,14 @@ def test_a_damaged_zip_file_gives_its_whole_log_or_a_refusal(method: int) -> Non
         except Refused as refusal:
             outcomes.add(refusal.rule)
     assert outcomes == {log, "archive"}
+
+
+def test_a_bundle_is_known_by_its_header_and_not_by_words_in_a_file() -> None:
+    for count in (0, 1, 20, MAX_HEADS):
+        header = pack_header(BundleHeader(bytes(32), 0, tuple(number.to_bytes(32) for number in range(count))))
+        with pytest.raises(Refused, match="This is a bundle"):
+            check_file(io.BytesIO(header), set(), None, details=False)
+    assert not is_bundle(b"Notes: how to write a folkmoot bundle")
 
 
 def test_log_with_unknown_rules_is_not_called_valid(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -13,6 +13,7 @@ from node.engine.serialization.log_archive import read_archived_log
 from node.engine.serialization.log_export import LOG_NAME, ZIP_MAGIC, ChunkReader, check_log
 from node.errors import Refused
 from node.formats.documents.certificate_file import FIRST_CERTIFICATE_FIELDS, is_readable_certificate
+from node.support.bundle_detection import is_bundle
 from protocol.codec import encode
 from protocol.council.assembly.assembly_file import is_assembly_file
 
@@ -59,7 +60,7 @@ def _guess_kind(beginning: bytes) -> FileKind:
     """Tell a file's kind by its first bytes, so that a damaged one is refused as what it was. Raise `Refused` if none."""
     if not beginning:
         raise Refused("archive", "The file is empty.")
-    if encode("folkmoot bundle") in beginning[:256]:
+    if is_bundle(beginning):
         raise Refused("archive", f"This is a bundle, which carries news between computers. Name {_KINDS}.")
     if beginning[:1] == b"\x58" and beginning[2:3] == b"\xa5":  # A byte string that contains a map with five keys.
         return "log"

@@ -18,7 +18,8 @@ MAX_TITLE: Final = 200
 NO_TITLE: Final = "(the title is not in the file)"
 _MAX_WORDING_LINES: Final = 40
 _OTHER_KIND_RULES: Final = ("canonical", "certificate", "certificate-json", "size", "trace")
-_WARNING_VERDICTS: Final = ("other", "changed", "unconfirmed", "contradicts")
+WARNING_VERDICTS: Final = ("contradicts", "other", "unconfirmed", "changed")
+"""The comparisons that take the place of the verdict, the gravest first."""
 _PLAIN_QUOTES: Final = str.maketrans(dict.fromkeys('“”„‟"＂〝〞❝❞″ʺ˝', "'"))
 _CLAIMED_NAME: Final = "A council that calls itself "
 
@@ -139,7 +140,7 @@ def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
     councils, sentences, _ = compare_with_own_copy(caller, report.checked)
     if not councils:
         return replace(report, whose=[*sentences, *report.whose])
-    warnings = [f"Warning: {one.sentences[0]}" for one in councils if one.verdict in _WARNING_VERDICTS]
+    warnings = [f"Warning: {one.sentences[0]}" for one in councils if one.verdict in WARNING_VERDICTS]
     summary = [*report.summary, *warnings]
     if is_read_at_terminal():  # Programs keep every line, and the first in its place.
         summary, verdicts = [*warnings, *report.summary], {one.verdict for one in councils}

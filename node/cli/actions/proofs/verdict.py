@@ -7,7 +7,14 @@ from collections.abc import Sequence, Set
 from typing import Final
 
 from node.cli.actions.own_copy import Comparison, compare_with_own_copy
-from node.cli.actions.proofs.report import Brief, ProofReport, describe_unproved, print_report, quote_name
+from node.cli.actions.proofs.report import (
+    WARNING_VERDICTS,
+    Brief,
+    ProofReport,
+    describe_unproved,
+    print_report,
+    quote_name,
+)
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, print_lines
 from node.errors import Refused
@@ -15,8 +22,6 @@ from node.views.schemas.comparisons import OLDER_THAN_COPY, CouncilComparison
 
 _MORE: Final = "For more, add --details."
 _AGREEING: Final = ("yours", "followed")
-_WARNINGS: Final = ("contradicts", "other", "unconfirmed", "changed")
-"""The comparisons that take the place of the verdict, the gravest first."""
 _AGREEMENT_LENGTH: Final = 2
 """The number of sentences in which a comparison says that file and copy agree. Cautions follow them."""
 
@@ -72,7 +77,7 @@ def _describe_verdict(brief: Brief, comparison: Comparison, *, has_seal: bool) -
 
 
 def _list_warnings(councils: Sequence[CouncilComparison]) -> list[str]:
-    gravest_first = [one for verdict in _WARNINGS for one in councils if one.verdict == verdict]
+    gravest_first = [one for verdict in WARNING_VERDICTS for one in councils if one.verdict == verdict]
     return [line for one in gravest_first for line in _describe_warning(one)]
 
 
