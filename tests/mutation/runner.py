@@ -137,7 +137,7 @@ class MutationRunner:
     def _is_passing_alone(self, test: str) -> bool:
         """Return whether a test passes without a mutant, also without the tests before it in its file."""
         if test not in self._passes_alone:
-            self._passes_alone[test] = self._run_tests(None, [test]) == ["passed"]
+            self._passes_alone[test] = "passed" in self._run_tests(None, [test])
         return self._passes_alone[test]
 
     def _run_tests(self, mutant: int | None, tests: list[str]) -> list[str]:

@@ -61,7 +61,8 @@ switchboard = Switchboard(Path.cwd(), ["gate.py"])
 switchboard.install()
 results = Results(Path("results.jsonl"))
 chosen = range(len(switchboard.mutants))
-assert not pytest.main(["-qq"], plugins=[runner.MutationRunner(switchboard, results, chosen, 60, print)])
+# With 0 seconds, each mutant gets one test, which has to count although it takes longer.
+assert not pytest.main(["-qq"], plugins=[runner.MutationRunner(switchboard, results, chosen, 0, print)])
 print(summarize(switchboard.mutants, chosen, results))
 """
 
