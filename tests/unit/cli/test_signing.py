@@ -5,11 +5,15 @@ import ast
 import pytest
 from msgspec.structs import fields
 
-from node.client.signer import build_body
+from node.client.signer import AttachmentList, _build_vote, build_body
+from node.views.schemas.votes import CastDraft, SealingAnswer
 from protocol.council.operations.annotations import SayInApp
 from protocol.council.operations.kinds import OPERATION_KINDS, Amend, ReplacementOffer
-from protocol.ids import format_operation_id
+from protocol.ids import format_did_key, format_operation_id
 from protocol.log.operation import ATTACHMENT, PART
+from protocol.secret_ballots.elliptic_curve_group import multiply_base
+from protocol.tellers.votes_hidden_until_close import compute_commitment, open_box, unpack_boxes
+from tests.support.councils.small_councils import Teller
 from tests.unit.test_house import find_files, parse_file, relative_path
 
 FIRST, SECOND = bytes(32), bytes(range(32))
@@ -38,6 +42,26 @@ def test_a_record_is_attached_as_a_part() -> None:
     body, attached, _ = build_body("replacement.offer", {"record": b"a record"})
     assert body == ReplacementOffer(0)
     assert [one.reference().sort for one in attached.contents] == [PART]
+
+
+def test_a_vote_is_open_hidden_or_secret_as_its_draft_says() -> None:
+    hall = Teller("hall")
+    attached = AttachmentList.empty()
+
+    def vote(**changes):
+        plain = {"revision": 0, "replaces": None, "needs": [], "hidden": False, "tellers": [format_did_key(hall.key)]}
+        return _build_vote(CastDraft(**plain | changes), FIRST, "yes", attached, None)
+
+    changed = vote(revision=1, replaces=format_operation_id(SECOND))
+    assert (changed.choice, changed.replaces) == ("yes", SECOND)
+
+    hidden = vote(hidden=True)
+    salt, choice = open_box(hall.seed, unpack_boxes(attached.contents[hidden.boxes].data)[hall.key])
+    assert (hidden.choice, choice, hidden.commitment) == (None, "yes", compute_commitment(salt, "yes"))
+
+    keys = [multiply_base(5).hex()]
+    secret = vote(secret=SealingAnswer(keys=keys, context="00", sort="question", answers=["yes", "no"], options=0))
+    assert (secret.choice, secret.boxes, secret.sealed) == (None, None, 1)
 
 
 @pytest.mark.slow

@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from node.views.queries.ballots.ballot_states import find_void_reason
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.teller_tasks.opening_secret_votes import (
@@ -19,6 +20,7 @@ from protocol.log.operation import Content
 from protocol.secret_ballots.elliptic_curve_group import NEUTRAL_POINT, add_points, multiply_base
 from protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import revoke
+from tests.life.commune import MemoryService
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.vectors.council_histories import PunctualWitness
 
@@ -483,6 +485,7 @@ def test_conflicting_lists_of_votes_are_not_decrypted(lane: SecretCouncil) -> No
     lane.run(900)
     assert decryption_turns(ballot) == taken
     assert has_conflicting_values(ballot)
+    assert "tellers lied" in find_void_reason(MemoryService(lane.world), lane.council, ballot)
     assert is_unopenable(lane.council, ballot, 0)
 
 

@@ -61,8 +61,7 @@ async def test_a_lying_tellers_epochs_do_not_fill_the_disk(tmp_path: Path) -> No
     service = start_service(tmp_path / "store.db")
     await service.submit([envelope.encode() for envelope in world.said])
     stranger = b"s" * 32
-    for other in others:
-        (outcome,) = await service.submit([other.encode()], stranger)
+    for outcome in await service.submit([other.encode() for other in others], stranger):
         assert isinstance(outcome, OnOtherBranch)
     kept = service.list_rivals(world.council.id)
     assert len(kept) == MAX_PER_EPOCH

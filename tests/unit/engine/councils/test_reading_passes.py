@@ -95,7 +95,9 @@ async def test_withdrawn_pass_does_not_return_after_a_restart(district):
 async def test_reading_ends_with_the_confirmation_and_with_the_term(district):
     signed = district.sign(district.she.node)
     assert district.show(signed) == "ok"
+    assert district.service.may_read(district.region, signed.node)
     district.now += CONFIRMATION_MS + 1
+    assert not district.service.may_read(district.region, signed.node)
     assert not district.list_holders()
     district.now = district.tiers[1].world.council.head.mandates[district.region.id].until
     assert district.show(signed) == "ok"
@@ -125,3 +127,17 @@ async def test_delegate_signs_again_after_her_fast_clock_was_corrected(tmp_path)
             (row,) = list_readings(service, None)
             assert (row.state, row.issued) == ("needed", time)
             service.own_passes.add(sign_pass(tiers, 2, service.node, row.issued, row.until))
+
+
+async def test_borrowed_log_is_only_sent_to_listed_nodes_that_accepted_the_pass(district, tmp_path):
+    region = district.region
+    listed = district.service.node
+    async with run_node_of(tmp_path, district.she) as laptop:
+        service = laptop.service
+        await submit(laptop, [one for tier in district.tiers[:2] for one in all_envelopes(tier.world)])
+        service.own_passes.add(district.sign(service.node))
+        await service.submit(all_envelopes(district.tiers[2].world), listed)
+        assert service.may_read(service.councils[region.id], service.node)
+        for verdict, partners in (("ok", {listed}), ("closed", set())):
+            service.own_passes.answers[region.id] = {listed: verdict, NODES[0]: "ok"}
+            assert service.list_partners(region) == partners

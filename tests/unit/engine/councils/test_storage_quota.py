@@ -63,6 +63,7 @@ async def test_local_operation_over_the_quota_is_rejected(tmp_path: Path) -> Non
     assert isinstance(outcome, Rejected)
     assert outcome.refusal.rule == "storage"
     assert "1 MB" in outcome.refusal.message
+    assert service.predict_outcome(wire(more)) == outcome
     # Operations without attachments are always accepted, so Ben can still take part. Others have their own quota.
     world = await fill_quota(start_service(tmp_path / "other.db"), None)
     for envelope in (world.draft(BEN.device_seed(), "merge", {}), write_comment(world, ADA, 60_000)):
@@ -263,3 +264,14 @@ async def test_operations_above_the_quota_are_accepted_slowly_from_the_members_n
         "others are heard as before"
     )
     assert service.compute_read_delay(bytes(32), BEN.node) == 0
+
+
+async def test_a_peers_proposal_over_the_quota_is_accepted(tmp_path: Path) -> None:
+    """Unlike comments, proposals are inserted one by one."""
+    service = start_service(tmp_path / "store.db")
+    world = found_council()
+    service.submit_at_once(world.said)
+    world.proposal(BEN, text="x" * (LIMIT + 1))
+    for source, expected in ((None, Rejected), (PEER, Accepted)):
+        (outcome,) = await service.submit([wire(world.said[-1])], source)
+        assert isinstance(outcome, expected)

@@ -6,14 +6,17 @@ import msgspec
 import pytest
 
 from node.engine.serialization.log_export import (
+    ChunkReader,
     LogHead,
     check_log,
+    is_log,
     pack_content,
     pack_envelope,
     pack_head,
     pack_item,
     pack_log,
 )
+from node.errors import Refused
 from protocol.codec import encode
 from protocol.council import charter as charters
 from protocol.errors import Malformed
@@ -52,6 +55,12 @@ def test_a_whole_log_passes() -> None:
     assert report.faults == []
     assert (report.council, report.operations, report.epochs) == (world.council.id, len(world.said), 1)
     assert report.state_digest == world.council.digest()
+    assert (report.contents, report.absent, report.envelopes) == (2, 0, {})
+    assert is_log(export_log(world))
+    assert not is_log(b"PK" + export_log(world))
+    assert not is_log(encode_head(world, format="another format"))
+    from_phone = export_log(world, first=encode_head(world, state_digest=b""))
+    assert check_log(ChunkReader(iter([from_phone[:9], from_phone[9:]]))).faults == []
     made = LogHead(world.council.id, len(world.said), world.council.digest())
     assert pack_head(made) == encode_head(world)
     assert b"".join(pack_log(made, ((envelope, ()) for envelope in world.said))) == export_log(world)
@@ -73,7 +82,8 @@ def test_attachments_may_be_missing_or_stored_separately() -> None:
         pack_content(0, Content(content.salt, content.data + b"!")),
         pack_content(1, content),
         pack_content(9, content),
-        pack_item([0, 1, 2]),
+        pack_item([0, 1, content.data]),
+        pack_item([0, content.salt, 2]),
         b"\x44\x83\x00\x18\x01",
     ):
         report = check_log(io.BytesIO(encode_head(world) + before + pack_envelope(bare) + wrong))
@@ -112,6 +122,23 @@ def test_a_log_without_a_founding_is_reported() -> None:
     )
     assert "does not found a council" in report.faults[0]
     assert report.state_digest == b""
+    assert len(report.faults) == len(later)
+    assert check_log(io.BytesIO(encode_head(world, operations=0))).faults == ["The log has no operations."]
+
+
+def test_a_gap_in_a_log_is_not_taken_for_unknown_rules() -> None:
+    world = build_world()
+    del world.said[-2]
+    report = check_log(io.BytesIO(export_log(world, first=encode_head(world, state_digest=b""))))
+    (fault,) = report.faults
+    assert "depends on operations that are not in the log before it (1 missing)" in fault
+
+
+@for_each_row("field", ["council", "operations", "state_digest"])
+def test_each_field_of_the_header_is_required(field: str) -> None:
+    world = World()
+    with pytest.raises(Malformed, match="header of the exported log is damaged"):
+        check_log(io.BytesIO(export_log(world, first=encode_head(world, **{field: None}))))
 
 
 @for_each_row(
@@ -167,3 +194,9 @@ def test_log_with_unknown_rules_is_checked_as_far_as_possible(monkeypatch: pytes
     forged = Envelope(msgspec.structs.replace(last.operation, signature=bytes(64)), last.contents)
     (fault,) = check_log(io.BytesIO(data.replace(pack_envelope(last), pack_envelope(forged)))).faults
     assert "is not signed by its author" in fault
+
+
+def test_no_log_is_checked_with_a_faulty_libsodium(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("node.support.library_check.is_libsodium_sound", lambda: False)
+    with pytest.raises(Refused, match="accepts invalid secret votes"):
+        check_log(io.BytesIO(export_log(World())))
