@@ -44,6 +44,13 @@ def test_trace_gets_the_warnings_of_its_vector(case):
     assert found == case["warnings"]
 
 
+def test_an_instruction_rests_on_later_epochs_but_not_on_their_decisions():
+    (case,) = (one for one in VECTOR["traces"] if one["from"].startswith("an instruction replaces another"))
+    top, below = require_valid_trace(read_trace(bytes.fromhex(case["data"]))).steps
+    assert below.word.decided["parent"] == top.line.council
+    assert below.last_number == below.word.number + 2
+
+
 def hand_over(floor, count):
     """Give a council this number of new tellers."""
     successors = tuple(Teller(f"inn {number}") for number in range(count))
@@ -168,3 +175,5 @@ def test_a_teller_cannot_show_a_vote_from_another_ballot_or_one_with_free_text(t
     for data in false:
         with pytest.raises(Refused):
             check_trace(data)
+    withdrawal = valley.world.draft(seed, "ballot.withdraw", {"ballot": ballot})
+    assert verify_trace(read_trace(count_vote(chain, ballot, withdrawal))).rule == "trace-voice"

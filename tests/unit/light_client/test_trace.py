@@ -338,7 +338,7 @@ def test_a_delegate_without_a_mandate_is_refused() -> None:
     elm.world.say(ben, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,), device=5)
     built.count(0, ballot)
     trace = built.trace(ballot)
-    elsewhere = {**build_mandate(oak.world, elm.world, ben), "parent": seed("elsewhere")}
+    elsewhere = build_mandate(oak.world, get_two_levels().floors[0].world, ben)
     for effects in ([], [elsewhere], [build_mandate(oak.world, elm.world, oak.people[2])], [{"kind": "mandate"}]):
         forged = forge_epoch(oak.world, effects).data
         said = [[forged, pack_seals(forged, *oak.world.tellers), None]]

@@ -19,6 +19,7 @@ from protocol.council.epoch.signatures import pack_signatures, sign_epoch
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.certificate import Certificate, read_certificate, verify_certificate
 from protocol.council.voting.certificate_format import AssemblyEvidence
+from protocol.council.voting.certificate_voters import count_unasked_votes
 from protocol.council.voting.decision_record import decision_message, read_decision
 from protocol.errors import Malformed, Refusal
 from protocol.ids import digest
@@ -161,6 +162,14 @@ def test_a_second_call_needs_the_first_vote() -> None:
     findings = check_changed_evidence(good, evidence, good.tellers, again=envelope.operation.id)
     assert broken_rule(findings) == "certificate-first"
 
+    invitation = decode_envelope(good.assembly.call)
+    other = Content(b"", encode({**read_decision(record.data), "ballot": invitation.operation.id}))
+    no_item = Draft(forged.council, STRANGER, 1, (STRANGER,), 0, "teller.certify", body, (other, unsigned))
+    for named, first in ((invitation, opening), (no_item.signed(bytes(32)), invitation.encode())):
+        evidence = msgspec.structs.replace(good.assembly, first=(named.encode(), first))
+        findings = check_changed_evidence(good, evidence, good.tellers, again=named.operation.id)
+        assert broken_rule(findings) == "certificate-first"
+
     for call, is_refused in ((evening.call, False), (STRANGER, True)):
         first = sign_again(opening, evening.people["Ana"].device_seed(), ("accounts",), call=call)
         data = encode({**read_decision(record.data), "ballot": first.operation.id})
@@ -271,6 +280,25 @@ def test_a_proxys_vote_without_a_valid_proof_is_not_chosen(evening: AssemblyEven
     listed = {*ballot.list_votes(), *ballot.proxies.kept}
     assert len(ballot.choose(listed, ballot.roll, lambda id: True)) == 4
     assert len(ballot.choose(listed, ballot.roll, lambda id: id not in ballot.proxy_votes)) == 3
+
+
+def test_a_proxys_vote_is_left_out_with_a_doubt_if_either_member_was_not_asked(evening: AssemblyEvening) -> None:
+    ballot = evening.get_ballot("accounts")
+    listed = {*ballot.list_votes(), *ballot.proxies.kept}
+    for name, unasked in (("Gil", 0), ("Olga", 1), ("Ben", 2)):
+        asked = {who: member for who, member in ballot.roll.items() if who != evening.member[name]}
+        assert count_unasked_votes(ballot, asked) == unasked
+        assert len(ballot.choose(listed, asked, None)) == 4 - unasked
+
+
+def test_a_missed_quorum_or_a_changed_text_is_no_second_decision() -> None:
+    lines = [
+        "0 20:05 Ana opens laws 5", "0 20:15 Ana opens laws 5", "0 20:16 Ana,Ben,Cleo,Dov vote laws no",
+        "0 20:24 Eve changes rules", "0 20:25 Ana opens laws 5", "0 20:26 Ana,Ben,Cleo,Dov vote laws yes",
+    ]  # fmt: skip
+    findings = verify_assembly(build_file(AssemblyEvening([*LINES[:2], *lines])))
+    assert [vote.certificate.fields()["outcome"] for vote in findings.votes] == ["no quorum", "decided", "decided"]
+    assert findings.problems == ()
 
 
 def test_a_teller_lists_no_vote_that_arrived_after_the_deadline() -> None:

@@ -347,36 +347,40 @@ def test_devices_that_their_voters_did_not_enrol_are_refused(later: CertifiedBal
     rows = {device: (device, voter, grant) for device, voter, grant in good.devices}
     ((cyd_device, cyd, _),) = [row for device, row in rows.items() if device != ADA.device(1)]
     device, ada, grant = rows[ADA.device(1)]
-    assert (
-        get_refusal_rule(replace_fields(good, devices=[(device, bytes(32), grant), (cyd_device, cyd, None)]))
-        == "certificate-device"
-    )
-    assert (
-        get_refusal_rule(replace_fields(good, devices=[(device, ada, grant), (cyd_device, cyd, grant)]))
-        == "certificate-device"
-    )
-    assert (
-        get_refusal_rule(replace_fields(good, devices=[(device, cyd, grant), (cyd_device, cyd, None)]))
-        == "certificate-device"
-    )
-    assert (
-        get_refusal_rule(replace_fields(good, devices=[(device, ada, good.opening), (cyd_device, cyd, None)]))
-        == "certificate-device"
-    )
-    # A grant covers only the device that it names.
-    another = [*good.devices, (ADA.device(2), ada, grant)]
-    assert get_refusal_rule(replace_fields(good, devices=another)) == "certificate-device"
-    # A vote by an unknown device is ignored (chapter 12), so that the count differs from the certified one.
-    assert get_refusal_rule(replace_fields(good, devices=[(device, ada, grant)])) == "certificate-recount"
     enrolments = [envelope for envelope in later.hall.world.said if envelope.operation.kind == "device.enrol"]
     bens = next(envelope for envelope in enrolments if envelope.operation.author == BEN.device())
-    assert (
-        get_refusal_rule(replace_fields(good, devices=[(device, ada, bens.encode()), (cyd_device, cyd, None)]))
-        == "certificate-device"
-    )
+    body = decode_envelope(grant).operation.body | {"device": ADA.device(2)}
+    misnamed = later.hall.world.draft(ADA.device_seed(), "device.enrol", body)
+    for devices in (
+        [(device, bytes(32), grant), (cyd_device, cyd, None)],
+        [(device, ada, grant), (cyd_device, cyd, grant)],
+        [(device, cyd, grant), (cyd_device, cyd, None)],
+        [(device, ada, good.opening), (cyd_device, cyd, None)],
+        [(device, ada, bens.encode()), (cyd_device, cyd, None)],
+        [(device, ada, misnamed.encode()), (cyd_device, cyd, None)],
+        [*good.devices, (ADA.device(2), ada, grant)],
+    ):
+        # Unsorted rows would be refused by the same rule, before any grant is read.
+        assert get_refusal_rule(replace_fields(good, devices=sorted(devices))) == "certificate-device"
+    assert get_refusal_rule(replace_fields(good, devices=good.devices[::-1])) == "certificate-device"
+    # A vote by an unknown device is ignored (chapter 12), so that the count differs from the certified one.
+    assert get_refusal_rule(replace_fields(good, devices=[(device, ada, grant)])) == "certificate-recount"
 
 
 # --- hidden ballots -----------------------------------------------------------------------------
+
+
+def test_a_hidden_ballot_whose_tellers_missed_every_deadline_can_be_recounted() -> None:
+    scene = CertifiedBallot()
+    hall = scene.hall
+    ballot = hall.world.council.box.ballots[scene.open(hidden=True)]
+    hall.until(hall.now + 1)
+    for _ in range(ballot.charter.durations.extensions + 1):
+        hall.now += 100 * HOUR
+        hall.until(hall.now + HOUR // 6)
+    certificate = scene.certificate()
+    assert certificate.fields()["outcome"] == "lapsed"
+    assert get_refusal_rule(certificate) is None
 
 
 def test_false_opening_of_a_late_cast_does_not_invalidate_the_certificate() -> None:

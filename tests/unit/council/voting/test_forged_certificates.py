@@ -72,6 +72,13 @@ def test_a_certificate_in_which_a_member_returned_is_recognized():
     assert check_file(io.BytesIO(certificate.encode()), frozenset(), None, details=False).refusal is None
 
 
+def test_a_voter_who_left_gets_one_warning_with_the_numbers():
+    findings = verify_certificate(find_certificate("certificates-door-forged", "a member who voted with a new phone"))
+    assert findings.proved[0] == "A counting computer signed this result."
+    assert findings.unproved[-1].startswith("That this vote was for 4 of the 5 members")
+    assert not any("had no vote" in sentence for sentence in findings.unproved)
+
+
 def test_nothing_is_reported_of_a_refused_certificate():
     true = find_certificate("certificates-door-forged", "2 yes and 3 no")
     report = check(replace(true, casts=true.casts * 2).encode(), true)

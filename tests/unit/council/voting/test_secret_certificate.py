@@ -6,6 +6,7 @@ import msgspec
 import pytest
 
 from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate, verify_certificate
+from protocol.council.voting.certificate_recount import list_supported_casts
 from protocol.council.voting.opening_secret_votes import read_ballot_keys
 from protocol.errors import Malformed
 from protocol.log.operation import Content, Envelope, decode_envelope
@@ -153,3 +154,12 @@ def test_unsealed_cast_is_refused(lane: SecretCouncil, proof: Certificate) -> No
     refusal = verify_certificate(msgspec.structs.replace(proof, casts=[envelope.encode()])).refusal
     assert refusal is not None
     assert refusal.rule == "certificate-cast"
+
+
+def test_a_sealed_vote_belongs_in_the_file_if_one_of_four_tellers_lists_it() -> None:
+    lane = SecretCouncil("Ben", "Cyd", "Dov", profile="4")
+    ballot = lane.open({"rule": "majority-simple/1"})
+    vote = lane.vote(ballot, lane.people[0], "yes")
+    lane.run(900)
+    close = decode_envelope(export_certificate(lane, ballot).closes[0])
+    assert list_supported_casts(ballot, [close]) == {vote}
