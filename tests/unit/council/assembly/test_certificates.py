@@ -291,6 +291,17 @@ def test_a_proxys_vote_is_left_out_with_a_doubt_if_either_member_was_not_asked(e
         assert len(ballot.choose(listed, asked, None)) == 4 - unasked
 
 
+def test_a_proxys_vote_for_a_member_who_returned_can_be_recounted() -> None:
+    lines = [
+        "-3 10:00 Olga gives Ben", "-2 09:00 Ana opens accounts 3665", "-1 10:00 Olga leaves", "-1 12:00 Olga returns",
+        "0 20:06 Ben votes accounts no for Olga", "0 20:06 Ana,Ben,Cleo vote accounts yes",
+    ]  # fmt: skip
+    evening = AssemblyEvening([*LINES[:2], *lines])
+    certificate = certify(evening, "accounts")
+    assert [later for later, _ in certificate.back] == [evening.member["Olga"]]
+    assert get_refusal_rule(certificate) == ""
+
+
 def test_a_missed_quorum_or_a_changed_text_is_no_second_decision() -> None:
     lines = [
         "0 20:05 Ana opens laws 5", "0 20:15 Ana opens laws 5", "0 20:16 Ana,Ben,Cleo,Dov vote laws no",
