@@ -36,6 +36,7 @@ def test_ballot_keys_survive_a_restart_until_deleted(tmp_path: Path) -> None:
     assert not BallotKeyFile(tmp_path).pledge(BALLOT, bytes(32)), "what it was is on the disk before the turn is said"
     assert again.pledge(BALLOT, VALUE)
     assert not again.pledge(BALLOT, bytes(32))
+    assert not again.pledge(BALLOT, bytes(32)), "a refused list does not replace the first"
     again.forget(KEY, [BALLOT])
     last = BallotKeyFile(tmp_path)
     assert last.secret(KEY) is None

@@ -112,6 +112,10 @@ def test_a_wrong_date_of_one_start_is_forgotten_when_it_is_corrected(computer: C
     computer.pass_by(HOUR)
     wrong.save_time()
     assert computer.clock().get_certain_time() == NOON + HOUR, "starting again shortly afterwards confirms nothing"
+    ahead = computer.set_to
+    computer.set_to = 1000
+    assert "1970" in (wrong.find_doubt() or ""), "a date before the previous run is no correction"
+    computer.set_to = ahead
     computer.set_to -= 365 * 24 * HOUR
     right = computer.clock() if restarted else wrong
     assert right.find_doubt() is None
@@ -149,6 +153,7 @@ def test_forward_jump_is_trusted_only_with_a_time_server(computer: Computer) -> 
     clock = computer.clock()
     computer.set_to += 5 * HOUR
     assert "jumped ahead by 5 hours to " in (clock.find_doubt() or "")
+    assert clock.get_certain_time() == NOON
     clock.save_time()
     computer.set_to -= 5 * HOUR
     assert clock.find_doubt() is None  # the doubtful time was not saved
@@ -157,6 +162,13 @@ def test_forward_jump_is_trusted_only_with_a_time_server(computer: Computer) -> 
     assert clock.find_doubt() is None
     computer.time_server = False  # offline again
     assert clock.find_doubt() is None
+
+
+def test_a_run_that_saves_no_time_counts_as_downtime(computer: Computer) -> None:
+    assert computer.clock().downtime == 0
+    computer.pass_by(HOUR)
+    Clock(computer.store, computer.now, computer.now, lambda: False, saves=False)
+    assert computer.clock().downtime == HOUR
 
 
 def test_a_person_confirms_the_clock(computer: Computer) -> None:

@@ -119,6 +119,8 @@ async def test_only_a_teller_of_the_parent_ends_the_wait(store: Store) -> None:
 async def test_a_silent_parent_can_be_given_up(store: Store) -> None:
     glen = Glen(store)
     await glen.start(restored=True)
+    glen.teller.go_on_without(glen.id, [])
+    assert not await glen.signs()
     glen.teller.go_on_without(glen.id, [glen.parent.council.id])
     assert await glen.signs()
 
@@ -161,6 +163,10 @@ async def test_former_teller_cannot_stop_its_successor_with_a_longer_chain(store
     await glen.start()
     await glen.sync_parent()
     assert await glen.signs()
+    glen.teller.resume_signing(glen.id)
+    await glen.hear(glen.lost)
+    assert glen.service.list_rivals(glen.id)
+    assert not glen.teller.has_running_copy(glen.id)
 
 
 async def test_one_of_four_tellers_cannot_stop_the_others_by_showing_an_epoch_to_the_parent_alone(store: Store) -> None:

@@ -11,6 +11,7 @@ from node.engine.storage.store import Store
 from node.engine.tellers.restored_teller import RecoveryTimeouts, TellerRecovery
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
+from tests.support.federations.federations import decide, found_parent
 
 pytestmark = pytest.mark.trio
 
@@ -93,12 +94,18 @@ async def test_a_restored_teller_waits_until_it_heard_from_enough_nodes(tmp_path
     hall.recall.begin(council, restored=True)
     hall.now += 1e9
     assert "waits to hear from 2 of Ada, Ben and Cleo what it signed since" in hall.why(world)
+    hall.recall.begin(council, away=True)
+    hall.now += 1e9
+    hall.recall.finish_expired()
+    assert hall.recall.is_waiting(council), "a later start sets no timeout"
+    assert RecoveringTeller(tmp_path / "hall.db").recall.is_waiting(council), "the wait is stored"
     assert not hall.recall.is_waiting_briefly(council)
     hall.recall.handle_answered(council, BEN.node)
     assert not hall.recall.handle_synced(council, BEN.node)
     hall.recall.handle_answered(council, BEN.node)  # a node that has synced is not asked again
-    assert hall.asked == [None, BEN.node]
+    assert hall.asked == [None, None, BEN.node]
     assert "waits to hear from Ada or Cleo what" in hall.why(world)
+    assert hall.recall.find_possible_sources(council) == {ADA.node, CLEO.node}
     assert hall.recall.handle_synced(council, ADA.node)
     assert not hall.recall.is_waiting(council)
     assert hall.recall.finish_expired() is None
@@ -110,6 +117,7 @@ async def test_a_restored_teller_waits_for_most_other_tellers(tmp_path: Path) ->
     hall = await create_teller(tmp_path, world)
     hall.recall.begin(world.council.id, restored=True)
     assert "waits to hear from the hall what" in hall.why(world)
+    assert hall.recall.find_possible_sources(world.council.id) == {Teller(name).node for name in names[1:]}
     for name in names[1:]:
         assert hall.recall.is_waiting(world.council.id)
         hall.recall.handle_synced(world.council.id, Teller(name).node)
@@ -204,3 +212,26 @@ async def test_a_quorum_ends_the_wait_only_after_a_crash(tmp_path: Path, starts:
         assert teller.recall.is_waiting(world.council.id)
         teller.recall.handle_synced(world.council.id, node)
     assert teller.recall.is_waiting(world.council.id) == (starts != "cut_off")
+
+
+@pytest.mark.parametrize("has_log", [True, False])
+async def test_only_a_restored_teller_waits_for_a_parent_without_a_known_seat(tmp_path: Path, has_log: bool) -> None:
+    """The parent may have seated the council after the copy was made."""
+    parent = found_parent()
+    world = World(founder=Person(HALL.name))
+    decide(world, [world.founder], {"kind": "join", "parent": parent.council.id})
+    hall = await create_teller(tmp_path, world)
+    if has_log:
+        await hall.service.submit([wire(envelope) for envelope in parent.said])
+    hall.recall.begin(world.council.id)
+    assert not hall.recall.is_waiting(world.council.id)
+    hall.recall.begin(world.council.id, restored=True)
+    assert "waits to hear from" in hall.why(world)
+    await hall.service.submit([wire(envelope) for envelope in parent.said])
+    hall.asked.clear()
+    for peer in (BEN.node, parent.teller.node):
+        hall.recall.handle_answered(parent.council.id, peer)
+    assert hall.asked == [parent.teller.node]
+    assert hall.recall.handle_synced(parent.council.id, parent.teller.node)
+    hall.recall.handle_answered(parent.council.id, parent.teller.node)
+    assert hall.asked == [parent.teller.node], "two nodes must not ask each other for ever"

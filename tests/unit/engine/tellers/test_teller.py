@@ -6,6 +6,7 @@ import trio.testing
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.storage.store import Store
+from node.engine.tellers.restored_teller import RecoveryTimeouts
 from node.engine.tellers.teller import Teller as NodeTeller
 from tests.attacks.councils import found_with_members, revoke
 from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
@@ -20,11 +21,12 @@ NOW = 1_790_000_000_000
 class TellerNode:
     """The node of a council's teller without a network: its store, its service and its teller."""
 
-    def __init__(self, path: Path, *, restored: bool = False, now: int = NOW) -> None:
+    def __init__(self, path: Path, *, restored: bool = False, now: int = NOW, patience: float = 0) -> None:
         self.store = Store(path)
         self.service = CouncilService(self.store, lambda: now, HALL.node, HALL.key)
         self.service.load()
-        self.teller = NodeTeller(self.service, self.store, HALL.seed, restored=restored)
+        timeouts = RecoveryTimeouts(patience, patience)
+        self.teller = NodeTeller(self.service, self.store, HALL.seed, restored=restored, patience=timeouts)
 
     async def hear(self, world: World, begin: int = 0) -> None:
         envelopes = world.said[begin:]
@@ -258,6 +260,7 @@ async def test_signatures_of_a_running_copy_silence_a_teller(hall: TellerNode, t
         assert one.teller.find_silence_reason(world.council.id) is None
     theirs = copy.service.get_council(world.council.id).dag.ids
     await hall.service.submit(copy.service.load_envelopes(world.council.id, theirs), ADA.node)
+    hall.teller.confirm_no_newer_copy(world.council.id)  # This says nothing about a running copy.
     assert "is running a copy of this node" in (hall.teller.find_silence_reason(world.council.id) or "")
     hall.teller.resume_signing(world.council.id)
     assert hall.teller.find_silence_reason(world.council.id) is None
@@ -371,3 +374,61 @@ async def test_a_teller_processes_a_batch_as_a_whole(hall: TellerNode, monkeypat
             await trio.testing.wait_all_tasks_blocked()
         nursery.cancel_scope.cancel()
     assert hall.service.get_council(world.council.id).head.members.keys() >= set(requests)
+
+
+async def test_no_one_stops_a_teller_with_its_old_epoch_or_by_naming_its_key(hall: TellerNode) -> None:
+    world = World(clock=NOW - 3_600_000)
+    world.admit(BEN, ADA)
+    world.clock = NOW + 3_600_000
+    change = {"kind": "tellers", "profile": "1", "tellers": [HALL.keys(world.council.id)]}
+    world.move(BEN, {**change, "replaces": world.council.head.tellers_digest()})
+    hall.service.observe(hall.teller)
+    await hall.service.submit([wire(envelope) for envelope in world.said], BEN.node)
+    assert hall.service.get_council(world.council.id).digest() == world.council.digest()
+    assert not hall.teller.has_running_copy(world.council.id)
+
+
+@pytest.mark.parametrize("is_older", [True, False])
+async def test_restored_teller_waits_only_in_an_imported_council_that_is_older(tmp_path: Path, is_older: bool) -> None:
+    world = World(clock=NOW - 3_600_000 if is_older else NOW)
+    propose_admission(world, BEN)
+    hall = TellerNode(tmp_path / "hall.db", restored=True)
+    hall.service.observe(hall.teller)
+    await hall.hear(world)
+    hall.service.clock = lambda: NOW + 3_600_000
+    await hall.teller.sign_due_operations(world.council.id)
+    assert hall.number(world) == (0 if is_older else 1)
+    assert not hall.teller.has_running_copy(world.council.id)
+
+
+async def test_new_operations_neither_end_nor_renew_the_wait_after_a_restore(tmp_path: Path) -> None:
+    world = World(clock=NOW)
+    id = world.council.id
+    await TellerNode(tmp_path / "hall.db").hear(world)
+    hall = TellerNode(tmp_path / "hall.db", restored=True, patience=3600)
+    hall.service.observe(hall.teller)
+    propose_admission(world, BEN)
+    await hall.hear(world)
+    assert hall.teller.next_wake == 0
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(hall.teller.run)
+        await trio.testing.wait_all_tasks_blocked()
+        assert hall.number(world) == 0
+        assert hall.teller.next_wake is None
+        hall.teller.handle_synced(id, ADA.node)
+        await trio.testing.wait_all_tasks_blocked()
+        nursery.cancel_scope.cancel()
+    assert hall.number(world) == 1
+    assert not hall.teller.recovery.is_waiting(id)
+
+
+async def test_teller_neither_loops_nor_signs_a_rival_if_its_saved_epoch_is_not_accepted(hall: TellerNode) -> None:
+    world = World()
+    propose_admission(world, BEN)
+    await hall.hear(world)
+    propose_admission(world, CLEO)  # The epoch builds on this, and the node lacks it.
+    assert world.epoch() is not None
+    hall.store.save_signed_epoch(world.council.id, 1, wire(world.said[-1]))
+    with trio.fail_after(30):
+        await hall.teller.sign_due_operations(world.council.id)
+    assert hall.number(world) == 0

@@ -2,6 +2,7 @@
 
 import logging
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import trio
@@ -10,10 +11,13 @@ from trio.testing import MockClock
 from node.engine.councils.council_service import CouncilService
 from node.engine.storage.store import Store
 from node.engine.tellers.clock import Clock
+from node.engine.tellers.restored_teller import RecoveryTimeouts
 from node.engine.tellers.teller import Teller as NodeTeller
 from node.errors import Refused, StoreFailed
 from node.views.queries.ballots import ballots
 from protocol.log.operation import Envelope
+from protocol.time_units import DAY_MS
+from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
 
 pytestmark = pytest.mark.trio
@@ -108,7 +112,9 @@ async def test_teller_with_a_deviating_clock_abstains_and_logs_it(
     assert _list_signed(node, id) == []
     cast = mill.cast()
     await node.hear(mill.world.said[-1])
+    await node.teller.sign_due_operations(id)
     assert node.teller.received(cast) is None
+    assert node.teller.is_waiting_for_administrator(id)
 
     # Once its clock is corrected, the teller resumes, and dates the votes that arrived meanwhile to now.
     node.now = NOON + MINUTE
@@ -273,3 +279,112 @@ async def test_a_ballot_ends_in_time_though_the_computer_was_asleep(tmp_path: Pa
         envelope.operation.body for envelope in _list_signed(node, id) if envelope.operation.kind == "teller.close"
     ]
     assert [close["attended"] for close in closes] == [True]
+
+
+async def test_a_vote_is_not_dated_by_a_clock_that_jumped_past_the_deadline(tmp_path: Path) -> None:
+    mill = CouncilWithBallot(HALL)
+    id = mill.world.council.id
+    node = Node(tmp_path / "hall.db")
+    clock = Clock(node.store, node.service.clock, lambda: 0, lambda: False)
+    teller = NodeTeller(node.service, node.store, HALL.seed, clock=clock)
+    await node.hear(*mill.world.said)
+    assert teller.received(mill.ballot) == NOON
+    await teller.sign_due_operations(id)
+    node.now += 120 * MINUTE
+    cast = mill.cast()
+    await node.hear(mill.world.said[-1])
+    await teller.sign_due_operations(id)
+    assert [envelope.operation.kind for envelope in _list_signed(node, id)] == ["teller.accept"]
+    assert teller.received(cast) is None
+    node.now = NOON + MINUTE
+    await teller.sign_due_operations(id)
+    assert teller.received(cast) == NOON + MINUTE
+    node.now = NOON + 60 * MINUTE - 1000
+    clock.accept_time()
+    await teller.sign_due_operations(id)
+    assert teller._sleep() == 1, "it wakes at the deadline"
+
+
+async def test_arrival_times_outlast_a_restart_and_a_wrong_clock(tmp_path: Path) -> None:
+    mill = CouncilWithBallot(*TELLERS)
+    id = mill.world.council.id
+    cast = mill.cast()
+    await Node(tmp_path / "hall.db").hear(*mill.world.said)
+    node = Node(tmp_path / "hall.db")
+    for minutes, behind in ((90, 0), (-30, 120), (30, 0)):
+        node.now = NOON + minutes * MINUTE
+        for teller in (MILL, SCHOOL):
+            node.teller.handle_clock_offset(teller.node, behind * MINUTE)
+        await node.teller.sign_due_operations(id)
+        assert node.teller.received(cast) == NOON, minutes
+
+
+async def test_teller_asks_the_others_after_a_jump_of_its_clock_or_days_off(tmp_path: Path) -> None:
+    """Only the jump shows that a machine was restored from a snapshot with its memory."""
+    mill = CouncilWithBallot(HALL)
+    id = mill.world.council.id
+    node = Node(tmp_path / "hall.db")
+    await node.hear(*mill.world.said)
+
+    def start() -> NodeTeller:
+        clock = Clock(node.store, node.service.clock, lambda: 0, lambda: True)
+        return NodeTeller(node.service, node.store, HALL.seed, clock=clock, patience=RecoveryTimeouts(3600, 3600))
+
+    teller = start()
+    assert teller.find_silence_reason(id) is None
+    node.now += MINUTE
+    for signed in (0, 1):
+        teller.handle_synced(id, mill.world.founder.node)
+        await teller.sign_due_operations(id)
+        assert len(_list_signed(node, id)) == signed
+    node.now += 2 * DAY_MS
+    teller = start()
+    assert "was off for days" in (teller.find_silence_reason(id) or "")
+    assert not teller.is_waiting_for_administrator(id)
+
+
+async def test_only_recent_syncs_count_as_contacts_with_tellers_and_members(tmp_path: Path) -> None:
+    mill = CouncilWithBallot(*TELLERS)
+    council = mill.world.council
+    node = Node(tmp_path / "hall.db")
+    await node.hear(*mill.world.said)
+    node.teller.handle_synced(council.id, MILL.node)
+    assert not node.teller.is_among_others(council)
+    assert node.teller.is_among_others(World(founder=Person(HALL.name)).council), "it has no other nodes"
+    node.now += 10 * MINUTE
+    node.teller.handle_answered(council.id, mill.world.founder.node)
+    assert node.teller.is_among_others(council)
+    assert node.teller.count_contacts(council) == 1
+    node.now += 1
+    assert node.teller.count_contacts(council) == 0
+
+
+async def test_a_replaced_teller_finishes_the_ballot_that_it_accepted(tmp_path: Path) -> None:
+    mill = CouncilWithBallot(HALL)
+    world = mill.world
+    node = Node(tmp_path / "hall.db")
+    await node.hear(*world.said)
+    await node.teller.sign_due_operations(world.council.id)
+    world.move(world.founder, {"kind": "tellers", **new_tellers(world.council, MILL).data()})
+    await node.hear(*world.said)
+    await node.teller.sign_due_operations(world.council.id)
+    assert node.teller.list_councils() == []
+    node.service._reload_councils({world.council.id})  # as after an internal error
+    node.now += 60 * MINUTE
+    await node.teller.sign_due_operations(world.council.id)
+    assert node.service.get_council(world.council.id).box.ballots[mill.ballot].certified
+
+
+async def test_a_peers_clock_counts_for_ten_minutes_without_a_time_server(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    node = Node(tmp_path / "hall.db")
+    monkeypatch.setattr("node.engine.tellers.peer_clocks.time", SimpleNamespace(monotonic=lambda: node.now / 1000))
+    clock = Clock(node.store, node.service.clock, node.service.clock, lambda: False)
+    teller = NodeTeller(node.service, node.store, HALL.seed, clock=clock)
+    teller.handle_clock_offset(MILL.node, -120 * MINUTE)
+    node.now += 10 * MINUTE
+    assert teller.clocks.describe_own_offset() is not None
+    assert node.service.earliest_clock() == node.now - 120 * MINUTE
+    node.now += 1
+    assert node.service.earliest_clock() == node.now
