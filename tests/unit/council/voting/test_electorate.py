@@ -13,7 +13,7 @@ from tests.support.councils.changing_rolls import NIGHTS, RULES, assert_converge
 from tests.support.councils.deciding_councils import PLAIN, V3World
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person
-from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, open_ballot
+from tests.vectors.council_histories import charter_change, decide, open_ballot
 
 HALF = {"rule": "majority-absolute/1"}
 
@@ -136,7 +136,10 @@ def test_a_committees_vote_counts_only_its_remaining_members() -> None:
     street.sleep()
     ballot = open_ballot(street.world, street.duty, PLAIN, committee="Roads")
     street.say(ballot, "yes", "no")
-    cast_in_ballot(street.world, ballot, street.people[4], "no")
+    # A reader would refuse a certificate that listed this later device of someone who then leaves.
+    enrol(street.world, street.people[4], street.people[4].device_seed(1))
+    street.sleep()
+    assert cast_vote(street, ballot, street.people[4], device=1, choice="no") == ""
     assert cast_vote(street, ballot, street.people[2]) == "cast-roll"
     request = admit_person(street, "Gil")
     leave(street.world, street.people[4])
