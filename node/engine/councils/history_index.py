@@ -47,6 +47,11 @@ def _add_entries(entries: dict[str, list[tuple[int, EpochEntry]]], _: Council, l
 _group_entries = fold_epochs(dict[str, list[tuple[int, EpochEntry]]], _add_entries)
 
 
+def get_epoch_time(council: Council, number: int) -> int:
+    """Return when an epoch was published, by its teller's clock, in ms."""
+    return council.time_of(council.branch.links[number].operation)
+
+
 def get_version(entry: EpochEntry) -> bytes:
     """Return the version or subject that an entry adopts, or on which it records an answer. Empty for other entries."""
     return entry["version"] if entry["kind"] in ("adopt", "in-force", "endorsed", "returned") else b""

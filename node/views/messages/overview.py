@@ -95,7 +95,7 @@ def _describe_outcome(answer: DecidedAnswer, reader: Reader) -> StatusText:
     if answer.agreed is None and answer.ended == describe_failure(VOTE_ABOVE_ENDED, language):
         return StatusText("lapsed", language.gettext("This did not go ahead: %(why)s.", why=answer.ended))
     if answer.kind == "in-force" and answer.on is not None:
-        return StatusText("adopted", language.gettext("Enough councils agreed, and this took effect %(day)s.", day=day))
+        return StatusText("adopted", language.gettext("This took effect %(day)s.", day=day))
     if answer.agreed is None:
         return StatusText("adopted", language.gettext("Our communes answered %(day)s.", day=day))
     text = language.ngettext(

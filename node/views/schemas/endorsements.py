@@ -149,13 +149,24 @@ class AskedAnswer(Answer, frozen=True):
     """The text that the parent council asks about, and its status."""
 
 
+class PassedAnswer(Answer, frozen=True):
+    """A federation's answer to a question from further up, while no outcome is known."""
+
+    agreed: bool
+    """True if enough of its member councils agreed."""
+    decider: str | None = None
+    """The name of the council that has yet to decide; null if this node cannot tell whether it has."""
+    end: int | None = None
+    """The time at which the ballot of that council ends; null if it has ended, or is unknown."""
+
+
 class BindingAnswer(Answer, frozen=True):
     """The status of a text that a parent council adopted: whether it is in force, and which councils endorsed it."""
 
     state: Literal["holds", "replaced", "refused", "soon", "answered", "lapsed"]
     """`holds`: the text is in force. `replaced`: another text has replaced it. `refused`: too few councils endorsed it.
 
-    `soon`: enough councils endorse it, and it comes into force as soon as nothing delays it. `answered`: the parent
+    `soon`: enough councils endorse it, but it waits, and a reviewer can still send it back. `answered`: the parent
     council has its answer for a council further up. `lapsed`: the ballot had no result.
     """
     endorsement: EndorsementAnswer
@@ -164,6 +175,12 @@ class BindingAnswer(Answer, frozen=True):
     """True if the text names a matter that this council has since taken back, so that it does not apply here."""
     has_left: bool = False
     """True if this council is no longer part of the one that decided, so that the text does not apply here."""
+    sent_back: bool = False
+    """True if it `lapsed` because the reviewer demanded a second reading."""
+    reviewed: bool = False
+    """True if this council reviewed the text, and was not asked to endorse it."""
+    passed: PassedAnswer | None = None
+    """For the state `answered`, the answer and who decides; otherwise null."""
 
 
 class EndorsementsAnswer(Answer, frozen=True):

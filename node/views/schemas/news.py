@@ -27,6 +27,10 @@ class TextOutcome(Answer, frozen=True):
     """The matter that it names, if that was taken back, so that it does not apply here."""
     has_left: bool = False
     """As in `BindingAnswer`."""
+    sent_back: bool = False
+    """As in `BindingAnswer`."""
+    reviewed: bool = False
+    """As in `BindingAnswer`."""
 
 
 class DecidedAnswer(Answer, frozen=True):

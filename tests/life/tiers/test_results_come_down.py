@@ -150,7 +150,7 @@ async def test_a_text_keeps_one_true_row_from_the_vote_on_it_until_the_district_
         assert (decided.count(TEXT), "answer" in decided.lower()) == (1, False)
         (own,) = (await region.read(author, "/decided", top)).select("#rows")
         own = " ".join(own.read())
-        assert (f"{TEXT} It is 12 cents. Enough councils agreed" in own, own.count(TEXT)) == (True, 1), own
+        assert (f"{TEXT} It is 12 cents. This took effect" in own, own.count(TEXT)) == (True, 1), own
         assert "Riverland: This has been in force" in await show(region, TEXT)
 
         body = {"proposal": text, "replaces": text, "text": 0}

@@ -36,7 +36,7 @@ async def test_silence_in_a_district_is_not_shown_as_opposition(tmp_path: Path) 
             (relay,) = commune.above.council.box.running
             sign_motion(commune, commune.people, build_instruction(commune.above, relay, "yes"))
         await region.wait(15 * DAY)
-        assert "For: South. Not enough communes agreed in North." in await read(region, mill.people[1])
+        assert "into force. Not enough communes agreed in North." in await read(region, mill.people[1])
         page = await read(region, mill.people[1], f"/question/{format_operation_id(text)}")
         assert "North too few agreed" in page
         page = await read(region, mill.people[1], f"/federation/{top.id}")

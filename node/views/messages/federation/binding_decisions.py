@@ -6,7 +6,7 @@ from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.phrases import format_one_line
 from node.views.messages.reader_context import Reader, StatusText
 from node.views.schemas.ballots import ResultLine
-from node.views.schemas.endorsements import BindingAnswer, EndorsementAnswer, EndorserAnswer
+from node.views.schemas.endorsements import BindingAnswer, EndorserAnswer, PassedAnswer
 from node.views.schemas.news import DecidedAnswer, TextOutcome
 
 _SIDE_TEXTS = {
@@ -20,7 +20,7 @@ _OUTCOME_TEXTS = {
     "holds": gettext_noop("This has been in force since %(date)s, here too."),
     "replaced": gettext_noop("This was in force here too, until another text replaced it."),
     "refused": gettext_noop("This did not come into force."),
-    "soon": gettext_noop("Enough councils agree, so this will come into force here too."),
+    "soon": gettext_noop("Agreed, but not yet in force."),
     "answered": gettext_noop("%(council)s has its answer. The outcome further up is not known here."),
     "lapsed": gettext_noop(
         "These answers had no effect: the text, the communes or their rules changed meanwhile, or the count failed."
@@ -28,37 +28,19 @@ _OUTCOME_TEXTS = {
 }
 _EFFECT_OUTCOME_TEXTS = {
     **_OUTCOME_TEXTS,
-    "holds": gettext_noop("Enough councils agreed, and this took effect on %(date)s."),
+    "holds": gettext_noop("This took effect on %(date)s."),
     "refused": gettext_noop("Too few councils agreed, so nothing changes."),
-    "soon": gettext_noop("Enough councils agree, but this has not taken effect yet."),
     "lapsed": gettext_noop(
         "This did not take effect: it was no longer possible, the communes changed meanwhile, or the count failed."
     ),
 }
 """The same for decisions that are no texts."""
-
-
-def describe_endorsement_figures(endorsement: EndorsementAnswer, language: Language) -> tuple[str, str]:
-    """Return two sentences on how many member councils agree to a text, and how many people they represent.
-
-    Each sentence also gives the number that is needed. The second is empty if people are not counted.
-    """
-    return (
-        language.gettext(
-            "Councils that agree: %(yes)s of %(councils)s. It takes %(needed)s.",
-            yes=endorsement.endorsed,
-            councils=len(endorsement.councils),
-            needed=endorsement.needed,
-        ),
-        ""
-        if endorsement.concerned
-        else language.gettext(
-            "People they represent: %(yes)s of %(people)s. It takes %(needed)s.",
-            yes=endorsement.people_endorsed,
-            people=endorsement.people,
-            needed=endorsement.people_needed,
-        ),
-    )
+_REVIEWED_TEXTS = {
+    **_OUTCOME_TEXTS,
+    "holds": _EFFECT_OUTCOME_TEXTS["holds"],
+    "replaced": gettext_noop("This was in force until another text replaced it."),
+}
+"""The same for a reviewer, to whom the text need not apply."""
 
 
 def describe_parent_result(name: str, result: ResultLine, language: Language, matter: str = "") -> str | None:
@@ -90,7 +72,16 @@ def get_text_outcome(answer: BindingAnswer) -> TextOutcome:
     endorsement = answer.endorsement
     taken_back = (endorsement.matter or "") if answer.taken_back else None
     is_text = endorsement.kind == "adopt"
-    return TextOutcome(answer.state, endorsement.since, is_text, endorsement.ending, taken_back, answer.has_left)
+    return TextOutcome(
+        answer.state,
+        endorsement.since,
+        is_text,
+        endorsement.ending,
+        taken_back,
+        answer.has_left,
+        answer.sent_back,
+        answer.reviewed,
+    )
 
 
 def get_decision_outcome(decision: DecidedAnswer) -> TextOutcome | None:
@@ -100,12 +91,31 @@ def get_decision_outcome(decision: DecidedAnswer) -> TextOutcome | None:
 
 def describe_binding_outcome(answer: BindingAnswer, reader: Reader) -> str:
     """Describe whether a text that a parent council adopted is in force in this council."""
-    return describe_text_outcome(get_text_outcome(answer), answer.endorsement.council_name, reader)
+    council = answer.endorsement.council_name
+    if answer.passed is None:
+        return describe_text_outcome(get_text_outcome(answer), council, reader)
+    if answer.passed.agreed:
+        said = reader.language.gettext("%(council)s said yes.", council=council)
+    else:
+        said = reader.language.gettext(_SIDE_TEXTS["too few"], councils=council)
+    return f"{said} {_describe_wait(answer.passed, reader)}"
+
+
+def _describe_wait(passed: PassedAnswer, reader: Reader) -> str:
+    language = reader.language
+    if passed.decider is None:
+        return language.gettext("The outcome further up is not known here.")
+    if passed.end is None:
+        return language.gettext("%(council)s has no result yet.", council=passed.decider)
+    date = language.date(passed.end, reader.now)
+    return language.gettext("%(council)s is due to count by %(date)s.", council=passed.decider, date=date)
 
 
 def describe_text_outcome(outcome: TextOutcome, council: str, reader: Reader) -> str:
     """Describe whether a text of the council above with this name is in force in the reader's council."""
     language = reader.language
+    if outcome.sent_back and outcome.state == "lapsed":
+        return language.gettext("The reviewer sent this back for a second reading. Earlier answers do not count.")
     if outcome.has_left and outcome.state in ("holds", "soon"):
         return language.gettext("This does not apply here: we are no longer part of %(council)s.", council=council)
     if outcome.taken_back is not None and outcome.state in ("holds", "soon"):
@@ -116,7 +126,9 @@ def describe_text_outcome(outcome: TextOutcome, council: str, reader: Reader) ->
         )
     date = "" if outcome.since is None else language.date(outcome.since, reader.now)
     if outcome.ending and outcome.state == "holds":
-        return language.gettext("Enough councils agreed, and this ended on %(date)s.", date=date)
+        return language.gettext("This ended on %(date)s.", date=date)
+    if outcome.reviewed:
+        return language.gettext(_REVIEWED_TEXTS[outcome.state], date=date, council=council)
     texts = _OUTCOME_TEXTS if outcome.is_text else _EFFECT_OUTCOME_TEXTS
     return language.gettext(texts[outcome.state], date=date, council=council)
 
@@ -124,24 +136,24 @@ def describe_text_outcome(outcome: TextOutcome, council: str, reader: Reader) ->
 def describe_binding_decision(answer: BindingAnswer, reader: Reader) -> StatusText:
     """Describe whether the member councils endorsed a text of their parent council.
 
-    The details name the councils that were for and against it, and their reasons.
+    It names the councils that were for and against it, with their reasons. A refusal only names those that caused it.
     """
-    language, endorsement = reader.language, answer.endorsement
-    # No one is to blame for a lapse, and an answer may not have got through.
-    councils = [one for one in endorsement.councils if one.state != "silent" or answer.state != "lapsed"]
-    sides = _list_sides(councils, language, ("no", "yes") if answer.state == "refused" else ("yes", "no"))
-    if answer.state == "refused":
-        sides = (*sides, *filter(None, describe_endorsement_figures(endorsement, language)))
+    sides = _list_sides(answer.endorsement.councils, reader.language, _choose_sides(answer))
     return StatusText(answer.state, " ".join((describe_binding_outcome(answer, reader), *sides)))
 
 
-def _list_sides(councils: Sequence[EndorserAnswer], language: Language, first: tuple[str, ...]) -> tuple[str, ...]:
-    """Describe how the member councils answered when asked to endorse a text, in one sentence for each answer.
+def _choose_sides(answer: BindingAnswer) -> tuple[str, ...]:
+    if answer.sent_back or answer.state == "answered":
+        return ()
+    if answer.state == "refused":
+        return "no", "too few", "abstain", "silent"
+    if answer.state == "lapsed":  # No one is to blame, and an answer may not have got through.
+        return "yes", "no", "too few", "abstain"
+    return "yes", "no", "too few", "abstain", "silent"
 
-    Each sentence names the councils that gave this answer, with their reasons.
 
-    first: the values of `EndorserAnswer.state` to list first. Abstentions and missing answers follow.
-    """
+def _list_sides(councils: Sequence[EndorserAnswer], language: Language, shown: tuple[str, ...]) -> tuple[str, ...]:
+    """Return a sentence for each of the answers `shown`, which names the councils that gave it, with their reasons."""
     sides = {
         side: [
             council.name
@@ -150,7 +162,7 @@ def _list_sides(councils: Sequence[EndorserAnswer], language: Language, first: t
             for council in councils
             if council.shown_state == side
         ]
-        for side in (*first, "too few", "abstain", "silent")
+        for side in shown
     }
     return tuple(
         language.gettext(_SIDE_TEXTS[side], councils=language.format_list(names))

@@ -1,4 +1,7 @@
-"""Find the decisions that a council referred to its member councils, and what became of them. Texts are not included."""
+"""Index the charters and other effects that a council referred to its member councils, and the entries that ended them.
+
+Sentences about effects need this index, so it is below the queries. `recorded_outcomes.py` turns it into outcomes.
+"""
 
 from bisect import bisect_right
 from dataclasses import dataclass, field

@@ -352,7 +352,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         waits=_will_wait(council, ballot)
         if epoch_effect is None
         else find_unendorsed_subject(council, epoch_effect[1]) is not None,
-        returned=epoch_effect is not None and has_failed_endorsement(council, *epoch_effect),
+        returned=epoch_effect is not None and has_failed_endorsement(council, epoch_effect[1]),
         given=_build_pledge_lines(ballot, certified, question, totals),
         marks=(data and get_median_marks(question, data)) or UNSET,
         here=_build_remaining_pledges(council, names, ballot, question, totals),

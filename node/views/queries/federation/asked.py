@@ -35,7 +35,6 @@ from node.views.queries.federation.councils_above import (
 from node.views.queries.federation.endorsements import get_endorsement
 from node.views.queries.federation.federation_questions import list_open_texts
 from node.views.queries.federation.foreign_debates import SubjectReader
-from node.views.queries.federation.held_reports import list_held_reports
 from node.views.queries.federation.instructions import own_instruction
 from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.seats import find_seat
@@ -93,7 +92,7 @@ async def fetch_asked_lines(service: CouncilSource, ask: AskTeller | None, home:
     parents = [path[0] for path in list_readable_paths(service, home)]
     is_here = all(_has_log(service, id) for one in (home, *parents) for id in one.head.parents)
     report = None if is_here else await _fetch_report(ask, home, None, list[AskedLine])
-    lines = (*_list_reported_lines(service, home), *(report[1] if report else ()), *_list_lines(service, home))
+    lines = (*_list_outcome_lines(service, home), *(report[1] if report else ()), *_list_lines(service, home))
     return list({line.id: line for line in lines}.values())
 
 
@@ -159,13 +158,11 @@ def _build_ended(service: CouncilSource, home: Council, id: bytes, result: Decid
     )
 
 
-def _list_reported_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
-    outcomes = OutcomesAbove(service, home)
-    rows = (outcomes.find(id) for held in list_held_reports(service, home) for id in held.report.results)
+def _list_outcome_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
     return [
         AskedLine(row.id, row.title, row.council, row.council_name or "", open=False)
-        for row in rows
-        if row is not None and row.council is not None
+        for row in OutcomesAbove(service, home).list_without_debate()
+        if row.council is not None
     ]
 
 

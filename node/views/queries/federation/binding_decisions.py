@@ -1,62 +1,56 @@
-"""Find out whether the texts that a council's parent councils adopted are in force in that council."""
+"""Turn the outcomes in councils above into the API's answers: for an endorsement, a vote, and a teller's report."""
 
 from msgspec.structs import replace
 
-from node.engine.councils.relayed_words import list_relayed_ballots, read_relayed_words
+from node.engine.councils.relayed_words import is_relay, list_relayed_ballots, read_relayed_words
 from node.engine.councils.visitor_view import CouncilSource
-from node.engine.federation.endorsement_ballots import is_dead_duplicate
 from node.views.messages.audience_language import audience_language
-from node.views.messages.discussion.attachments import format_version_title, signed_at
-from node.views.messages.federation.referrals import find_referral
+from node.views.messages.discussion.attachments import format_version_title
+from node.views.messages.federation.answer_title import read_tier_instruction
+from node.views.messages.federation.referrals import find_referral, is_referred
 from node.views.messages.federation.waiting_effects import find_asked_effect, format_effect_title
-from node.views.queries.ballots.ballot_results import find_certificate
-from node.views.queries.federation.endorsement_outcomes import TERMS, find_ballot_outcome
-from node.views.queries.federation.endorsement_subjects import find_epoch_in_force
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.councils_above import has_current_log
+from node.views.queries.federation.departures import FollowedTier, is_before_departure, list_all_parents
+from node.views.queries.federation.endorsement_outcomes import DatedOutcome, find_outcome_above
 from node.views.queries.federation.endorsements import build_ballot_endorsement
+from node.views.queries.federation.held_reports import HeldReport
 from node.views.queries.federation.matters import is_bound_by
-from node.views.queries.federation.repeated_endorsements import find_void_cause
-from node.views.queries.federation.seats import find_seat
-from node.views.schemas.endorsements import BindingAnswer
+from node.views.queries.federation.recorded_outcomes import TERMS
+from node.views.queries.federation.result_reports import ReportedResult
+from node.views.queries.motions.ballot_decisions import build_ballot_decision
+from node.views.schemas.endorsements import BindingAnswer, PassedAnswer
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.council import Council
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.operations.seats import Instruct
+from protocol.council.federation.adopted_texts import EndorsementReply
 from protocol.council.voting.ballot import Ballot
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
+
+
+def had_part_in(parent: Council, ballot: Ballot, child: Council) -> bool:
+    """Return whether a member council was on the roll of a vote, or was asked about or reviewed an endorsement."""
+    seats = [one.seat for one in ballot.roll.values() if one.seat is not None and one.person == child.id]
+    if not ballot.endorsing:
+        return bool(seats)
+    return any(not seat.suspended for seat in seats) or _is_reviewed_by(parent, ballot, child)
+
+
+def build_binding_answer(
+    service: CouncilSource, parent: Council, ballot: Ballot, child: Council
+) -> BindingAnswer | None:
+    """Return `find_outcome_above` with the answers of the councils that were asked."""
+    result = find_outcome_above(service, parent, ballot, child)
+    return None if result is None else _build_binding(service, result)
 
 
 def build_endorsement_result(
     service: CouncilSource, parent: Council, ballot: Ballot, child: Council
 ) -> DecidedAnswer | None:
-    """Return the outcome of a parent council's endorsement ballot, or None if it has none or did not ask `child`."""
-    was_asked = any(
-        member.person == child.id and member.seat is not None and not member.seat.suspended
-        for member in ballot.roll.values()
-    )
-    binding = build_binding_answer(service, parent, ballot, child) if was_asked else None
-    return None if binding is None else _build_decided_answer(service, parent, ballot, binding)
-
-
-def find_entry_time(service: CouncilSource, council: Council, ballot: Ballot) -> int:
-    """Return the latest time (ms) at which the subject of an endorsement ballot may have come into force, or 0.
-
-    This is far cheaper than `build_endorsement_result`, whose time is at most this or that of the certificate.
-    """
-    subject, effect = ballot.body.endorses or b"", ballot.body.effect
-    if effect is not None:
-        parent = service.councils.get(effect.get("parent", b""))
-        relayed = None if parent is None else parent.box.ballots.get(effect.get("ballot", b""))
-        return 0 if parent is None or relayed is None else find_entry_time(service, parent, relayed)
-    referral = None if subject in council.talk.proposal_of else find_referral(council, subject, ballot.epoch)
-    link = council.branch.links[referral.end[0]] if referral and referral.end else find_epoch_in_force(council, subject)
-    return 0 if link is None else council.time_of(link.operation)
-
-
-def _build_decided_answer(
-    service: CouncilSource, parent: Council, ballot: Ballot, binding: BindingAnswer
-) -> DecidedAnswer:
-    certified, endorsement = find_certificate(ballot), binding.endorsement
-    assert certified is not None
+    """Return `find_outcome_above` as an entry in the list of the decisions of `child`."""
+    if (result := find_outcome_above(service, parent, ballot, child)) is None:
+        return None
+    binding = _build_binding(service, result)
     title = get_endorsement_title(service, parent, ballot)
     return DecidedAnswer(
         sort="ballot",
@@ -64,13 +58,72 @@ def _build_decided_answer(
         title=title,
         kind={"holds": "in-force", "refused": "returned"}.get(binding.state),
         words=title,
-        time=max(
-            signed_at(service, parent, certified.operation), endorsement.since or 0 if binding.state == "holds" else 0
-        ),
+        time=result.time,
         epoch=None,
         agreed=None,
         brief=None,
         above=binding,
+        council=binding.endorsement.council,
+        council_name=binding.endorsement.council_name,
+    )
+
+
+def build_vote_result(
+    service: CouncilSource, tier: FollowedTier, ballot: Ballot, *, is_parent: bool
+) -> DecidedAnswer | None:
+    """Return the result of a vote in a council above, or None if it had none while the reader's council was there.
+
+    Also None if the member councils have to endorse it, because the text shows whether it is in force.
+    """
+    council = tier.council
+    if ballot.final is None or not is_before_departure(ballot.final.time, tier.until):
+        return None
+    if any(is_referred(council.settled[id][1]) for id in ballot.certificates if id in council.settled):
+        return None
+    row = build_ballot_decision(service, council, PeopleNames(service, council), ballot)
+    if read_tier_instruction(service, council, ballot) is not None and not (row.brief and row.brief.adopted):
+        return None  # Each answer has a ballot, and only the one that won is news.
+    if tier.until is not None and row.brief is not None:
+        # The reason why it no longer applies would tell of later decisions.
+        row = replace(row, ended=None, brief=replace(row.brief, ended=None))
+    name = " ".join(council.charter.name.split())
+    return replace(
+        row,
+        by=name if is_parent else None,
+        council=format_operation_id(council.id),
+        council_name=name,
+        deed=None,
+        on=None,
+        rule=None,
+    )
+
+
+def build_reported_result(
+    service: CouncilSource, home: Council, held: HeldReport, result: ReportedResult
+) -> DecidedAnswer:
+    """Return a result in the report `held` as an unchecked entry in the list of the decisions of `home`."""
+    name = " ".join(result.council_name.split())
+    title = " ".join(result.title.split())
+    is_parents = result.vote is not None and parse_operation_id(result.council) in list_all_parents(home)
+    outcome = result.outcome
+    if outcome is not None and held.is_past:
+        outcome = replace(outcome, has_left=True)
+    return DecidedAnswer(
+        sort="ballot",
+        id=result.id,
+        title=title,
+        kind=None,
+        words=title,
+        time=result.time,
+        epoch=None,
+        agreed=None,
+        brief=result.vote,
+        by=name if is_parents else None,
+        council=result.council,
+        council_name=name,
+        committee=result.committee,
+        outcome=outcome,
+        reported_by=held.name_reporter(service),
     )
 
 
@@ -79,8 +132,10 @@ def get_endorsement_title(service: CouncilSource, parent: Council, ballot: Ballo
 
     Without the log in which the text was proposed, it is the title that was passed on, or a description.
     """
-    top, subject = list_relayed_ballots(service.councils, ballot)[-1], ballot.body.endorses or b""
-    origin, language = service.councils[top.council], audience_language(service)
+    top = list_relayed_ballots(service.councils, ballot)[-1]
+    origin = service.councils[top.council]
+    subject = ballot.body.endorses or b""
+    language = audience_language(service)
     if top.body.effect is None and top.body.endorses == subject and subject in origin.talk.proposal_of:
         return format_version_title(service, origin, subject)
     if (asked := find_asked_effect(service, parent, ballot)) is not None:
@@ -88,26 +143,41 @@ def get_endorsement_title(service: CouncilSource, parent: Council, ballot: Ballo
     return read_relayed_words(service, ballot).title or language.gettext("A question from further up")
 
 
-def build_binding_answer(
-    service: CouncilSource, parent: Council, ballot: Ballot, child: Council
-) -> BindingAnswer | None:
-    """Return the outcome of a ballot in which `parent` asked its member councils to endorse a text.
+def _is_reviewed_by(parent: Council, ballot: Ballot, child: Council) -> bool:
+    """Return whether `child` was the reviewer of a ballot's subject. Only own texts and charters are reviewed."""
+    check = ballot.charter.check
+    if check is None or check.id != child.id or is_relay(ballot):
+        return False
+    referral = find_referral(parent, ballot.body.endorses, ballot.epoch)
+    was_seated = any(link.council == child.id for link in parent.branch.links[ballot.epoch].seats.values())
+    return was_seated and (referral is None or referral.effect["kind"] == "charter")
 
-    None until the result is recorded, and for a dead duplicate. If `parent` only forwarded the question from its own
-    parent council, return the outcome in that higher council.
 
-    child: the member council for which the outcome is described.
-    """
-    if ballot.final is None or is_dead_duplicate(parent, ballot):
-        return None
-    state, effect = TERMS[find_ballot_outcome(service, parent, ballot)].binding, read_effect(ballot.body.effect)
-    if state is None:
-        return None
-    has_left = parent.id not in child.head.parents or find_seat(parent, child.id) is None
-    if isinstance(effect, Instruct) and not find_void_cause(parent, ballot) and effect.parent in service.councils:
-        top = service.councils[effect.parent]
-        relayed = top.box.ballots.get(effect.ballot)
-        if relayed is not None and relayed.endorsing and (above := build_binding_answer(service, top, relayed, parent)):
-            return replace(above, has_left=has_left or above.has_left)
-    endorsement = build_ballot_endorsement(service, parent, ballot)
-    return BindingAnswer(state, endorsement, not is_bound_by(child, parent.id, endorsement.matter or ""), has_left)
+def _build_binding(service: CouncilSource, result: DatedOutcome) -> BindingAnswer:
+    council, ballot, child, until = result.leg
+    state = TERMS[result.outcome].binding
+    assert state is not None
+    endorsement = build_ballot_endorsement(service, council, ballot, result.outcome)
+    reviewed = _is_reviewed_by(council, ballot, child)
+    return BindingAnswer(
+        state,
+        endorsement if until is None else replace(endorsement, review=None),
+        taken_back=not reviewed and not is_bound_by(child, council.id, endorsement.matter or ""),
+        has_left=until is not None,
+        sent_back=result.outcome == "sent back",
+        reviewed=reviewed,
+        passed=_build_passed_answer(service, result) if state == "answered" else None,
+    )
+
+
+def _build_passed_answer(service: CouncilSource, result: DatedOutcome) -> PassedAnswer:
+    relay = result.leg.ballot
+    assert relay.final is not None
+    reply = relay.effect(relay.final)
+    assert isinstance(reply, EndorsementReply)
+    top, original, _, until = result.last
+    if is_relay(original) or until is not None or not has_current_log(service, top.id):
+        return PassedAnswer(reply.given)
+    standing = find_standing(service, top, original)
+    name = PeopleNames(service, top).council(top.id)
+    return PassedAnswer(reply.given, name, standing.end if standing.takes_votes else None)

@@ -1,146 +1,126 @@
-"""Work out what came of asking the member councils. The API's three vocabularies for that are columns of one table."""
+"""Work out from the logs what came of an endorsement in the council that decides it, and when."""
 
-from typing import Final, Literal, NamedTuple
+from itertools import pairwise
+from typing import NamedTuple
 
+from node.engine.councils.relayed_words import is_relay, list_relayed_ballots
 from node.engine.councils.visitor_view import CouncilSource
-from node.engine.federation.endorsement_ballots import find_lapse_reason
+from node.engine.federation.endorsement_ballots import is_dead_duplicate, list_same_questions
 from node.views.messages.federation.referrals import Referral, find_referral
-from node.views.queries.ballots.ballot_states import is_undecided
-from node.views.queries.federation.endorsement_subjects import find_epoch_in_force
+from node.views.queries.ballots.ballot_states import find_standing, is_undecided
+from node.views.queries.federation.departures import find_departure, get_earliest, is_before_departure
 from node.views.queries.federation.late_instructions import find_referral_failure
-from node.views.queries.federation.repeated_endorsements import find_void_cause
+from node.views.queries.federation.recorded_outcomes import (
+    TERMS,
+    Outcome,
+    find_void_cause,
+    list_outcome_steps,
+    read_answers,
+    read_outcome,
+    read_outcome_time,
+)
+from node.views.queries.federation.repeated_endorsements import is_spare_endorsement
 from protocol.council.council import Council
-from protocol.council.federation.adopted_texts import EndorsementReply, EndorsementResult
 from protocol.council.voting.ballot import Ballot
 
-Stage = Literal[
-    "delegates", "voting", "communes", "agreed", "in force", "replaced", "decided", "answered", "refused", "lapsed"
-]
-"""`agreed`: enough communes said yes, but something delays it. `decided`: by the delegates alone. `answered`: the
-federation has its answer to a question from further up.
-"""
-Outcome = Literal[
-    "unasked",
-    "asked",
-    "unrecorded",
-    "ineffective",
-    "endorsed",
-    "in force",
-    "amended",
-    "replaced",
-    "returned",
-    "refused",
-    "superseded",
-    "failed",
-    "answered",
-    "unanswered",
-    "overtaken",
-]
+
+class Leg(NamedTuple):
+    """One tier on the way of an answer: `council` asks `child` in `ballot`.
+
+    until: when the reader's council stopped being part of `council`, in ms; None if it has not.
+    """
+
+    council: Council
+    ballot: Ballot
+    child: Council
+    until: int | None
 
 
-class OutcomeTerms(NamedTuple):
-    """An outcome as `EndorsementAnswer.state`, as a question's stage, and as `BindingAnswer.state` if it is a result."""
+class DatedOutcome(NamedTuple):
+    """The result of `leg`, which is news from `time` (ms). last: the highest leg whose log is here."""
 
-    state: Literal["waits", "asked", "endorsed", "returned", "in force", "answered", "lapsed"]
-    stage: Stage
-    binding: Literal["holds", "replaced", "refused", "soon", "answered", "lapsed"] | None
+    outcome: Outcome
+    time: int
+    leg: Leg
+    last: Leg
 
 
-TERMS: Final[dict[Outcome, OutcomeTerms]] = {
-    "unasked": OutcomeTerms("waits", "communes", None),
-    "asked": OutcomeTerms("asked", "communes", None),
-    # Counted, but no epoch has recorded the result yet.
-    "unrecorded": OutcomeTerms("asked", "communes", None),
-    # The answers had no effect, so the decision still waits.
-    "ineffective": OutcomeTerms("lapsed", "communes", "lapsed"),
-    "endorsed": OutcomeTerms("endorsed", "agreed", "soon"),
-    "in force": OutcomeTerms("in force", "in force", "holds"),
-    # A charter that has been changed since. Most of it usually still applies.
-    "amended": OutcomeTerms("in force", "in force", "replaced"),
-    "replaced": OutcomeTerms("in force", "replaced", "replaced"),
-    # Unlike after `refused`, the councils can be asked again.
-    "returned": OutcomeTerms("returned", "refused", "refused"),
-    "refused": OutcomeTerms("returned", "refused", "refused"),
-    # Another version was adopted before this one came into force.
-    "superseded": OutcomeTerms("lapsed", "lapsed", "lapsed"),
-    "failed": OutcomeTerms("lapsed", "lapsed", "lapsed"),
-    # The rest are for a question from further up. `overtaken`: it was not counted, and no answer is needed any more.
-    "answered": OutcomeTerms("answered", "answered", "answered"),
-    "unanswered": OutcomeTerms("lapsed", "lapsed", "lapsed"),
-    "overtaken": OutcomeTerms("asked", "lapsed", None),
-}
+def find_outcome_above(service: CouncilSource, parent: Council, ballot: Ballot, child: Council) -> DatedOutcome | None:
+    """Return what came of an endorsement about which `parent` asked `child`, and when. None if it has no result yet.
+
+    The highest council with a result gives it. For a council that was left, it is the result at that time.
+    """
+    legs = list_legs(service, parent, ballot, child)
+    for leg in reversed(legs):
+        if (outcome := _find_result(service, leg.council, leg.ballot)) is None:
+            continue
+        steps = list_outcome_steps(leg.council, leg.ballot, outcome)
+        if known := [step for step in steps if is_before_departure(step[0], leg.until)]:
+            time, outcome = known[-1]
+            # When a text is replaced, only its successor is news.
+            return DatedOutcome(outcome, min(time, read_outcome_time(leg.council, leg.ballot)), leg, legs[-1])
+    return None
+
+
+def list_legs(service: CouncilSource, parent: Council, ballot: Ballot, child: Council) -> list[Leg]:
+    """List the tiers through which the answers in a ballot go up, as far as their logs are here."""
+    legs = [Leg(parent, ballot, child, find_departure(service, child, parent.id))]
+    for relay, above in pairwise(list_relayed_ballots(service.councils, ballot)):
+        below = legs[-1]
+        if not above.endorsing or not leads_up(service, below.council, relay):
+            break
+        until = get_earliest(below.until, find_departure(service, below.council, above.council))
+        legs.append(Leg(service.councils[above.council], above, below.council, until))
+    return legs
+
+
+def leads_up(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
+    """Return whether a ballot is the relay under which members get the outcome of a question from further up.
+
+    That is the one that was counted. If none was, the question is decided all the same, so it is the latest attempt.
+    """
+
+    def is_counted(relay: Ballot) -> bool:
+        return relay.final is not None and find_void_cause(council, relay) is None
+
+    if not is_relay(ballot) or is_dead_duplicate(council, ballot):
+        return False
+    if is_counted(ballot):
+        return True
+    has_rival = any(map(is_counted, list_same_questions(council, ballot))) or is_spare_endorsement(council, ballot)
+    return not has_rival and _was_opened(service, council, ballot)
 
 
 def find_outcome(
     service: CouncilSource, council: Council, subject: bytes, ballot: Ballot | None, referral: Referral | None
 ) -> Outcome:
-    """Return what has become of a decision that needs an endorsement.
-
-    subject: the id of a version, or the digest of another effect.
-    ballot: the one in which the member councils are asked, if they are.
-    referral: the course of the decision, if it is this council's own and no text.
-    """
-    if ballot is not None and ballot.body.effect is not None:
-        return _find_relay_outcome(service, council, ballot)
-    if referral is not None and (outcome := _find_effect_outcome(service, council, referral, ballot)):
-        return outcome
-    if subject in council.head.waiting():
-        return "unasked" if ballot is None else _read_count(council, ballot)
-    if find_epoch_in_force(council, subject) is not None:
-        current = council.head.in_force(council.talk.proposal_of.get(subject, b""))
-        return "in force" if current is not None and current.version == subject else "replaced"
-    return "refused" if ballot is not None and _read_count(council, ballot) == "returned" else "superseded"
+    """Return where an endorsement stands in one council: `read_outcome`, unless it answers a ballot further up."""
+    if ballot is not None and is_relay(ballot):
+        answers = read_answers(council, ballot)
+        if answers == "asked" and not is_undecided(service, council, ballot):
+            return "overtaken"
+        return "unanswered" if answers == "ineffective" else answers
+    outcome = read_outcome(council, subject, ballot, referral)
+    is_late = outcome == "in force" and referral is not None and find_referral_failure(service, council, referral)
+    return "failed" if is_late else outcome
 
 
-def find_ballot_outcome(service: CouncilSource, council: Council, ballot: Ballot) -> Outcome:
-    """Return what came of the answers in one ballot. If they failed, a later ballot does not change that."""
+def _find_result(service: CouncilSource, council: Council, ballot: Ballot) -> Outcome | None:
+    """Return what came of one ballot, or None if nothing has. If it failed, a later ballot does not change that."""
     subject = ballot.body.endorses
     assert subject is not None
-    referral = None if ballot.body.effect is not None else find_referral(council, subject, ballot.epoch)
-    outcome, count = find_outcome(service, council, subject, ballot, referral), _read_count(council, ballot)
-    follows_count = referral is None or referral.effect["kind"] == "charter"
-    return count if count == "ineffective" or (count == "returned" and follows_count) else outcome
-
-
-def _find_relay_outcome(service: CouncilSource, council: Council, ballot: Ballot) -> Outcome:
-    count = _read_count(council, ballot)
-    if count == "asked" and not is_undecided(service, council, ballot):
-        return "overtaken"
-    return "unanswered" if count == "ineffective" else count
-
-
-def _find_effect_outcome(
-    service: CouncilSource, council: Council, referral: Referral, ballot: Ballot | None
-) -> Outcome | None:
-    """Return the outcome of a decision that is no text, or None while it follows from the ballot, as a text's does.
-
-    Only an epoch shows it, since a decision about a seat does not follow the ballot's own count.
-    """
-    is_charter = referral.effect["kind"] == "charter"
-    if referral.state != "returned" and find_referral_failure(service, council, referral):
-        return "failed"
-    if referral.state == "in force":
-        return "amended" if is_charter and council.charter.digest() != referral.subject else "in force"
-    if is_charter and referral.subject in council.head.waiting():
-        return None  # Like a text, it can be reviewed, and asked about again.
-    if referral.state == "returned":
-        return "refused"
-    if council.head.pending[referral.subject].endorsed:
-        return "endorsed"
-    if ballot is None or not ballot.certified or find_void_cause(council, ballot):
+    answers = read_answers(council, ballot)
+    if answers in ("sent back", "superseded"):
+        return answers if _was_opened(service, council, ballot) else None
+    if ballot.final is None or is_dead_duplicate(council, ballot):
         return None
-    return "ineffective" if ballot.id in council.head.decided else "unrecorded"
+    referral = None if is_relay(ballot) else find_referral(council, subject, ballot.epoch)
+    follows_count = referral is None or referral.effect["kind"] == "charter"
+    if answers == "ineffective" or (answers == "returned" and follows_count):
+        return answers
+    outcome = find_outcome(service, council, subject, ballot, referral)
+    return None if TERMS[outcome].binding is None else outcome
 
 
-def _read_count(council: Council, ballot: Ballot) -> Outcome:
-    """Return what a ballot's own count says, whatever has become of its subject."""
-    if find_void_cause(council, ballot) or find_lapse_reason(council, ballot):
-        return "ineffective"
-    if ballot.final is None:
-        return "asked"
-    result = ballot.effect(ballot.final)
-    if isinstance(result, EndorsementReply):
-        return "answered"
-    if isinstance(result, EndorsementResult) and not result.given:
-        return "returned"
-    return "unrecorded" if council.settled.keys().isdisjoint(ballot.certificates) else "endorsed"
+def _was_opened(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
+    return find_standing(service, council, ballot).state not in ("waiting", "declined")

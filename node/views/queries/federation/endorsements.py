@@ -27,7 +27,7 @@ from node.views.messages.people import PeopleNames
 from node.views.messages.rule_versions import join_english_names
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.endings import is_ending
-from node.views.queries.federation.endorsement_outcomes import TERMS, Outcome, find_outcome
+from node.views.queries.federation.endorsement_outcomes import find_outcome
 from node.views.queries.federation.endorsement_subjects import (
     EndorsementSubject,
     find_adopted_subject,
@@ -38,7 +38,8 @@ from node.views.queries.federation.endorsement_subjects import (
 )
 from node.views.queries.federation.endorsers import list_future_endorsers
 from node.views.queries.federation.late_instructions import find_referral_failure
-from node.views.queries.federation.repeated_endorsements import find_void_cause, is_refused, list_answers
+from node.views.queries.federation.recorded_outcomes import TERMS, Outcome, find_void_cause, is_refused
+from node.views.queries.federation.repeated_endorsements import list_answers
 from node.views.queries.federation.reviews import find_review
 from node.views.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer, EndorserAnswer
 from node.views.schemas.reviews import ReviewAnswer
@@ -62,6 +63,7 @@ _OUTCOME_WORDS: Final[dict[Outcome, str]] = {
     "replaced": "was in force until another version replaced it",
     "returned": "went back to the council: {refusals}",
     "refused": "was refused: {refusals}",
+    "sent back": "was sent back for a second reading, so these answers do not count",
     "superseded": "comes into force no more: another version was adopted meanwhile",
     "overtaken": "needs no more answers in this ballot",
 }
@@ -84,7 +86,7 @@ def build_endorsements(service: CouncilSource, council: Council, *, returned: bo
     texts = sorted(
         (head.adopted[proposal].epoch, proposal)
         for proposal in head.referred
-        if returned or not is_refused(council, proposal)
+        if returned or not is_refused(council, head.adopted[proposal].version)
     )
     subjects = [find_adopted_subject(service, council, proposal) for _, proposal in texts]
     waiting = head.waiting()
@@ -123,9 +125,14 @@ def find_proposal_endorsement(service: CouncilSource, council: Council, proposal
     return None if subject is None else _build_answer(service, council, subject, find_asking_ballot(council, subject))
 
 
-def build_ballot_endorsement(service: CouncilSource, council: Council, ballot: Ballot) -> EndorsementAnswer:
-    """Return what a ballot asks the member councils to endorse, and how many of them have answered, without the text."""
-    return _build_answer(service, council, get_ballot_subject(service, council, ballot), ballot)
+def build_ballot_endorsement(
+    service: CouncilSource, council: Council, ballot: Ballot, outcome: Outcome | None = None
+) -> EndorsementAnswer:
+    """Return what a ballot asks the member councils to endorse, and how many of them have answered, without the text.
+
+    outcome: the one to describe, instead of what has become of the subject by now.
+    """
+    return _build_answer(service, council, get_ballot_subject(service, council, ballot), ballot, outcome)
 
 
 def get_endorsement(service: CouncilSource, council: Council, subject_id: bytes) -> EndorsementAnswer:
@@ -192,7 +199,11 @@ def _list_parent_questions(service: CouncilSource, council: Council) -> list[Ask
 
 
 def _build_answer(
-    service: CouncilSource, council: Council, subject: EndorsementSubject, ballot: Ballot | None
+    service: CouncilSource,
+    council: Council,
+    subject: EndorsementSubject,
+    ballot: Ballot | None,
+    outcome: Outcome | None = None,
 ) -> EndorsementAnswer:
     names = PeopleNames(service, council)
     charter = council.charter if ballot is None else ballot.charter
@@ -217,7 +228,7 @@ def _build_answer(
     if standing is not None and len(yes) >= needed and people_endorsed >= people_needed:
         requirement = f"that is enough so far, but {_describe_wait(endorsers, takes_answers=standing.takes_votes)}"
     tally += f"; {requirement}"
-    outcome = find_outcome(service, council, subject.id, ballot, subject.referral)
+    outcome = outcome or find_outcome(service, council, subject.id, ballot, subject.referral)
     state, details = TERMS[outcome].state, {"tally": tally, "refusals": _describe_refusals(endorsers)}
     description = _word_outcome(service, council, subject, ballot, outcome, details)
     if again and outcome in ("asked", "unrecorded"):
@@ -348,8 +359,8 @@ def _word_outcome(
     if outcome == "endorsed" and subject.id in council.head.pending:
         return "has enough agreement, but waits for the decision on joining"
     if outcome == "endorsed":
-        when = "once the questions about it are answered" if questions else "once the counting computers sign it"
-        return f"has enough agreement, and comes into force {when}"
+        awaited = "answers to the reviewer's questions" if questions else "the counting computers"
+        return f"has enough agreement, but is not in force yet: it waits for {awaited}"
     words = _OUTCOME_WORDS[outcome].format_map(details)
     if outcome not in ("unasked", "asked"):
         return words

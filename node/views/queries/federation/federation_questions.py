@@ -30,8 +30,10 @@ from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.views.queries.federation.binding_decisions import get_endorsement_title
 from node.views.queries.federation.councils_above import list_tiers_above, shares_debate
 from node.views.queries.federation.delegate_votes import asks_member_councils
-from node.views.queries.federation.endorsement_outcomes import TERMS, Stage, find_outcome
+from node.views.queries.federation.departures import find_departure
+from node.views.queries.federation.endorsement_outcomes import find_outcome
 from node.views.queries.federation.mandates import list_seat_delegates
+from node.views.queries.federation.recorded_outcomes import TERMS, Stage
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.upward_proposals import list_proposed_up
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
@@ -105,6 +107,8 @@ def list_federation_questions(
 
     home: the commune whose members are to read them; None for the federation's own members.
     """
+    if home is not None and find_departure(service, home, parent.id) is not None:
+        return []  # The stages would tell of later decisions. `OutcomesAbove` has what its members keep.
     questions = [one for one in _Histories(service, parent).build() if home is None or _may_read(parent, home, one)]
     return sorted(questions, key=lambda one: (not one.is_open, -one.time, one.id))
 

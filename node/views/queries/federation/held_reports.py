@@ -10,6 +10,12 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.audience_language import audience_language
 from node.views.queries.federation.councils_above import has_logs_above
+from node.views.queries.federation.departures import (
+    find_last_departure,
+    get_earliest,
+    list_all_parents,
+    list_followed_tiers,
+)
 from node.views.queries.federation.result_reports import (
     ReportedResult,
     ResultReport,
@@ -39,12 +45,14 @@ class _Received(msgspec.Struct, frozen=True):
 class HeldReport(NamedTuple):
     """The combined report of the tellers of `council`.
 
-    is_past: whether all logs above that council are here now, so that it no longer belongs to any other in the report.
+    is_past: whether the reader's council is no longer part of any council that only the report tells of.
+    until: when it left them all, in ms, if the logs here show that.
     """
 
     council: Council
     report: ResultReport
     is_past: bool
+    until: int | None
 
     def name_reporter(self, service: CouncilSource) -> str:
         """Return who reported it, in the reader's language. Most tellers have no name that members would know."""
@@ -73,13 +81,17 @@ def save_report(service: CouncilService, council: Council, teller: bytes, data: 
 
 
 def list_held_reports(service: CouncilSource, home: Council) -> list[HeldReport]:
-    """List the reports that are meant for the members of `home`: by its parents' tellers, and then by its own."""
-    if not home.head.parents:
+    """List the reports for the members of `home`: by the tellers of its present and former parents, then by its own."""
+    if not list_all_parents(home):
         return []
-    parents = [service.councils[id] for id in sorted(home.head.parents & service.councils.keys())]
-    seated = [one for one in parents if any(link.council == home.id for link in one.head.seats.values())]
-    found = ((one, service.load_fact(_format_fact_name(one, below=one is not home))) for one in (*seated, home))
-    return [HeldReport(one, _combine(stored), has_logs_above(service, one)) for one, stored in found if stored]
+    parents = [(tier.council, tier.until) for tier in list_followed_tiers(service, home) if tier.child is home]
+    reports = []
+    for council, departure in (*parents, (home, None)):
+        if stored := service.load_fact(_format_fact_name(council, below=council is not home)):
+            until = get_earliest(departure, find_last_departure(council))
+            is_past = until is not None or has_logs_above(service, council)
+            reports.append(HeldReport(council, _combine(stored), is_past, until))
+    return reports
 
 
 def _format_fact_name(council: Council, *, below: bool) -> str:

@@ -1,6 +1,21 @@
-"""Find what came of the questions that councils above put to a council, from their logs or else from reports."""
+"""Tell members what came of the questions that councils above put to them, and when.
 
-from collections.abc import Iterable, Iterator
+The answer comes from the logs on this node, which are checked, or from the tellers' reports, which can be lies.
+A report beats the logs only where they cannot know, and its row always says that it is unchecked:
+
+    the logs here                                          a report may give
+    lack the ballot                                        any result
+    show that the members were not asked                   nothing
+    are current, and the members can still answer          nothing
+    are current, up to the council that decides            nothing
+    end below that council, or are old and have no count   any result of the right kind
+    are old, and have a result                             only what can follow it (`_LATER_STATES`)
+
+A log is old if it no longer gets news (`has_current_log`). `held_reports.py` combines the tellers' reports by majority.
+Neither source gives anything from after the time at which the members' council left.
+"""
+
+from collections.abc import Iterator
 from functools import cached_property
 from heapq import merge
 from typing import Final
@@ -9,17 +24,22 @@ from weakref import WeakKeyDictionary
 from msgspec.structs import replace
 
 from node.engine.councils.history_index import list_endorsements_about
-from node.engine.councils.relayed_words import is_relay, list_relayed_ballots
 from node.engine.councils.visitor_view import CouncilSource
-from node.views.messages.federation.answer_title import read_tier_instruction
-from node.views.messages.federation.referrals import find_entry_referral, is_referred
-from node.views.messages.people import PeopleNames
+from node.views.messages.federation.binding_decisions import get_decision_outcome
+from node.views.messages.federation.referrals import find_entry_referral
 from node.views.queries.ballots.ballot_results import find_epoch_effect
-from node.views.queries.federation.binding_decisions import build_endorsement_result, find_entry_time
-from node.views.queries.federation.councils_above import has_current_log, list_tiers_above
+from node.views.queries.ballots.ballot_states import is_undecided, takes_votes
+from node.views.queries.federation.binding_decisions import (
+    build_endorsement_result,
+    build_reported_result,
+    build_vote_result,
+    had_part_in,
+)
+from node.views.queries.federation.councils_above import has_current_log
+from node.views.queries.federation.departures import FollowedTier, is_before_departure, list_followed_tiers
+from node.views.queries.federation.endorsement_outcomes import leads_up, list_legs
 from node.views.queries.federation.held_reports import list_held_reports
-from node.views.queries.federation.result_reports import ReportedResult
-from node.views.queries.motions.ballot_decisions import build_ballot_decision, list_counted_ballots
+from node.views.queries.federation.recorded_outcomes import read_outcome_time
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
@@ -28,62 +48,184 @@ from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_operation_id
 
+_LATER_STATES: Final = {"soon": ("holds", "replaced", "lapsed"), "holds": ("replaced",)}
+"""What a `TextOutcome.state` can still become. A refusal, a lapse and the count of a vote are final."""
 _DATED_BALLOTS: Final = WeakKeyDictionary[Council, CachedValue[list[tuple[int, bytes]]]]()
 
 
 class OutcomesAbove:
-    """The outcomes that the members of `home` may learn, each built once and on demand. Do not keep it over changes."""
+    """The outcomes that the members of `home` may learn, each built once and on demand. Do not keep it over changes.
+
+    Only `find` chooses between logs and reports. The other methods work out which ballot to ask it about.
+    """
 
     def __init__(self, service: CouncilSource, home: Council) -> None:
-        self._service, self._home = service, home
-        self._tiers, self._reports = list_tiers_above(service, home), list_held_reports(service, home)
+        self._service = service
+        self._home = home
+        self._tiers = list_followed_tiers(service, home)
+        self._reports = list_held_reports(service, home)
         self._built = dict[bytes, DecidedAnswer | None]()
 
-    def list_candidates(self) -> Iterator[tuple[int, bytes]]:
-        """List `(the latest time that its outcome can have in ms, id)` for the ballots, the newest first, each once."""
-        logged = [_list_dated_ballots(self._service, council) for council, _ in self._tiers]
-        reported = [((one.time, id) for id, one in held.report.results.items()) for held in self._reports]
-        return _skip_repeated(merge(*logged, *reported, key=lambda one: -one[0]))
-
     def find(self, id: bytes) -> DecidedAnswer | None:
-        """Return the outcome of a ballot above. None if it has none, or if the members were not asked."""
+        """Return the outcome of a ballot above. None if it has none, or if the members had no part in it."""
         if id not in self._built:
-            logged = [(council, child) for council, child in self._tiers if id in council.box.ballots]
-            outcomes = (self._build_logged(council, council.box.ballots[id], child) for council, child in logged)
-            row = next(filter(None, outcomes), None)
-            is_current = any(has_current_log(self._service, council.id) for council, _ in logged)
-            # A count is final, even in an old copy of the log.
-            is_checked = is_current or (row is not None and row.brief is not None)
-            self._built[id] = row if is_checked else self._build_reported(id) or row
+            self._built[id] = self._choose(id)
         return self._built[id]
+
+    def _choose(self, id: bytes) -> DecidedAnswer | None:
+        reported = self._build_reported(id)
+        tiers = [one for one in self._tiers if id in one.council]
+        if not tiers:
+            return reported
+        asking = [one for one in tiers if self._was_asked(one, id)]
+        if not asking:
+            return None
+        tier = next((one for one in asking if one.until is None), asking[0])
+        ballot = tier.council.box.ballots[id]
+        if ballot.endorsing:
+            logged = build_endorsement_result(self._service, tier.council, ballot, tier.child)
+        else:
+            logged = build_vote_result(self._service, tier, ballot, is_parent=tier.child is self._home)
+        if reported is None or not self._beats_log(reported, logged, tier, ballot):
+            return logged
+        if logged is None:
+            return reported
+        # A liar must neither rename the question, nor keep its outcome out of the news with an early date.
+        time = max(reported.time, logged.time)
+        return replace(reported, title=logged.title, words=logged.words, above=logged.above, time=time)
+
+    def _was_asked(self, tier: FollowedTier, id: bytes) -> bool:
+        ballot = tier.council.box.ballots.get(id)
+        if ballot is None or (ballot.endorsing and tier.child is not self._home):
+            return False  # Texts from further up come with the ballots that relay them.
+        return had_part_in(tier.council, ballot, tier.child)
+
+    def _beats_log(
+        self, reported: DecidedAnswer, logged: DecidedAnswer | None, tier: FollowedTier, ballot: Ballot
+    ) -> bool:
+        """Return whether to show a report on a ballot in which the members were asked, by the table at the top."""
+        service = self._service
+        is_current = has_current_log(service, tier.council.id)
+        if not ballot.endorsing:
+            return reported.brief is not None and not is_current and ballot.final is None
+        if reported.outcome is None or (is_current and takes_votes(service, tier.council, ballot)):
+            return False
+        last = list_legs(service, tier.council, ballot, tier.child)[-1]
+        is_news = logged is None or reported.outcome.state != "answered"
+        if leads_up(service, last.council, last.ballot):
+            return is_news
+        if has_current_log(service, last.council.id):
+            return False
+        if not read_outcome_time(last.council, last.ballot):
+            return is_news
+        if logged is None or logged.above is None:
+            return False
+        return reported.outcome.state in _LATER_STATES.get(logged.above.state, ())
+
+    def _build_reported(self, id: bytes) -> DecidedAnswer | None:
+        """Return the first report on a ballot that is from the past, and names no council whose log could confirm it."""
+        for held in self._reports:
+            result = held.report.results.get(id)
+            if result is None or id in self._home or has_current_log(self._service, parse_operation_id(result.council)):
+                continue
+            if result.time <= self._service.clock() and is_before_departure(result.time, held.until):
+                return build_reported_result(self._service, self._home, held, result)
+        return None
+
+    # --- which ballot has the outcome ---------------------------------------------------------------------
+
+    def list_candidates(self) -> Iterator[tuple[int, bytes]]:
+        """Yield `(the latest time that its outcome can have in ms, id)` for the ballots, the newest first, each once."""
+        logged = [_list_dated_ballots(self._service, tier.council) for tier in self._tiers]
+        reported = [((one.time, id) for id, one in held.report.results.items()) for held in self._reports]
+        seen = set[bytes]()
+        for latest, id in merge(*logged, *reported, key=lambda one: -one[0]):
+            if id not in seen:
+                seen.add(id)
+                yield latest, id
+
+    def list_without_debate(self) -> Iterator[DecidedAnswer]:
+        """Yield the outcomes in reports and in councils that were left, where members cannot follow the question."""
+        ids = [id for held in self._reports for id in held.report.results]
+        ids += [id for tier in self._tiers if tier.until is not None for id in tier.council.box.ballots]
+        return filter(None, map(self.find_listed, ids))
+
+    def find_listed(self, id: bytes) -> DecidedAnswer | None:
+        """Return `find`, unless a list of decisions has the same question under another ballot."""
+        if self.is_step_above(id) or (row := self.find(id)) is None:
+            return None
+        outcome = get_decision_outcome(row)
+        ballot = self._find_ballot(id)
+        if outcome is None or not outcome.sent_back or ballot is None or ballot.body.endorses is None:
+            return row
+        return row if self.find_for_subject(ballot.body.endorses) is row else None
 
     def find_for_subject(self, subject: bytes) -> DecidedAnswer | None:
         """Return the outcome of the last time that the members were asked about a version or an effect, or None."""
-        asked = (one for council, _ in self._tiers for one in list_endorsements_about(council, subject))
+        asked = (one for tier in self._tiers for one in list_endorsements_about(tier.council, subject))
         return max(filter(None, (self.find(one.id) for one in asked)), key=lambda row: row.time, default=None)
 
     def find_final(self, question: bytes) -> DecidedAnswer | None:
         """Return the outcome of the ballot `question`, or else of the endorsement that it led to, or None."""
         if (row := self.find(question)) is not None:
             return row
-        for council, _ in self._tiers:
-            if question in council.box.ballots and (subject := _find_voted(council, council.box.ballots[question])):
+        if (ballot := self._find_ballot(question)) is not None:
+            if subject := _find_voted(self._service.councils[ballot.council], ballot):
                 return self.find_for_subject(subject)
+            if has_current_log(self._service, ballot.council):
+                return None
         asking = self._reported_votes.get(format_operation_id(question))
         return None if asking is None else self.find(asking)
 
+    def find_decider(self, question: bytes) -> Council | None:
+        """Return the council above that has yet to decide the ballot `question`, if the logs here show that."""
+        for tier in self._tiers:
+            if (ballot := tier.council.box.ballots.get(question)) is None or tier.until is not None:
+                continue
+            council, ballot, _, until = list_legs(self._service, tier.council, ballot, tier.child)[-1]
+            if until is not None or not has_current_log(self._service, council.id):
+                continue
+            if is_undecided(self._service, council, ballot) or _find_voted(council, ballot) in council.head.waiting():
+                return council
+        return None
+
     def list_votes(self, id: bytes) -> list[str]:
         """List the ids of the delegates' votes on the subject of the endorsement `id`, the oldest first."""
-        subjects = (council.box.ballots[id].body.endorses for council, _ in self._tiers if id in council.box.ballots)
-        subject = next(subjects, None)
+        ballot = self._find_ballot(id)
+        subject = None if ballot is None else ballot.body.endorses
         reported = [vote for vote, asking in self._reported_votes.items() if asking == id]
         return self._logged_votes.get(subject or b"", reported)
+
+    def is_settled(self, question: bytes) -> bool:
+        """Return whether there is an outcome for the ballot `question`, or for one further up that it answers."""
+        id: bytes | None = question
+        while id is not None and self.find_final(id) is None:
+            id = _find_answered(self._find_ballot(id))
+        return id is not None
+
+    def is_step(self, ballot: Ballot | None) -> bool:
+        """Return whether a ballot only decided on an answer to a question that now has its outcome."""
+        question = _find_answered(ballot)
+        return question is not None and self.is_settled(question)
+
+    def is_step_above(self, id: bytes) -> bool:
+        """Return `is_step` for a ballot above. False if its log is not here."""
+        ballot = self._find_ballot(id)
+        if ballot is not None and ballot.endorsing and self._find_ballot(_find_answered(ballot) or b"") is None:
+            return False  # A relay has the outcome itself, which a false report on another ballot must not hide.
+        return self.is_step(ballot)
+
+    def _find_ballot(self, id: bytes) -> Ballot | None:
+        for tier in self._tiers:
+            if id in tier.council.box.ballots:
+                return tier.council.box.ballots[id]
+        return None
 
     @cached_property
     def _logged_votes(self) -> dict[bytes, list[str]]:
         """A version or an effect's digest -> the ids of the votes on it."""
         votes = dict[bytes, list[str]]()
-        for council, _ in self._tiers:
+        for council in dict.fromkeys(tier.council for tier in self._tiers):
             for ballot in council.box.ballots.values():
                 if (subject := _find_voted(council, ballot)) is not None:
                     votes.setdefault(subject, []).append(format_operation_id(ballot.id))
@@ -94,73 +236,11 @@ class OutcomesAbove:
         """The id of a vote -> the ballot that then asked the member councils."""
         return {vote: id for held in self._reports for id, one in held.report.results.items() for vote in one.votes}
 
-    def is_settled(self, question: bytes) -> bool:
-        """Return whether there is an outcome for the ballot `question`, or for the question that it leads to."""
-        return self.find_final(question) is not None or self.is_step_above(question)
 
-    def is_step(self, ballot: Ballot) -> bool:
-        """Return whether a ballot only decided on an answer to a question that now has its outcome."""
-        effect = read_effect(ballot.body.effect)
-        return isinstance(effect, Instruct) and self.is_settled(effect.ballot)
-
-    def is_step_above(self, id: bytes) -> bool:
-        """Return `is_step` for a ballot above. False if its log is not here."""
-        return any(self.is_step(council.box.ballots[id]) for council, _ in self._tiers if id in council.box.ballots)
-
-    def _build_logged(self, council: Council, ballot: Ballot, child: Council) -> DecidedAnswer | None:
-        if not ballot.endorsing:
-            return _build_vote(self._service, council, ballot, child, is_parent=child is self._home)
-        # Texts from further up come with the ballots that relay them.
-        row = build_endorsement_result(self._service, council, ballot, child) if child is self._home else None
-        if row is None or row.above is None:
-            return None
-        top = list_relayed_ballots(self._service.councils, ballot)[-1]
-        if is_relay(top) or not has_current_log(self._service, top.council):
-            reported = self._build_reported(ballot.id)
-            if reported is not None and reported.outcome is not None and reported.outcome.state != "answered":
-                return replace(reported, title=row.title, words=row.words, above=row.above)
-        endorsement = row.above.endorsement
-        return replace(row, council=endorsement.council, council_name=endorsement.council_name)
-
-    def _build_reported(self, id: bytes) -> DecidedAnswer | None:
-        for held in self._reports:
-            if (result := held.report.results.get(id)) is not None and self._may_stand(result):
-                name, title = " ".join(result.council_name.split()), " ".join(result.title.split())
-                is_parents = result.vote is not None and parse_operation_id(result.council) in self._home.head.parents
-                return DecidedAnswer(
-                    sort="ballot",
-                    id=result.id,
-                    title=title,
-                    kind=None,
-                    words=title,
-                    time=result.time,
-                    epoch=None,
-                    agreed=None,
-                    brief=result.vote,
-                    by=name if is_parents else None,
-                    council=result.council,
-                    council_name=name,
-                    committee=result.committee,
-                    outcome=replace(result.outcome, has_left=True)
-                    if result.outcome and held.is_past
-                    else result.outcome,
-                    reported_by=held.name_reporter(self._service),
-                )
-        return None
-
-    def _may_stand(self, result: ReportedResult) -> bool:
-        """Return whether a report is from the past, and is about nothing that this node could check."""
-        service, id = self._service, parse_operation_id(result.id)
-        is_checkable = has_current_log(service, parse_operation_id(result.council)) or id in self._home
-        return result.time <= service.clock() and not is_checkable
-
-
-def _skip_repeated(ballots: Iterable[tuple[int, bytes]]) -> Iterator[tuple[int, bytes]]:
-    seen = set[bytes]()
-    for latest, id in ballots:
-        if id not in seen:
-            seen.add(id)
-            yield latest, id
+def _find_answered(ballot: Ballot | None) -> bytes | None:
+    """Return the id of the parent's ballot that a ballot answers, or None."""
+    effect = None if ballot is None else read_effect(ballot.body.effect)
+    return effect.ballot if isinstance(effect, Instruct) else None
 
 
 def _find_voted(council: Council, ballot: Ballot) -> bytes | None:
@@ -173,41 +253,24 @@ def _find_voted(council: Council, ballot: Ballot) -> bytes | None:
 
 
 def _list_dated_ballots(service: CouncilSource, parent: Council) -> list[tuple[int, bytes]]:
-    """Return `(the latest time that its outcome can have in ms, id)` for each counted ballot, the newest first."""
+    """Return `(the latest time that its outcome can have in ms, id)` for the ballots that may have one, newest first."""
+    councils = dict(service.councils)
 
-    def list_times() -> Iterator[tuple[int, bytes]]:
-        for time, id in list_counted_ballots(parent):
-            ballot = parent.box.ballots[id]
-            yield max(time, find_entry_time(service, parent, ballot)) if ballot.endorsing else time, id
+    def find_latest(council: Council, ballot: Ballot) -> int:
+        if ballot.body.endorses is None:
+            return 0 if ballot.final is None else ballot.final.time
+        time = read_outcome_time(council, ballot)
+        # This runs for every ballot ever held, so it reads the effect without parsing it.
+        effect = ballot.body.effect
+        if effect is None or (top := councils.get(effect.get("parent", b""))) is None:
+            return time
+        above = top.box.ballots.get(effect.get("ballot", b""))
+        return time if above is None else max(time, find_latest(top, above))
 
-    # The subject of a relay comes into force in another council.
-    changes = [part for one in service.councils.values() for part in (one.head, one.box.results, len(one))]
-    cached = _DATED_BALLOTS.setdefault(parent, CachedValue())
-    return cached.of((len(changes), *changes), lambda: sorted(list_times(), reverse=True))
+    def list_times() -> list[tuple[int, bytes]]:
+        times = [(find_latest(parent, ballot), id) for id, ballot in parent.box.ballots.items()]
+        return sorted([one for one in times if one[0]], reverse=True)
 
-
-def _build_vote(
-    service: CouncilSource, council: Council, ballot: Ballot, child: Council, *, is_parent: bool
-) -> DecidedAnswer | None:
-    """Return the result of a vote in a council above, or None if its member council `child` had no part in it.
-
-    Also None if the member councils have to endorse it, because the text shows whether it is in force.
-    """
-    was_asked = any(member.seat is not None and member.person == child.id for member in ballot.roll.values())
-    if ballot.final is None or not was_asked:
-        return None
-    if any(is_referred(council.settled[id][1]) for id in ballot.certificates if id in council.settled):
-        return None
-    row = build_ballot_decision(service, council, PeopleNames(service, council), ballot)
-    if read_tier_instruction(service, council, ballot) is not None and not (row.brief and row.brief.adopted):
-        return None  # Each answer has a ballot, and only the one that won is news.
-    name = " ".join(council.charter.name.split())
-    return replace(
-        row,
-        by=name if is_parent else None,
-        council=format_operation_id(council.id),
-        council_name=name,
-        deed=None,
-        on=None,
-        rule=None,
-    )
+    # The subject of a relay is decided in another council.
+    changes = [part for one in councils.values() for part in (one.head, one.box.results, len(one))]
+    return _DATED_BALLOTS.setdefault(parent, CachedValue()).of((len(changes), *changes), list_times)

@@ -1,47 +1,16 @@
 """Find out why member councils are asked about the same decision again, and what they answered before."""
 
-from typing import Literal
-
 from msgspec.structs import replace
 
-from node.engine.councils.history_index import list_endorsements_about
 from node.engine.councils.visitor_view import CouncilSource
-from node.engine.federation.endorsement_ballots import find_endorsement_ballot, find_lapse_reason, list_same_questions
+from node.engine.federation.endorsement_ballots import find_endorsement_ballot, list_same_questions
 from node.views.queries.federation.endorsers import list_endorsers
+from node.views.queries.federation.recorded_outcomes import Cause, find_void_cause
 from node.views.schemas.endorsements import EndorserAnswer
-from protocol.council import lapse_reasons
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
-
-Cause = Literal["seats", "tellers", "uncounted"]
-
-
-def find_void_cause(council: Council, ballot: Ballot) -> Cause | None:
-    """Return why the answers in a ballot have to be given again, or None if they count or still can."""
-    if not ballot.certified:
-        return "tellers" if ballot.epoch < council.head.replaced else None
-    match find_lapse_reason(council, ballot):
-        case lapse_reasons.TOO_FEW_ASKED | lapse_reasons.TOO_FEW_AGREED:
-            return "seats"
-        case lapse_reasons.TELLERS_REPLACED:
-            return "tellers"
-    return None if any(map(ballot.effect, ballot.certified.values())) else "uncounted"
-
-
-def is_refused(council: Council, proposal: bytes) -> bool:
-    """Return whether the member councils refused a proposal's adopted text, in each ballot since its adoption.
-
-    This reads no answers. Other texts can be returned too, such as those that had a second reading.
-    """
-    adopted = council.head.adopted[proposal]
-    outcomes = [
-        any(council.settled[id][1]["kind"] == "returned" for id in ballot.certificates if id in council.settled)
-        for ballot in list_endorsements_about(council, adopted.version)
-        if ballot.epoch >= adopted.epoch and (ballot.certificates or not ballot.refused())
-    ]
-    return bool(outcomes) and all(outcomes) and adopted.version not in council.head.stayed
 
 
 def is_spare_endorsement(council: Council, ballot: Ballot) -> bool:

@@ -10,9 +10,11 @@ from typing import Literal
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.audience_language import audience_language
 from node.views.messages.discussion.attachments import format_version_label
+from node.views.messages.federation.referrals import find_referral
 from node.views.messages.federation.reviews import format_statement
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.recorded_outcomes import read_latest_outcome
 from node.views.schemas.reviews import ReviewAnswer, ReviewQuestion, SecondReading
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id
@@ -146,10 +148,10 @@ def _get_state(council: Council, subject: bytes) -> State:
         in_force = [head.in_force(proposal) for proposal in head.adopted]
         texts = {text.version for text in in_force if text is not None}
         return "in force" if subject in texts | {head.charter.digest()} else "proposed"
-    proposal = council.talk.proposal_of.get(subject, b"")
-    referral = head.referred.get(proposal, head.amendment)
-    assert referral is not None
-    return "endorsed" if referral.endorsed else "returned" if referral.returned else "waiting"
+    outcome = read_latest_outcome(council, subject, find_referral(council, subject))
+    if outcome == "endorsed":
+        return "endorsed"
+    return "returned" if outcome == "returned" else "waiting"
 
 
 def _build_questions(reviewed: _ReviewedCouncil, subject: bytes, limit: int) -> Iterator[ReviewQuestion]:

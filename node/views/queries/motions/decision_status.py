@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from typing import Final
 
-from node.engine.federation.endorsement_ballots import find_endorsement_ballot
 from node.formats.i18n.languages import Language
 from node.views.messages.effects import find_unendorsed_subject
 from node.views.messages.failure_reasons import describe_failure
@@ -12,11 +11,11 @@ from node.views.messages.motions.charter_history import find_revision
 from node.views.messages.people import PeopleNames
 from node.views.messages.phrases import format_member_names
 from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.recorded_outcomes import is_refused
 from node.views.queries.members.returning_members import list_returned_members
 from protocol.council.council import Council
 from protocol.council.epoch.record import EpochState
 from protocol.council.epoch_entry import EpochEntry, MandateEntry, OfficeEntry
-from protocol.council.federation.adopted_texts import EndorsementResult
 from protocol.ids import Membership, digest
 
 NOT_IN_FORCE_YET: Final = "Not in force yet: the member councils have to agree first"
@@ -47,7 +46,7 @@ def describe_not_in_force(council: Council, names: PeopleNames, epoch: int, effe
     epoch: the number of the council's signed state with the decision.
     effect: the change that it made, as plain data.
     """
-    if has_failed_endorsement(council, epoch, effect):
+    if has_failed_endorsement(council, effect):
         return "Not in force: too few of the member councils agreed"
     if find_unendorsed_subject(council, effect) is not None:
         return NOT_IN_FORCE_YET
@@ -59,23 +58,13 @@ def describe_not_in_force(council: Council, names: PeopleNames, epoch: int, effe
     return f"{'No longer in force' if effect['kind'] in ('adopt', 'charter') else 'No longer valid'}: {reason}"
 
 
-def has_failed_endorsement(council: Council, epoch: int, effect: EpochEntry) -> bool:
-    """Return whether a text that this council adopted needed its member councils' consent, and too few gave it.
-
-    They give this consent (endorsement) in a ballot. False until that ballot has a result.
-
-    epoch: the number of the council's signed state in which the text was adopted.
-    effect: the adoption, as plain data.
-    """
+def has_failed_endorsement(council: Council, effect: EpochEntry) -> bool:
+    """Return whether the member councils refused what an entry of an epoch put to them."""
     if (referral := find_entry_referral(council, effect)) is not None:
-        return referral.state == "returned"
+        return is_refused(council, referral.subject, referral)
     if effect["kind"] != "adopt" or find_unendorsed_subject(council, effect) is None:
         return False
-    ballot = find_endorsement_ballot(council, effect["version"], epoch)
-    if ballot is None or not ballot.certified:
-        return False
-    result = ballot.effect(ballot.certified[max(ballot.certified)])
-    return isinstance(result, EndorsementResult) and not result.given
+    return is_refused(council, effect["version"])
 
 
 def _find_text_end_reason(council: Council, language: Language, epoch: int, effect: EpochEntry) -> str | None:
@@ -90,7 +79,7 @@ def _find_text_end_reason(council: Council, language: Language, epoch: int, effe
             adoption = head.adopted[effect["proposal"]]
             if adoption.version != effect["version"]:
                 return language.gettext("another text has replaced it")
-            if has_failed_endorsement(council, epoch, effect):
+            if has_failed_endorsement(council, effect):
                 return language.gettext("too few of our communes agreed")
             return language.gettext("its text was deleted") if _is_text_erased(council, adoption.version) else None
         case "charter":

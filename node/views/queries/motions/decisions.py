@@ -13,6 +13,7 @@ from node.views.messages.effects import describe_effect, find_unendorsed_subject
 from node.views.messages.motions.effect_wording import word_entry
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_epoch_effect
+from node.views.queries.federation.departures import list_all_parents
 from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.tier_ballots import follows_from_answer
 from node.views.queries.motions.assignments import build_assignment_answer
@@ -77,7 +78,7 @@ def list_decisions(
     """
     names, sources = PeopleNames(service, council), list[Iterable[_Candidate]]()
     outcomes: OutcomesAbove | None = None
-    if above and council.head.parents:
+    if above and list_all_parents(council):
         with service.faults.isolate("features", "the results in the councils above"):
             outcomes = OutcomesAbove(service, council)
             sources.append(_list_results_above(outcomes, with_steps=with_steps))
@@ -113,7 +114,7 @@ def _list_results(
 def _list_results_above(outcomes: OutcomesAbove, *, with_steps: bool) -> Iterator[_Candidate]:
     def build(id: bytes) -> DecidedAnswer | None:
         if not with_steps:
-            return None if outcomes.is_step_above(id) else outcomes.find(id)
+            return outcomes.find_listed(id)
         # Earlier programs take a row with neither `by` nor `above` for the council's own decision.
         row = outcomes.find(id)
         return row if row is not None and (row.by or row.above) else None

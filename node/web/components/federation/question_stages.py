@@ -5,11 +5,10 @@ from typing import Final
 from node.formats.i18n.languages import gettext_noop
 from node.views.messages.federation.binding_decisions import get_decision_outcome
 from node.views.messages.overview import describe_decision, describe_reporter
-from node.views.queries.ballots.ballot_states import is_undecided
-from node.views.schemas.news import DecidedAnswer, TextOutcome
+from node.views.queries.federation.outcomes_above import OutcomesAbove
+from node.views.schemas.news import TextOutcome
 from node.web.rendering import get_reader
 from node.web.visits import Visit
-from protocol.council.voting.ballot import Ballot
 
 STAGE_TEXTS: Final = {
     "delegates": gettext_noop("With the delegates"),
@@ -27,23 +26,24 @@ _OUTCOME_STAGES: Final = {"holds": "in force", "soon": "agreed"}
 """The values of `TextOutcome.state` that differ from the stage."""
 
 
-def describe_stage_above(visit: Visit, original: Ballot | None, result: DecidedAnswer | None) -> str:
-    """Return the stage of a question in the council that decides it.
-
-    original: its ballot there, if that is here and the reader may know of it.
-    """
+def describe_stage_above(visit: Visit, outcomes: OutcomesAbove, question: bytes) -> str | None:
+    """Return the stage of the ballot `question` in the council that decides it. None if the reader cannot know it."""
     language = visit.names.language
-    if original is not None and is_undecided(visit.service, visit.service.councils[original.council], original):
-        return language.gettext("To be decided in %(name)s", name=visit.names.council(original.council))
-    if result is None:
-        return language.gettext(STAGE_TEXTS["answered"])
-    if (outcome := get_decision_outcome(result)) is None:
+    result = outcomes.find_final(question)
+    outcome = None if result is None else get_decision_outcome(result)
+    if result is None or (outcome is not None and outcome.state == "answered"):
+        if (decider := outcomes.find_decider(question)) is None:
+            return None
+        return language.gettext("To be decided in %(name)s", name=visit.names.council(decider.id))
+    if outcome is None:
         return describe_decision(result, get_reader(visit)).words
     words = language.gettext(_choose_stage_text(outcome))
     return words if result.reported_by is None else f"{words} · {describe_reporter(result.reported_by, language)}"
 
 
 def _choose_stage_text(outcome: TextOutcome) -> str:
+    if outcome.sent_back:
+        return gettext_noop("Sent back by the reviewer")
     if outcome.state == "holds" and outcome.ending:
         return gettext_noop("Ended")
     if outcome.state == "holds" and (outcome.has_left or outcome.taken_back is not None):

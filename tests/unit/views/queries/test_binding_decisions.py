@@ -4,10 +4,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from trio.to_thread import run_sync
 
 from node.formats.i18n.languages import Language
 from node.views.messages import status
-from node.views.messages.federation.binding_decisions import describe_endorsement_figures, describe_parent_result
+from node.views.messages.federation.binding_decisions import describe_parent_result
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballot_results import build_result_line
@@ -15,12 +16,13 @@ from node.views.queries.federation.endorsements import build_ballot_endorsement
 from node.views.queries.motions.decisions import list_decisions
 from node.views.schemas.news import DecidedAnswer
 from protocol.ids import format_operation_id
-from tests.support.councils.small_councils import wire
+from tests.support.councils.small_councils import World, wire
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation, found_named_commune
 from tests.support.federations.federations import VALLEY
+from tests.support.federations.reviewed_federations import SPAN, ReviewedFederation
 from tests.support.nodes.homes import open_service
 from tests.support.pages.page_client import open_pages
-from tests.vectors.council_histories import cast_in_ballot, open_ballot
+from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 TWO_THIRDS = {"threshold": ["at_least", 2, 3], "notice": 0}
 
@@ -32,6 +34,14 @@ def build_valley() -> TieredWorld:
         found_named_commune("Quay", 3),
         endorsement=TWO_THIRDS,
     )
+
+
+def build_reviewed_valley() -> ReviewedFederation:
+    """Return a federation whose teller dates its epochs, which the helpers otherwise leave at 0."""
+    federation = ReviewedFederation()
+    world = federation.top.world
+    world.epoch = lambda: World.epoch(world, world.clock)
+    return federation
 
 
 def list_decisions_below(
@@ -64,20 +74,14 @@ def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: 
     with open_service(tmp_path, top.world) as service:
         council = service.councils[top.id]
         text = build_ballot_endorsement(service, council, council.box.ballots[ballot])
-        assert describe_endorsement_figures(text, Language()) == (
-            "Councils that agree: 2 of 3. It takes 2.",
-            "People they represent: 6 of 11. It takes 8.",
-        )
+        assert (text.endorsed, text.needed, text.people_endorsed, text.people_needed) == (2, 2, 6, 8)
     assert list_decisions_below(tmp_path, top) == ([], [])
     top.answer(0, ballot, "no", why="It wakes my children.")
     top.count(ballot)
     for place in range(3):
         (decision,), (words,) = list_decisions_below(tmp_path, top, place=place)
         assert (decision.title, decision.kind) == ("Heat the hall", "returned")
-        assert words == (
-            "The valley: This did not come into force. Against: Mill (“It wakes my children.”). For: Barn and Quay. "
-            "Councils that agree: 2 of 3. It takes 2. People they represent: 6 of 11. It takes 8."
-        )
+        assert words == ("The valley: This did not come into force. Against: Mill (“It wakes my children.”).")
 
 
 @pytest.mark.slow
@@ -121,8 +125,8 @@ def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: 
         top.answer(place, passed, "yes")
     top.count(passed)
     _, (words, joined) = list_decisions_below(tmp_path, top)
-    assert joined.startswith("The valley: Enough councils agreed, and this took effect")
-    assert words.startswith("The valley has its answer. The outcome further up is not known here.")
+    assert joined.startswith("The valley: This took effect")
+    assert words.startswith("The valley said yes. The outcome further up is not known here.")
     region.bring(0)
     region.tells(0, above)
     region.answer(1, above, "yes")
@@ -185,7 +189,7 @@ async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Pat
             top.answer(place, again, "yes")
         top.count(again)
         await hall.hears()
-        assert "Enough councils agreed, and this took effect" in await hall.page(VALLEY[0], "/decided")
+        assert "This took effect" in await hall.page(VALLEY[0], "/decided")
         assert "but it is not in force" not in await hall.page(VALLEY[0], "/proposals")
 
 
@@ -244,3 +248,51 @@ async def test_a_commune_that_joined_later_finds_the_texts_in_force(tmp_path: Pa
         path = f"/question/{format_operation_id(version)}"
         assert path in texts
         assert "Heat the hall" in await hall.page(late.people[0], path)
+
+
+@pytest.mark.trio
+@pytest.mark.slow
+async def test_a_reviewed_text_is_never_promised_and_its_reviewer_learns_the_outcome(tmp_path: Path) -> None:
+    federation = build_reviewed_valley()
+    top = federation.top
+
+    def read_row(place: int, since: int) -> str:
+        (decision,), (words,) = list_decisions_below(tmp_path, top, place=place)
+        assert decision.time > since
+        return words.removeprefix("The valley: ")
+
+    _, version = top.adopt()
+    federation.says("ask", version, "Who checks this?")
+    federation.endorse(version)
+    assert (await run_sync(read_row, 0, 0)).startswith("Agreed, but not yet in force.")
+    last_visit = top.world.clock
+    top.world.clock += 1000
+    federation.says("stay", version, "May is too early.")
+    ballot = federation.ask(version, deadline=SPAN + 60)
+    assert (await run_sync(read_row, 0, last_visit)).startswith("The reviewer sent this back")
+    async with open_pages(tmp_path / "hall", top.world) as hall:
+        assert "Who checks this?" in await hall.page(VALLEY[0])
+        for place in range(2):
+            top.answer(place, ballot, "no")
+        last_visit = top.world.clock
+        run_tellers(top.world, top.tellers, 2 * SPAN)
+        await hall.hears()
+        assert "Who checks this?" not in await hall.page(VALLEY[0])
+    for place in (0, 2):
+        assert (await run_sync(read_row, place, last_visit)).startswith("This did not come into force.")
+
+
+def test_a_commune_that_left_does_not_learn_that_a_text_came_into_force(tmp_path: Path) -> None:
+    federation = build_reviewed_valley()
+    top = federation.top
+    proposal, version = top.adopt()
+    federation.says("ask", version, "Who checks this?")
+    federation.endorse(version)
+    top.below[0].world.clock = top.world.clock
+    top.below[0].decide({"kind": "part", "parent": top.id})
+    top.world.clock = top.below[0].world.clock + 1000
+    federation.answer(version, "Who checks this?")
+    assert federation.in_force(proposal) == version
+    for place, states in enumerate((("soon", "endorsed"), ("holds", "in force"))):
+        (decision,), _ = list_decisions_below(tmp_path, top, place=place)
+        assert (decision.above.state, decision.above.endorsement.state) == states

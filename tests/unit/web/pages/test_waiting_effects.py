@@ -118,7 +118,7 @@ def test_a_charter_shows_what_the_communes_would_lose(valley, tmp_path):
 @pytest.mark.parametrize(
     ("answer", "state", "above", "below"),
     [
-        ("yes", "effective", "this took effect", "this took effect"),
+        ("yes", "effective", "This took effect", "This took effect"),
         ("no", "lapsed", "did not go ahead", "nothing changes"),
     ],
 )
