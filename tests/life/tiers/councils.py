@@ -22,16 +22,22 @@ class Term(NamedTuple):
 class Tier(BusyCouncil):
     """A commune of `size` people, or a federation of the councils `below`, which have `days` to answer it.
 
+    reviewer: a commune that reviews its texts. It has a seat without a vote, and is not among those `below`.
     term: its delegate in `above`, as people decided. It is never read from a log.
     terms: all that it ever had.
     """
 
-    def __init__(self, name: str, *below: "Tier", size: int = 0, days: int = 7) -> None:
-        limits = {"min": size or len(below), "max": 12, "reason": "a test"}
+    def __init__(self, name: str, *below: "Tier", size: int = 0, days: int = 7, reviewer: "Tier | None" = None) -> None:
+        limits = {"min": size or len(below) + bool(reviewer), "max": 12, "reason": "a test"}
         endorsement = {"threshold": ["at_least", 2, 3], "notice": days * 86_400}
         terms = {"durations": {"notice": FEDERATION_NOTICE}, "endorsement": endorsement} if below else {}
+        if reviewer:
+            terms["check"] = {"council": reviewer.id, "stay": days * 86_400, "questions": 2}
         super().__init__(name, template_charter("federation" if below else "commune", name, "", size=limits, **terms))
-        self.below, self.seat, world = below, b"", self.world
+        world = self.world
+        self.below = below
+        self.reviewer = reviewer
+        self.seat = b""
         self.above: Tier | None = None
         self.term: Term | None = None
         self.terms = list[Term]()
@@ -40,18 +46,22 @@ class Tier(BusyCouncil):
             request = world.request(world.invite(world.founder), person, named=True)
             world.move(world.founder, {"kind": "admit", "request": request}, (request,))
         world.epoch(world.clock)
-        for child in below:
+        for child in self.list_seated():
             child.above = self
+        for child in below:
             self.people += child.people
+
+    def list_seated(self) -> Sequence["Tier"]:
+        return (*self.below, self.reviewer) if self.reviewer else self.below
 
     def walk(self) -> Iterator["Tier"]:
         """Yield all councils below, each before its parent, and then this one."""
-        for child in self.below:
+        for child in self.list_seated():
             yield from child.walk()
         yield self
 
     def list_communes(self) -> list["Tier"]:
-        return [one for one in self.walk() if not one.below]
+        return [one for child in self.below for one in child.list_communes()] or [self]
 
     def list_above(self) -> list["Tier"]:
         return [] if self.above is None else [self.above, *self.above.list_above()]
@@ -80,7 +90,7 @@ class Tier(BusyCouncil):
     def carry(self) -> None:
         """Deliver the member councils' decisions and report their answers, as their nodes do."""
         world = self.world
-        for child in self.below:
+        for child in self.list_seated():
             if child.seat in self.council.head.seats:
                 carry_all(world, child.world, child.seat)
         self.run_teller()

@@ -89,7 +89,7 @@ class Region:
         self.diary.append(f"day {(self.now - self._start) / DAY:.1f}: {event}: {', '.join(map(str, details))}")
 
     def get_home(self, who: Person) -> Tier:
-        return next(one for one in self.communes if who in one.people)
+        return next(one for one in self.tiers if who in one.people)
 
     async def read(
         self, who: Person, path: str = "", at: Tier | None = None, node: PageClient | None = None
@@ -170,7 +170,7 @@ class Region:
                 for commune in tier.below:
                     sign_motion(commune, commune.people, build_instruction(tier, ballot, "yes"))
             await self.wait()
-            await self.wait(HOUR)
+            await self.wait(8 * DAY if tier.reviewer else HOUR)  # With a reviewer, no endorsement ends early.
 
     def draft_mandate(self, tier: Tier, who: Person, until: int) -> dict[str, Any]:
         """Record that `who` becomes a council's delegate with a new key, and return the effect to enact."""
@@ -182,17 +182,18 @@ class Region:
     async def _found(self, tier: Tier, days: dict[Tier, int]) -> None:
         world = tier.world
         address = CouncilAddress(tier.council.id, tier.name, ((world.teller.node, ()),))
-        for child in tier.below:
-            who, id = child.people[0], child.council.id
+        for child in tier.list_seated():
+            who = child.people[0]
+            id = child.council.id
             sign(child, who, "comment.write", {"on": id, "text": 0}, id, texts=(address.text(),))
             mandate = self.draft_mandate(child, who, self._start + days[self.get_home(who)] * DAY + DAY // 2)
             await self.enact(child, {"kind": "join", "parent": tier.council.id}, mandate)
-        for child in tier.below:
+        for child in tier.list_seated():
             child.seat = submit_application(world, world.founder, child.world)
             world.move(world.founder, {"kind": "seat", "application": child.seat}, (child.seat,))
         leave(world, world.founder)
         await self.wait()
-        assert len(tier.council.head.seats) == len(tier.council.head.members) == len(tier.below)
+        assert len(tier.council.head.seats) == len(tier.council.head.members) == len(tier.list_seated())
 
 
 def build_instruction(parent: Tier, ballot: bytes, choice: Any) -> dict[str, Any]:
@@ -201,18 +202,22 @@ def build_instruction(parent: Tier, ballot: bytes, choice: Any) -> dict[str, Any
 
 @asynccontextmanager
 async def open_region(
-    folder: Path, sizes: Sequence[int] = (3, 3, 3, 3), days: Sequence[int] = (90, 90, 90, 90)
+    folder: Path, sizes: Sequence[int] = (3, 3, 3, 3), days: Sequence[int] = (90, 90, 90, 90), reviewed: str = ""
 ) -> AsyncIterator[Region]:
     """Found Riverland, of North (Mill, Barn and Dock) and South (Hill). Each council's first member is its delegate.
 
     sizes, days: for each commune, its people and the length of its first mandate.
+    reviewed: North or Riverland, if the commune Watch is to review its texts.
     """
     communes = [Tier(name, size=size) for name, size in zip(("Mill", "Barn", "Dock", "Hill"), sizes, strict=True)]
-    top = Tier("Riverland", Tier("North", *communes[:3]), Tier("South", communes[3]), days=14)
+    reviewers = {reviewed: Tier("Watch", size=3)} if reviewed else {}
+    north = Tier("North", *communes[:3], reviewer=reviewers.get("North"))
+    top = Tier("Riverland", north, Tier("South", communes[3]), days=14, reviewer=reviewers.get("Riverland"))
+    terms = dict(zip(communes, days, strict=True)) | dict.fromkeys(reviewers.values(), max(days))
     # Only a node that the region lists honours passes. It lacks the teller's key, so that it does not count.
     world, keys = communes[0].world, NodeKeys(seed("node", top.name), seed("teller", "elsewhere"))
     async with open_pages(folder / "hall", world, keys=keys) as hall, open_pages(folder / "laptop", world) as laptop:
         region = Region(top, hall, laptop)
         for tier in (*top.below, top):
-            await region._found(tier, dict(zip(communes, days, strict=True)))
+            await region._found(tier, terms)
         yield region
