@@ -330,6 +330,9 @@ async def test_a_payment_recorded_by_both_sides_is_pointed_out(house: PageClient
     record_payment(house, ADA, BEN, ADA, 1000, on=plan)
     record_payment(house, BEN, BEN, ADA, 1000, on=plan)
     assert [one.twice for one in (await load_money(house, ADA)).asked] == [True]
+    for unit in ("EUR", "CHF"):
+        record_payment(house, DOV, DOV, CYD, 500, unit=unit)
+    assert [one.twice for one in (await load_money(house, CYD)).asked] == [False, False]
 
 
 async def test_a_household_settles_as_one_for_the_member_who_created_it(house: PageClient) -> None:
