@@ -175,13 +175,10 @@ def list_decision_choices(
 ) -> list[tuple[str, str]]:
     """List `(id, title)` of the decisions that a form offers: the latest, those with recent entries, and `wanted`.
 
-    The latest leave out elections, which allow no spending.
+    Elections, lots and assessments allow no spending, so only `wanted` can be one.
     """
     choices = dict[bytes | None, tuple[str, str]]()
     for one in list_decisions(service, council, most=_MAX_CHOICES):
-        ballot = council.box.ballots.get(parse_operation_id(one.on)) if one.on else None
-        if ballot is not None and opens_election(ballot.body):
-            continue
         if one.on and one.title and one.ended is None and (one.brief is None or one.brief.is_decision):
             choices.setdefault(find_decision(council, parse_operation_id(one.on)), (one.on, one.title))
     first = find_decision(council, parse_operation_id(wanted)) if wanted else None
@@ -189,7 +186,16 @@ def list_decision_choices(
     for id in (first, *paid, *list(get_spending(council).set_aside)[-_MAX_CHOICES:]):
         if id is not None and (id == first or id not in choices) and is_decided(council, names, id):
             choices[id] = format_operation_id(id), format_decision_title(service, council, names, id)
-    return list(choices.values())
+    return [choice for id, choice in choices.items() if id == first or _allows_spending(service, council, names, id)]
+
+
+def _allows_spending(service: CouncilSource, council: Council, names: PeopleNames, decision: bytes | None) -> bool:
+    ballot = council.box.ballots.get(decision or b"")
+    if ballot is None:
+        return True
+    if ballot.drawn or opens_election(ballot.body):
+        return False
+    return hooks.find_assessment.find(service.faults, service, council, names, ballot) is None
 
 
 def _compute_last_payments(council: Council) -> list[tuple[int, bytes]]:

@@ -77,6 +77,11 @@ def list_text_warnings(
 
 
 @find_hook("queries")
+def find_assessment(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot, /) -> str | None:
+    """Return the grades as a sentence, if a counted ballot assesses an earlier decision and decides nothing itself."""
+
+
+@find_hook("queries")
 def find_ending(service: CouncilSource, council: Council, version: bytes, /) -> bool | None:
     """Return True if this version of a proposal ends what its earlier versions set up."""
 

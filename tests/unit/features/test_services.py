@@ -15,6 +15,7 @@ from node.features.services.queries import find_allocation
 from node.features.services.renewal_queries import History, add_period, infer_period
 from node.features.services.schemas import ServiceAsked
 from node.features.services.terms import LABELS, Terms, format_terms, parse_terms
+from node.features.till.decision_queries import list_decision_choices
 from node.formats.texts.changes import compare_texts
 from node.testing import people
 from node.views.messages.people import PeopleNames
@@ -89,6 +90,10 @@ class Care:
     @property
     def grades(self):
         return [(one.grade, one.graded) for one in self.it.terms.promises]
+
+    def list_payable(self):
+        choices = list_decision_choices(self.c.shelf, self.c.council, PeopleNames(self.c.shelf, self.c.council))
+        return {parse_operation_id(id) for id, _ in choices}
 
     def list_asked(self):
         return [
@@ -244,6 +249,7 @@ def test_only_the_first_lot_among_all_members_chooses_the_assessors():
         care.vote(care.open(question=lot, committee=None))
         draws.add(tuple(c.called(parse_operation_id(one.membership)) for one in care.it.assessors))
     ((first, second),) = draws
+    assert care.list_payable() == {care.id}
     care.form(name, first)
     care.vote(care.open(first, committee=name), **{first: [5, 5]})
     assert care.it.step == "appoint"
@@ -355,6 +361,7 @@ async def test_pages_tell_a_false_assessment_from_the_true_one(tmp_path):
         for general in ("The middle rating for each", "Is this a rule"):
             assert general in await pages.page(ada, f"/b/{format_operation_id(false)}")
             assert general not in await pages.page(ada, f"/b/{format_operation_id(true)}")
+    assert care.list_payable() == {care.id, false}
 
 
 @pytest.mark.trio
