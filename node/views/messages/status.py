@@ -105,6 +105,8 @@ def _describe_proposal(answer: ProposalAnswer | ProposalLine, reader: Reader) ->
         return StatusText("withdrawn", text, ("propose-anew",))
     if answer.state == "adopted":
         return _describe_adopted(answer, standing, day, language)
+    if standing.committee is not None and not standing.met:
+        return StatusText("handed-over", language.gettext("Only a committee is asked about this."), ("say",))
     if standing.until is not None:
         until = describe_until(standing, language, reader.now)
         return StatusText("voting", language.gettext("We are voting on this text %(until)s.", until=until), ("vote",))

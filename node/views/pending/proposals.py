@@ -6,6 +6,7 @@ A proposal is one item, however many alternatives and suggestions it has.
 from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import Final
+from urllib.parse import urlencode
 from weakref import WeakKeyDictionary
 
 from node.formats.i18n.languages import gettext_noop
@@ -23,6 +24,7 @@ from node.views.pending.feature import (
     PendingItem,
 )
 from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.handovers import Handover, collect_remits, find_deciding_committee, is_remit
 from node.views.queries.ballots.text_votes import MAX_VOTE_WAIT_MS, find_deciding_vote, list_open_votes
 from node.views.queries.discussion.alternatives import Wording, list_bases
 from node.views.queries.discussion.amendments import Carried
@@ -72,12 +74,29 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         item = _build_item(snapshot, statuses, proposal, wordings) if wordings else None
         if item is not None and all(gone_up.intersection(one.ids) for one in wordings):
             item = item._replace(requests=(), is_optional=True)
+        if item is not None and (handover := find_deciding_committee(snapshot.service, council, proposal)):
+            item = _leave_to_committee(snapshot, proposal, item, handover)
         if carried:
             yield _add_carried(snapshot, statuses, proposal, carried, item)
         elif item is not None:
             yield item
         elif adopted is None and is_reserved(council, proposal.id):
             yield _build_reserved_item(snapshot, proposal)
+
+
+def _leave_to_committee(
+    snapshot: CouncilSnapshot, proposal: Proposal, item: PendingItem, handover: Handover
+) -> PendingItem:
+    """Ask no one to agree to a proposal that was handed over, and ask its committee to open a vote if it has none."""
+    council = snapshot.council
+    requests = [request for request in item.requests if request.kind == "suggestion"]
+    if handover.ballot is None and not _is_final(council, proposal):
+        committee = council.head.committees[handover.committee]
+        formed_at = council.time_of(council.branch.links[committee.since].operation)
+        page = "new?" + urlencode({"committee": handover.committee, "handed": item.id})
+        asked = snapshot.voters.intersection(committee.members)
+        requests.insert(0, ActionRequest("handed-over", asked, formed_at, page=page))
+    return item._replace(requests=tuple(requests), is_optional=True)
 
 
 def _add_carried(
@@ -136,7 +155,7 @@ def _build_reserved_item(snapshot: CouncilSnapshot, proposal: Proposal) -> Pendi
 _QUIET_ITEM_CACHE: "WeakKeyDictionary[Council, CachedValue[dict[bytes, PendingItem]]]" = WeakKeyDictionary()
 """The pending items of proposals that no one has agreed or objected to, by council and proposal.
 
-They are kept while the members stay the same, since their titles are read from the disk.
+They are kept while the members and the committees' remits stay the same, since their titles are read from the disk.
 """
 
 
@@ -168,7 +187,9 @@ class _QuietProposals:
         )
         self._voters_except = cache(lambda author: snapshot.voters - {author})
         self._undoable_by = cache(lambda author: {"proposal.open": snapshot.members & {author}})
-        self._known = _QUIET_ITEM_CACHE.setdefault(self._council, CachedValue()).of((head.members, self._needed), dict)
+        # The cache compares sets by identity, and this one is rebuilt after every ballot.
+        key = (head.members, self._needed, hash(collect_remits(self._council)))
+        self._known = _QUIET_ITEM_CACHE.setdefault(self._council, CachedValue()).of(key, dict)
 
     def build_item(self, proposal: Proposal) -> PendingItem | None:
         """Build the inbox item that asks the other members to agree to a proposal that has had no response yet.
@@ -194,6 +215,8 @@ class _QuietProposals:
             ActionRequest("changed", NO_MEMBERS, time, proposal.author),
         )
         title = proposal_title(self._snapshot.service, council, proposal, proposal.versions[id])
+        if is_remit(council, title):
+            return None
         undoable = self._undoable_by(proposal.author)
         item = PendingItem(
             format_operation_id(id), requests, title, can=self._can, undoable=undoable, agree=0, needed=self._needed
@@ -424,6 +447,7 @@ FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
         "proposal": ItemKind(7, gettext_noop("%(name)s proposes this."), ("say", "agree"), "p/{id}", "moot show {id}", section="waiting"),
+        "handed-over": ItemKind(6, gettext_noop("We left this to your committee. One of you has to start its vote."), ("look",), "p/{id}", "moot show {id}"),
         "stuck": ItemKind(6, gettext_noop("Everyone has answered, but too few agree. Change it, or withdraw it."), ("see-new",), "", "moot show {id}"),
         "changed": ItemKind(3, gettext_noop("%(name)s changed the text after you agreed. Do you still agree?"), ("see-new", "agree"), "p/{id}", "moot show {id}"),
         "carried": ItemKind(3, gettext_noop("Another change was decided first. Do you still agree to the change by %(name)s?"), ("look",), "p/{id}", "moot show {id}"),

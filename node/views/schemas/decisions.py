@@ -416,6 +416,8 @@ class StandingAnswer(Answer, frozen=True):
     """Whether it is a draft, about which no one is asked yet. Any motion, ballot or agenda item ends that."""
     all_answered: bool = False
     """True if everyone has voted in `ballot`, so that it ends ten minutes after the last vote."""
+    committee: str | None = None
+    """The committee that alone is asked about the open proposal; null if there is none."""
 
     @property
     def end(self) -> int | None:
@@ -458,7 +460,7 @@ class HandoverAnswer(Answer, frozen=True):
     request: str | None = None
     """The motion or ballot that would form the committee; null once it was formed."""
     ballot: str | None = None
-    """Its latest vote that has a result, or can still get one."""
+    """Its latest vote whose result stands, or that can still get a result."""
 
 
 class ProposalAnswer(Answer, frozen=True):
@@ -504,7 +506,7 @@ class ProposalAnswer(Answer, frozen=True):
     voting: list[str] = msgspec.field(default_factory=list)
     """The versions that running ballots would adopt. Deciding another version first makes those ballots pointless."""
     vote_warnings: dict[str, list[str]] = msgspec.field(default_factory=dict)
-    """Each open version -> sentences about the votes and blocks that agreeing to it would overrule, if there are any."""
+    """Each open version -> sentences about any votes, blocks or committee that agreeing to it would overrule."""
     handover: HandoverAnswer | None = None
     """The committee that decides on the proposal, or is proposed for that."""
 

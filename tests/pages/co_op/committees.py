@@ -38,9 +38,8 @@ def seat_a_worker(co_op: CoOp) -> None:
     form_groups(co_op)
     lea = co_op.open(LEA, "/committee?name=Workers")
     lea.get_by_role("link", name="Vote or elect").click()
-    lea.get_by_text("Elect someone").click()
     expect(lea.get_by_role("button", name="Ask Workers")).to_be_enabled()
-    lea.get_by_label("Which role?").fill("Board")
+    expect(lea.get_by_label("Which role?")).to_have_value("Board")
     tick(lea, WORKERS)
     press_button(lea, "Ask Workers")
     lea.wait_for_url("**/b/*")
@@ -94,4 +93,5 @@ def let_the_affected_decide(co_op: CoOp) -> None:
     co_op.vote_alike(eva, [IDA])
     result = co_op.count(eva)
     assert (result.people, result.brief.adopted) == (2, True)
+    assert [(one.role, one.text) for one in result.texts] == [("named", "To the north gate.")]
     expect(co_op.open(LEA, original).locator("#notices")).to_contain_text("Approved")

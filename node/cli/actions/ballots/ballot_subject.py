@@ -58,7 +58,7 @@ def warn_of_same_title(signer: Signer, title: str, params: dict[str, Any]) -> No
     notes = [
         f"Warning: there is a proposal called {quoted_title(same[0].title)}. This vote is separate, and does not adopt it.",
         f"To decide on the proposal, add: --proposal {label} --adopt"
-        if is_yes_or_no
+        if is_yes_or_no and params["committee"] is None
         else f"To show its text with the vote, add: --proposal {label}",
     ]
     if params["committee"] is None and any(member.sits for member in signer.roll):

@@ -17,11 +17,12 @@ from node.cli.actions.discussion.version_output import (
 )
 from node.cli.actions.federation.reviews import describe_review
 from node.cli.actions.output import describe_motion_details
-from node.cli.terminal.advice import is_read_at_terminal
+from node.cli.terminal.advice import is_read_at_terminal, print_advice
 from node.cli.terminal.formatting import clean_text, format_time, indent, one_line, pluralize, print_lines, short_id
 from node.cli.terminal.page_terms import use_page_terms
 from node.formats.texts.changes import format_changes
 from node.formats.texts.merge import is_contained
+from node.support.system.shell import quote_argument
 from node.views.messages import status
 from node.views.messages.motions.assignments import describe_assignment
 from node.views.messages.reader_context import capitalize
@@ -91,6 +92,7 @@ def _show_state(answer: ProposalAnswer, reader: Reader, details: bool) -> None:
     print_lines(f"  {use_page_terms(clean_text(str(status.describe_proposal_status(answer, reader))))}")
     if answer.handover is not None:
         print_lines(f"  {_describe_handover(answer.handover)}")
+        _suggest_committee_vote(answer, answer.handover)
     if answer.adopted is None:
         return
     if answer.deed is not None:
@@ -108,6 +110,16 @@ def _show_state(answer: ProposalAnswer, reader: Reader, details: bool) -> None:
             print_lines(f"  In force until then: {clean_text(answer.endorsement.before)}.")
         for line in describe_review(answer.endorsement.review):
             print_lines(f"  {line}")
+
+
+def _suggest_committee_vote(answer: ProposalAnswer, handover: HandoverAnswer) -> None:
+    """Print the command that opens a committee's vote on a proposal, if that is the next step."""
+    if answer.state != "open" or handover.request or handover.ballot:
+        return
+    title = quote_argument(one_line(answer.title or "", 200).lstrip("- "))
+    committee = quote_argument(one_line(handover.committee, 80))
+    command = f"moot ballot open {title} --committee {committee} --proposal {short_id(answer.get_text().version)}"
+    print_advice(f"  One of its members starts its vote: {command}")
 
 
 def _describe_handover(handover: HandoverAnswer) -> str:
@@ -135,6 +147,8 @@ def _format_hint(answer: ProposalAnswer, version: VersionAnswer, reader: Reader,
         return []
     if reader.me in version.agree:
         return ["  You agree to this."]
+    if answer.standing is not None and answer.standing.committee is not None:
+        return []
     return [f"  To agree: {format_assent_command(answer, version, view.label)}"]
 
 

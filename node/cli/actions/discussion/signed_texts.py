@@ -16,8 +16,6 @@ from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.endorsements import EndorsementAnswer
 from protocol.ids import format_operation_id
 
-OVERRULE = "Agree in spite of the vote?"
-
 
 def show_motion_text(signer: Signer, motion: MotionAnswer) -> None:
     """Print the text that a motion adopts, or on which it instructs the council's delegate."""
@@ -84,9 +82,18 @@ def confirm_missing(signer: Signer, lines: Sequence[str]) -> None:
 
 
 def confirm_overruling(signer: Signer, proposal: ProposalAnswer, version: str) -> None:
-    """Say in the question before signing if agreeing to a version would overrule a vote."""
+    """Say in the question before signing if agreeing to a version would overrule a vote or a committee."""
     if version in proposal.vote_warnings and signer.asks:
-        get_consent().set_question(OVERRULE)
+        get_consent().set_question(choose_question(proposal, version))
+
+
+def choose_question(proposal: ProposalAnswer, version: str) -> str:
+    """Return what a member is asked before she agrees to a version."""
+    if version not in proposal.vote_warnings:
+        return "Agree?"
+    if proposal.standing is not None and proposal.standing.committee is not None:
+        return "Agree anyway?"
+    return "Agree in spite of the vote?"
 
 
 def _list_adopted(effect: Mapping[str, Any] | None) -> list[str]:

@@ -11,7 +11,7 @@ import click
 
 from node.cli.actions.discussion.proposals import check_not_withdrawn, get_current, get_latest_version, pick_version
 from node.cli.actions.discussion.seen_versions import load_seen_versions
-from node.cli.actions.discussion.signed_texts import OVERRULE, confirm_missing, confirm_overruling
+from node.cli.actions.discussion.signed_texts import choose_question, confirm_missing, confirm_overruling
 from node.cli.actions.discussion.version_output import (
     describe_author,
     fetch_changes,
@@ -165,7 +165,7 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
         and not (standing.forming or standing.lacking_classes)
         and len({*version.agree, me}) >= standing.needed
     )
-    question = OVERRULE if version.version in proposal.vote_warnings else "Agree?"
+    question = choose_question(proposal, version.version)
     return get_consent().set_question(f"Your agreement decides this. {question}" if decides else question)
 
 

@@ -5,6 +5,8 @@ from node.formats.parsing.opened_ballots import has_chosen_weights, opens_electi
 from node.views.messages.motions.motion_details import list_motion_consequences
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
+from node.views.queries.motions.committee_elections import describe_seats_at_stake
+from node.views.queries.motions.group_seats import list_seat_warnings
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange
@@ -12,7 +14,7 @@ from protocol.council.voting.ballot import Ballot
 
 
 def list_ballot_consequences(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot) -> list[str]:
-    """List the features' notes on a running ballot, what new rules entail, and what a committee's election replaces."""
+    """List the features' notes on a running ballot, what new rules entail, and whose seats are at stake or missing."""
     effect = read_effect(ballot.body.effect)
     language = names.language
     notes = list(hooks.list_ballot_notes.collect(service.faults, service, council, names, ballot))
@@ -24,4 +26,5 @@ def list_ballot_consequences(service: CouncilSource, council: Council, names: Pe
                 "The result replaces any earlier election for this role in this committee, even if no candidate wins."
             )
         )
-    return notes
+        notes += describe_seats_at_stake(service, council, names, ballot)
+    return notes + list_seat_warnings(service, council, names, effect)

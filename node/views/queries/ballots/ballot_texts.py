@@ -6,6 +6,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.discussion.attachments import attachment_text, format_version_title, list_attached_files
 from node.views.messages.discussion.current_text import find_current_text
 from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.handovers import find_implied_proposal
 from node.views.queries.discussion.alternatives import is_same_wording
 from node.views.schemas.ballots import PinnedText, TextRole
 from protocol.council.council import Council
@@ -38,11 +39,18 @@ def compare_adopted_text(service: CouncilSource, council: Council, ballot: Ballo
 def build_pinned_texts(
     service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot
 ) -> list[PinnedText]:
-    """Return each version that a ballot is about. If it names a proposal but no version, that is the proposal's text."""
-    versions, proposal = list_ballot_versions(council, ballot), council.talk.proposals.get(ballot.body.proposal or b"")
-    if not versions and proposal is not None:
-        return [build_pinned_text(service, council, names, find_current_text(council, proposal).version.id, "current")]
-    role: TextRole = "adopts" if ballot.adopts else "endorses" if ballot.body.endorses else "named"
+    """Return each version that a ballot is about. If it has a proposal but no version, that is the proposal's text."""
+    versions = list_ballot_versions(council, ballot)
+    role: TextRole = "named"
+    if not versions:
+        named = council.talk.proposals.get(ballot.body.proposal or b"")
+        proposal = named or find_implied_proposal(service, council, ballot)
+        versions = [] if proposal is None else [find_current_text(council, proposal).version.id]
+        role = "current"
+    elif ballot.adopts:
+        role = "adopts"
+    elif ballot.body.endorses:
+        role = "endorses"
     return [build_pinned_text(service, council, names, id, role) for id in versions]
 
 

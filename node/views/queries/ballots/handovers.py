@@ -10,10 +10,11 @@ from typing import NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
-from node.views.messages.discussion.attachments import proposal_title
+from node.formats.parsing.opened_ballots import opens_election
+from node.views.messages.discussion.attachments import load_title, proposal_title
 from node.views.messages.discussion.current_text import find_current_text
 from node.views.queries.ballots.ballot_states import find_standing, is_undecided
-from node.views.queries.cache import cached_by_proposals_and_ballots
+from node.views.queries.cache import cache_value, cached_by_proposals_and_ballots
 from node.views.schemas.decisions import HandoverAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
@@ -22,6 +23,7 @@ from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.committees import Form
 from protocol.council.operations.kinds import Adopt
 from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.decision_record import read_decision
 from protocol.ids import format_operation_id
 
 
@@ -29,7 +31,7 @@ class Handover(NamedTuple):
     """A committee that decides on a proposal, or is proposed for that.
 
     request: the id of the motion or ballot that would form it, None once it was formed.
-    ballot: its latest vote that has a result, or can still get one.
+    ballot: its latest vote whose result stands, or that can still get a result.
     """
 
     committee: str
@@ -40,13 +42,8 @@ class Handover(NamedTuple):
 def find_handover(service: CouncilSource, council: Council, proposal: Proposal) -> Handover | None:
     """Return to whom a proposal was handed over. A committee that has ended counts only if it has decided."""
     titles = _list_titles(service, council, proposal)
-    ballots = [council.box.ballots[id] for title in titles for id in _map_remits(council).get(title, ())]
-    for ballot in sorted(ballots, key=lambda one: (council.time_of(one.id), one.id), reverse=True):
-        if find_standing(service, council, ballot).phase != "failed":
-            return Handover(ballot.body.committee or "", ballot=ballot)
-    for name, committee in sorted(council.head.committees.items()):
-        if _normalize(committee.remit) in titles:
-            return Handover(name)
+    if handover := _find_formed(service, council, proposal, titles):
+        return handover
     for id, motion in council.pending().motions.items():
         effect = motion.effect
         if isinstance(effect, Form) and _normalize(effect.remit) in titles and council.count(motion).yes:
@@ -55,6 +52,39 @@ def find_handover(service: CouncilSource, council: Council, proposal: Proposal) 
         asked = read_effect(ballot.body.effect)
         if isinstance(asked, Form) and _normalize(asked.remit) in titles:
             return Handover(asked.committee, ballot.id)
+    return None
+
+
+def find_deciding_committee(service: CouncilSource, council: Council, proposal: Proposal) -> Handover | None:
+    """Return the committee that is asked about an open proposal instead of everyone, also after it has voted."""
+    if not collect_remits(council) or proposal.id in council.head.adopted or council.withdrawn(proposal.id):
+        return None
+    return _find_formed(service, council, proposal, _list_titles(service, council, proposal))
+
+
+def is_remit(council: Council, title: str | None) -> bool:
+    """Return whether a proposal with this title could have been handed over. This is a cheap first check."""
+    remits = collect_remits(council)
+    return bool(remits) and _normalize(title or "") in remits
+
+
+def list_awaiting_proposals(service: CouncilSource, council: Council, committee: str) -> list[Proposal]:
+    """List the proposals on which a committee has yet to open its vote. This reads all open proposals' titles."""
+    proposals = council.talk.proposals.values()
+    return [one for one in proposals if find_deciding_committee(service, council, one) == Handover(committee)]
+
+
+def find_implied_proposal(service: CouncilSource, council: Council, ballot: Ballot) -> Proposal | None:
+    """Return the latest proposal that a committee's running ballot answers, if the ballot's title is the remit."""
+    if ballot.body.committee is None or ballot.final is not None:
+        return None
+    title = load_title(service, council, ballot.id, ballot.body.title)
+    if _normalize(title or "") != _normalize(ballot.remit):
+        return None
+    for proposal in reversed(council.talk.proposals.values()):
+        handover = find_deciding_committee(service, council, proposal)
+        if handover is not None and handover.ballot is ballot:
+            return proposal
     return None
 
 
@@ -99,13 +129,48 @@ def describe_second_answer(service: CouncilSource, council: Council, proposal: P
     )
 
 
+def _find_formed(service: CouncilSource, council: Council, proposal: Proposal, titles: set[str]) -> Handover | None:
+    """Return the handover to a committee that exists, or has decided. titles: those of the proposal."""
+    if titles.isdisjoint(collect_remits(council)):
+        return None
+    ballots = [council.box.ballots[id] for title in titles for id in _map_remits(council).get(title, ())]
+    for ballot in sorted(ballots, key=lambda one: (council.time_of(one.id), one.id), reverse=True):
+        if _is_about(council, ballot, proposal) and _can_settle(service, council, ballot):
+            return Handover(ballot.body.committee or "", ballot=ballot)
+    for name, committee in sorted(council.head.committees.items()):
+        if _normalize(committee.remit) in titles:
+            return Handover(name)
+    return None
+
+
+def _is_about(council: Council, ballot: Ballot, proposal: Proposal) -> bool:
+    """Return whether a ballot under the remit is about this proposal, as opposed to another with the same title."""
+    if (named := _find_proposal(council, ballot.body)) is not None:
+        return named is proposal
+    is_later = council.dag.depth[council.dag.rows[ballot.id]] > proposal.versions[proposal.id].depth
+    return is_later and not opens_election(ballot.body)
+
+
+def _can_settle(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
+    """Return whether a committee's ballot has a result that stands, or can still get one."""
+    if find_standing(service, council, ballot).phase == "failed":
+        return False
+    if ballot.final is None:
+        return True
+    if read_decision(ballot.final.record)["outcome"] != "decided":
+        return False
+    is_set_aside = ballot.id in council.head.decided and ballot.id not in council.head.resolved
+    return not is_set_aside
+
+
 def _list_undecided(service: CouncilSource, council: Council) -> list[Ballot]:
     return [ballot for ballot in council.box.running.values() if is_undecided(service, council, ballot)]
 
 
 def _find_proposal(council: Council, body: OpenBallot) -> Proposal | None:
     """Return the proposal that a ballot with these terms is about."""
-    effect, talk = read_effect(body.effect), council.talk
+    effect = read_effect(body.effect)
+    talk = council.talk
     named = [effect.version] if isinstance(effect, Adopt) else [body.proposal, *body.pins]
     return next((talk.proposals[talk.proposal_of[id]] for id in named if id and id in talk.proposal_of), None)
 
@@ -130,3 +195,14 @@ def _map_remits(council: Council) -> Mapping[str, list[bytes]]:
         if ballot.body.committee is not None:
             ballots[_normalize(ballot.remit)].append(ballot.id)
     return ballots
+
+
+def _compute_remits(council: Council) -> frozenset[str]:
+    """Return the remits of the present committees, and all under which a ballot was opened."""
+    present = (_normalize(committee.remit) for committee in council.head.committees.values())
+    return frozenset((*present, *_map_remits(council)))
+
+
+collect_remits = cache_value(
+    _compute_remits, lambda council: (council.head, council.box.results, len(council.box.ballots))
+)

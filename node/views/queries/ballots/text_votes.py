@@ -12,6 +12,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes, has_lapsed, is_voted_down
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballot_texts import list_ballot_versions
+from node.views.queries.ballots.handovers import find_deciding_committee
 from node.views.queries.cache import cached_by_proposals_and_ballots
 from node.views.queries.discussion.alternatives import is_same_wording
 from node.views.queries.discussion.hidden_comments import is_hidden
@@ -27,6 +28,9 @@ MAX_VOTE_WAIT_MS: Final = 31 * DAY_MS
 _VOTING: Final = gettext_noop("We are voting on this text. If enough of us agree here, that vote no longer counts.")
 _VOTED_DOWN: Final = gettext_noop(
     "A vote did not approve this text. If enough of us agree here, we overrule that vote."
+)
+_HANDED_OVER: Final = gettext_noop(
+    "We left this to a committee. If enough of us agree here, it passes whatever the committee decides."
 )
 
 
@@ -79,12 +83,15 @@ def find_deciding_vote(service: CouncilSource, council: Council, id: bytes) -> B
 
 
 def find_overruling_warning(service: CouncilSource, council: Council, id: bytes) -> str | None:
-    """Return an untranslated warning if agreeing to the version `id` goes past a running vote, or against a result."""
+    """Return an untranslated warning if agreeing to the version `id` goes past a vote, a result or a committee."""
     if list_open_votes(service, council, id):
         return _VOTING
     ballots = _list_ballots(council, _list_voted_copies(service, council, id))
     is_rejected = any(one.adopts and is_voted_down(one) and not has_lapsed(council, one) for one in ballots)
-    return _VOTED_DOWN if is_rejected else None
+    if is_rejected:
+        return _VOTED_DOWN
+    proposal, _ = locate_version(council, id)
+    return _HANDED_OVER if find_deciding_committee(service, council, proposal) else None
 
 
 def list_blocks(council: Council, id: bytes, versions: Collection[bytes]) -> list[Block]:

@@ -14,6 +14,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import has_lapsed, is_voted_down
 from node.views.queries.ballots.ballot_states import find_standing, is_cancelled, list_running
 from node.views.queries.ballots.ballot_texts import list_ballot_versions
+from node.views.queries.ballots.handovers import find_deciding_committee
 from node.views.queries.discussion.alternatives import ProposalVersions, Wording, arrange_versions
 from node.views.queries.discussion.amendments import Amendments, AmendmentTracer, Carried
 from node.views.queries.discussion.drafts import is_draft
@@ -298,7 +299,16 @@ class ProposalStatuses:
             final=council.adopted(proposal.id) != adopted,
             assembly=self._find_reservation(proposal.id),
             draft=is_draft(council, proposal.id),
+            committee=self._find_committee(proposal),
         )
+
+    def _find_committee(self, proposal: Proposal) -> str | None:
+        """Return the name of the committee that alone is asked about a proposal. None if everyone votes on it too."""
+        handover = find_deciding_committee(self._service, self._council, proposal)
+        if handover is None or is_reserved(self._council, proposal.id):
+            return None
+        asks_everyone = any(ballot.body.committee is None for ballot, _ in self.ballots.get(proposal.id, ()))
+        return None if asks_everyone else handover.committee
 
     def _find_reservation(self, proposal: bytes) -> Reservation | None:
         """Return why only an assembly can adopt a version of a proposal, or None if the members can agree to one."""

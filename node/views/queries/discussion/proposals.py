@@ -16,7 +16,7 @@ from node.views.messages.discussion.attachments import (
 from node.views.messages.discussion.current_text import find_base_version, is_version_erased, list_latest_versions
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
-from node.views.queries.ballots.handovers import build_handover_answer
+from node.views.queries.ballots.handovers import build_handover_answer, find_deciding_committee
 from node.views.queries.ballots.strongly_affected import list_affected_by_proposal
 from node.views.queries.ballots.text_votes import format_vote_warnings, map_version_ballots
 from node.views.queries.cache import cached_by_texts
@@ -261,7 +261,8 @@ def build_proposal_answer(
 def _map_vote_warnings(
     service: CouncilSource, council: Council, statuses: ProposalStatuses, proposal: Proposal
 ) -> dict[str, list[str]]:
-    if map_version_ballots(council).keys().isdisjoint(proposal.versions):
+    has_no_ballot = map_version_ballots(council).keys().isdisjoint(proposal.versions)
+    if has_no_ballot and find_deciding_committee(service, council, proposal) is None:
         return {}
     return {
         format_operation_id(id): lines

@@ -1,5 +1,6 @@
 """Whom committees have elected. Such an election gives no rights: its options are only names, and its title has the role."""
 
+from collections import Counter
 from collections.abc import Iterable
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -11,9 +12,8 @@ from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.schemas import PersonAnswer
 from node.views.schemas.committees import CommitteeElection
 from protocol.council.council import Council
-from protocol.council.operations.committees import Form, Reform
 from protocol.council.voting.ballot import Ballot
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import format_operation_id
 
 
 def list_elections(service: CouncilSource, council: Council, names: PeopleNames) -> list[CommitteeElection]:
@@ -37,27 +37,26 @@ def list_elections(service: CouncilSource, council: Council, names: PeopleNames)
     return [latest[key] for key in sorted(latest)]
 
 
-def has_empty_seat(council: Council, election: CommitteeElection) -> bool:
-    """Return whether a committee's election has fewer winners than seats."""
-    return len(election.winners) < council.box.ballots[parse_operation_id(election.ballot)].body.question.seats
+def find_election(
+    service: CouncilSource, council: Council, names: PeopleNames, committee: str, role: str
+) -> CommitteeElection | None:
+    """Return a committee's standing election for a role."""
+    own = (one for one in list_elections(service, council, names) if one.committee == committee)
+    return next((one for one in own if one.role.casefold() == role.casefold()), None)
 
 
-def describe_empty_seats(service: CouncilSource, council: Council, names: PeopleNames, role: str) -> list[str]:
-    """Return a sentence for each committee whose standing election for a role left a seat empty."""
+def describe_seats_at_stake(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot) -> list[str]:
+    """Name the people who hold the role of a committee's election, since a new result replaces them."""
+    role = read_subject(find_ballot_title(service, council, ballot))
+    election = find_election(service, council, names, ballot.body.committee or "", role)
+    if election is None or not election.winners:
+        return []
     return [
         names.language.gettext(
-            "A seat for “%(committee)s” is empty: their election did not fill it.", committee=one.committee
+            "Elected so far: %(people)s. In a new election, anyone who does not win again loses their seat.",
+            people=names.language.format_list(election.winners),
         )
-        for one in list_elections(service, council, names)
-        if one.role.casefold() == role.casefold() and has_empty_seat(council, one)
     ]
-
-
-def list_empty_seat_warnings(service: CouncilSource, council: Council, names: PeopleNames, effect: object) -> list[str]:
-    """Name the empty seats, if an effect chooses the people of a committee that is called like an elected role."""
-    if isinstance(effect, Form) or (isinstance(effect, Reform) and effect.members):
-        return describe_empty_seats(service, council, names, effect.committee)
-    return []
 
 
 def read_subject(title: str | None) -> str:
@@ -68,7 +67,11 @@ def read_subject(title: str | None) -> str:
 def match_members(council: Council, names: PeopleNames, labels: Iterable[str]) -> list[PersonAnswer]:
     """Return the present members whose names are among these options of a ballot."""
     wanted = {label.casefold() for label in labels}
-    return [one for one in map(names.person, council.head.members) if one.name.casefold() in wanted]
+    people = [names.person(member) for member in council.head.members]
+    # A petname on this node hides the name under which someone was elected.
+    own_names = Counter((one.own_name or "").casefold() for one in people)
+    unique = {name for name in wanted if own_names[name] == 1}
+    return [one for one in people if one.name.casefold() in wanted or (one.own_name or "").casefold() in unique]
 
 
 def _get_order(council: Council, ballot: Ballot) -> tuple[int, int, bytes]:

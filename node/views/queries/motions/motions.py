@@ -15,8 +15,8 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.discussion.comments import list_comments
 from node.views.queries.federation.late_instructions import find_referral_failure
 from node.views.queries.federation.mandate_renewal import list_lost_mandates
-from node.views.queries.motions.committee_elections import list_empty_seat_warnings
 from node.views.queries.motions.decision_status import describe_not_in_force, find_end_reason
+from node.views.queries.motions.group_seats import list_seat_warnings
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.overtaken_rules import find_overtaken_change
 from node.views.queries.motions.twins import group_twins
@@ -90,7 +90,7 @@ def build_motion_answer(
     notes = describe_open_motion(council, names, fact.id)
     if settled is None:
         notes += list_lost_mandates(service, council, effect, names.language)
-        notes += list_empty_seat_warnings(service, council, names, effect)
+        notes += list_seat_warnings(service, council, names, effect)
     answer = MotionAnswer(
         motion=format_operation_id(fact.id),
         council=format_operation_id(council.id),

@@ -14,7 +14,8 @@ from node.views.messages.discussion.current_text import find_current_text
 from node.views.messages.phrases import format_task
 from node.views.pending.ballots import list_allowed_openers
 from node.views.queries.ballots import ballots
-from node.views.queries.motions.committee_elections import has_empty_seat, list_elections, read_subject
+from node.views.queries.motions.committee_elections import find_election, read_subject
+from node.views.queries.motions.group_seats import GroupSeats
 from node.views.schemas import FileAnswer, ProposalAnswer
 from node.views.schemas.ballots import BallotAnswer
 from node.web import hooks
@@ -75,14 +76,14 @@ def find_second_round(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str
     council, committee, effect = visit.council, ballot.body.committee, read_effect(ballot.body.effect)
     if answer.brief is None or (role := _find_role(visit, ballot, answer)) is None:
         return None
+    seats = _count_seats(visit, ballot, role)
     if committee is not None:
-        elections = list_elections(visit.service, council, visit.names)
-        standing = [one for one in elections if (one.committee, one.role.casefold()) == (committee, role.casefold())]
-        is_offered = is_in_committee(visit, committee) and all(has_empty_seat(council, one) for one in standing)
+        standing = find_election(visit.service, council, visit.names, committee, role)
+        is_offered = is_in_committee(visit, committee) and (standing is None or len(standing.winners) < seats)
     else:
         holders = council.coming().offices.get(effect.office, ()) if isinstance(effect, Elect) else ()
-        is_offered = visit.me in list_allowed_openers(council) and len(holders) < answer.question.seats
-    if not is_offered or len(set(answer.brief.elected) - {NO_ONE}) >= answer.question.seats:
+        is_offered = visit.me in list_allowed_openers(council) and len(holders) < seats
+    if not is_offered or len(set(answer.brief.elected) - {NO_ONE}) >= seats:
         return None
     return f"{visit.path}/new?" + urlencode({"again": answer.ballot, "committee": committee or ""})
 
@@ -97,15 +98,21 @@ def _find_role(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str | None
     return format_task(effect.office, visit.names.language) if isinstance(effect, Elect) else None
 
 
-def _list_leaders(answer: BallotAnswer) -> list[str]:
-    """List one candidate more than an election had seats, and all who tie with the last. Without a count, list all.
+def _count_seats(visit: Visit, ballot: Ballot, role: str) -> int:
+    """Return how many seats an election should fill. A group can have more than the ballot offered."""
+    seats = GroupSeats(visit.service, visit.council, visit.names).map_seats(role)
+    return seats.get(ballot.body.committee or "", ballot.body.question.seats)
+
+
+def _list_leaders(answer: BallotAnswer, seats: int) -> list[str]:
+    """List one candidate more than there are seats, and all who tie with the last. Without a count, list all.
 
     Any winners are among them, since a new election replaces the whole result.
     """
     votes = count_ticks(answer.result.result if answer.result else None)
     if not votes:
         return list(answer.question.options[:-1])
-    fewest = min(one.yes for one in votes[: answer.question.seats + 1])
+    fewest = min(one.yes for one in votes[: seats + 1])
     return [answer.question.options[one.option] for one in votes if one.yes >= fewest]
 
 
@@ -150,7 +157,8 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
     lines = options if costs is None else [f"{name} = {cost}" for name, cost in zip(options, costs, strict=True)]
     visibility = "secret" if answer.secret else "hidden" if answer.hidden else ""
     if (role := _find_role(visit, ballot, answer)) is not None:
-        election = ElectionDefaults(role, _list_leaders(answer), answer.question.seats)
+        seats = _count_seats(visit, ballot, role)
+        election = ElectionDefaults(role, _list_leaders(answer, seats), seats)
         return FormDefaults(answer.title or "", answer.text or "", sees=visibility, election=election)
     return FormDefaults(
         answer.title or "", answer.text or "", "\n".join(lines), answer.question.rule, str(budget), visibility

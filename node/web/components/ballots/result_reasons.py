@@ -21,7 +21,7 @@ from node.views.messages.ballots.vote_counts import describe_count_chart
 from node.views.messages.effects import describe_effect
 from node.views.messages.reader_context import capitalize
 from node.views.queries.ballots import ballots
-from node.views.queries.motions.committee_elections import match_members, read_subject
+from node.views.queries.motions.committee_elections import describe_seats_at_stake, match_members, read_subject
 from node.views.schemas.ballots import BallotAnswer
 from node.web.components.ballots.repetitions import find_second_round
 from node.web.hooks import FormDefaults
@@ -69,7 +69,9 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
     reasons += describe_equal_count(ballot, answer, language)
     steps = _list_next_steps(visit, ballot, answer)
     if address := find_second_round(visit, ballot, answer):
-        steps.insert(0, NextStep(language.gettext("A seat is still empty."), language.gettext("Elect again"), address))
+        at_stake = describe_seats_at_stake(visit.service, visit.council, visit.names, ballot)
+        words = " ".join([language.gettext("A seat is still empty."), *at_stake])
+        steps.insert(0, NextStep(words, language.gettext("Elect again"), address))
     return {"reasons": reasons, "wishes": wishes, "steps": steps}
 
 

@@ -3,11 +3,12 @@
 from itertools import groupby
 from typing import Any, NamedTuple
 
-from node.views.queries.motions.committee_elections import describe_empty_seats, has_empty_seat, list_elections
+from node.views.queries.motions.group_seats import GroupSeats
 from node.views.queries.motions.obsolete_motions import find_obsolete_reason, find_superseded_reason
 from node.views.queries.motions.twins import group_twins
 from node.views.schemas import PersonAnswer
 from node.views.schemas.committees import CommitteeElection
+from node.web.hooks import ElectionDefaults
 from node.web.visits import AccessDenied, Visit
 from protocol.council.operations.committees import Form
 from protocol.council.voting.ballot_terms import filter_voters
@@ -21,7 +22,7 @@ class ElectedRole(NamedTuple):
     members: the winners of all those elections who are members.
     committee: the name of the committee that is called like the role, or empty.
     is_seated: whether exactly the winners are in that committee.
-    empty_seats: a sentence for each election that left a seat empty.
+    empty_seats: a sentence on the groups that are short of seats, if there are any.
     repeatable: the ids of those elections that the reader can repeat.
     """
 
@@ -49,19 +50,17 @@ class AskedCommittee(NamedTuple):
 
 def list_elected_roles(visit: Visit) -> list[ElectedRole]:
     """Group the committees' standing elections by role."""
-    committees, roles = visit.council.head.committees, []
-    for key, group in groupby(
-        list_elections(visit.service, visit.council, visit.names), lambda one: one.role.casefold()
-    ):
+    committees = visit.council.head.committees
+    seats = GroupSeats(visit.service, visit.council, visit.names)
+    roles = []
+    for key, group in groupby(seats.elections, lambda one: one.role.casefold()):
         elections = list(group)
         members = {one.membership: one for election in elections for one in election.members}
         name = next((name for name in committees if name.casefold() == key), "")
         is_seated = bool(name) and set(map(format_operation_id, committees[name].members)) == set(members)
-        empty_seats = describe_empty_seats(visit.service, visit.council, visit.names, key)
+        empty_seats = seats.describe_shortfall(key, members)
         repeatable = [
-            one.ballot
-            for one in elections
-            if has_empty_seat(visit.council, one) and is_in_committee(visit, one.committee)
+            one.ballot for one in elections if seats.has_empty_seat(one) and is_in_committee(visit, one.committee)
         ]
         roles.append(
             ElectedRole(elections[0].role, elections, list(members.values()), name, is_seated, empty_seats, repeatable)
@@ -95,6 +94,13 @@ def get_asked_committee(visit: Visit, name: str) -> AskedCommittee:
     head = visit.council.head
     committee = head.committees[name]
     return AskedCommittee(name, committee.remit, len(filter_voters(head.members, frozenset(committee.members))))
+
+
+def prefill_election(visit: Visit, committee: str, role: str) -> ElectionDefaults:
+    """Return the role and the number of seats that the form suggests. Either argument can be empty."""
+    seats = GroupSeats(visit.service, visit.council, visit.names)
+    role = role or seats.suggest_role(committee)
+    return ElectionDefaults(role, [], seats.map_seats(role).get(committee, 1))
 
 
 def build_committee_roles(visit: Visit, name: str) -> dict[str, Any]:

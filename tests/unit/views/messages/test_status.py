@@ -463,6 +463,8 @@ TURNS: list[tuple[TurnAnswer, str, tuple[str, ...]]] = [
     (make_pending_item("ask"), "We decided this, but no one has asked the councils that have to agree before it comes into force.", ("ask-councils",)),
     (make_pending_item("seat", words="Elder"), "Elder would like to decide with us. Do you agree?", ("agree",)),
     (make_pending_item("review", words="Valley"), "We review this for Valley. Until it is in force, we can ask about it or send it back. If we do nothing, it goes ahead once the communes agree.", ("look",)),
+    (make_pending_item("review-answer", words="We do."), "Our question was answered: “We do.” Until this is in force, we can still send it back.", ("look",)),
+    (make_pending_item("handed-over"), "We left this to your committee. One of you has to start its vote.", ("look",)),
     (make_pending_item("question", words="Who pays?"), "We have been asked: Who pays?", ("answer",)),
     (make_pending_item("join"), "Ben wants to join. Do you agree?", ("agree",)),
     (make_pending_item("motion", words="remove cleo"), "Ben asks us to agree: remove cleo.", ("agree",)),

@@ -10,11 +10,15 @@ import pytest
 
 from node.cli.actions.discussion.proposal_output import ProposalView, show_proposal
 from node.cli.terminal.reader_language import terminal_reader
+from node.formats.i18n.languages import load_language
 from node.views.messages.people import PeopleNames
+from node.views.pending.inbox import list_inbox_items
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.discussion.proposals import build_proposal_answer
 from node.views.queries.motions.committees import list_committees
+from node.views.queries.motions.group_seats import list_seat_warnings
 from node.views.schemas.ballot_drafts import BallotAsked
+from protocol.council.operations.committees import Reform
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.pages.page_client import PageClient, open_pages
@@ -48,11 +52,17 @@ async def read(pages: PageClient, who: Person, path: str) -> str:
     return await pages.page(who, path)
 
 
+async def open_for(hall: CouncilOnNode, committee: str, title: str, **more: Any) -> bytes:
+    terms = {"epoch": hall.council.head.digest, "question": {"rule": "majority-simple/1"}, "committee": committee}
+    body = {**terms, "title": 0, "deadline": hall.clock[0] + HOUR, **more}
+    ballot = hall.world.say(ADA, "ballot.open", body, texts=(title,))
+    await hall.settle()
+    return ballot
+
+
 async def elect(hall: CouncilOnNode, *choices: list[list[int]], title: str = "Election: Board", **more: Any) -> bytes:
     question = {"rule": "schulze-winning/1", "options": ["Nia", "Max", "No one"], "settings": {"status_quo": 2}}
-    body = {"epoch": hall.council.head.digest, "question": question, "title": 0, "deadline": hall.clock[0] + HOUR}
-    ballot = hall.world.say(ADA, "ballot.open", {**body, "committee": "Workers", **more}, texts=(title,))
-    await hall.settle()
+    ballot = await open_for(hall, "Workers", title, **{"question": question, **more})
     for who, choice in zip((ADA, BEN), choices, strict=False):
         hall.cast(who, ballot, choice)
     await hall.settle()
@@ -133,7 +143,7 @@ async def test_an_empty_seat_is_named_and_leads_to_a_second_round(hall: CouncilO
     question = {"rule": "schulze-winning/1", "options": [*names, "No one"], "settings": {"status_quo": 3}}
     for_ada, for_cleo = [[0], [3], [1, 2]], [[2], [3], [0, 1]]
     split = format_operation_id(await elect(hall, for_ada, for_cleo, question=question))
-    again, notice = f"/new?again={split}&committee=Workers", "A seat for “Workers” is empty"
+    again, notice = f"/new?again={split}&committee=Workers", "Not every group has all its seats: “Workers” (0 of 1)."
     for path in (f"/b/{split}", "/us?show=roles"):
         assert again in unescape(await read(pages, ADA, path))
         assert "Elect again" not in await read(pages, CLEO, path)
@@ -150,6 +160,35 @@ async def test_an_empty_seat_is_named_and_leads_to_a_second_round(hall: CouncilO
     await elect(hall, for_ada, for_ada, question=question)
     assert notice not in await read(pages, CLEO, proposal)
     assert "Elect again" not in await read(pages, ADA, f"/b/{split}")
+
+
+@pytest.mark.slow
+async def test_a_proposed_board_names_every_group_that_is_short(hall: CouncilOnNode, pages: PageClient) -> None:
+    ada, ben, cleo = (membership(hall, who) for who in (ADA, BEN, CLEO))
+    names = PeopleNames(hall.service, hall.council)
+    remit = re.findall(r'data-remit="([^"]*{number}[^"]*)"', await read(pages, ADA, "/committee?how=board"))[0]
+    german = load_language("de").gettext(remit).format(number=1)
+    await pass_motion(hall, {"kind": "reform", "committee": "Workers", "remit": remit.format(number=2)}, ADA, BEN)
+    await pass_motion(hall, {"kind": "form", "committee": "Funders", "remit": german, "members": [cleo]}, ADA, BEN)
+    suggested = re.compile('name="role" value="Board".*name="seats" value="2"', re.DOTALL)
+    assert suggested.search(await read(pages, ADA, "/new?committee=Workers"))
+
+    winner = names.person(ada).name
+    question = {"rule": "schulze-winning/1", "options": [winner, "No one"], "settings": {"status_quo": 1}}
+    first = format_operation_id(await elect(hall, [[0], [1]], [[0], [1]], question=question))
+    board = {"kind": "form", "committee": "Board", "remit": "Business.", "members": [ada, cleo]}
+    for page, id in (("m", hall.world.move(ADA, board)), ("b", await hall.open(effect=board))):
+        assert "“Funders” (0 of 1) and “Workers” (1 of 2)" in await read(
+            pages, BEN, f"/{page}/{format_operation_id(id)}"
+        )
+    [warning] = list_seat_warnings(hall.service, hall.council, names, Reform("Board", members=[ben, cleo]))
+    assert "'Workers' (0 of 2)" in warning
+    assert list_seat_warnings(hall.service, hall.council, names, Reform("Garden", members=[ben])) == []
+
+    assert suggested.search(await read(pages, ADA, f"/new?committee=Workers&again={first}"))
+    second = await open_for(hall, "Workers", "Election: Board", question=question)
+    for ballot in (first, format_operation_id(second)):
+        assert f"Elected so far: {winner}." in await read(pages, BEN, f"/b/{ballot}")
 
 
 async def test_an_election_outlasts_a_new_remit_but_not_the_committee(hall: CouncilOnNode) -> None:
@@ -214,6 +253,57 @@ async def test_a_question_that_was_handed_over_is_not_offered_again(
     second = ask_everyone(hall, fence)
     await hall.settle()
     assert warning in await read(pages, BEN, f"/b/{format_operation_id(second)}")
+
+
+@pytest.mark.slow
+async def test_only_the_committee_is_asked_and_it_sees_the_text(
+    hall: CouncilOnNode, pages: PageClient, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def list_requests(proposal: bytes) -> list[tuple[Person, str]]:
+        return [
+            (who, item.kind)
+            for who in (ADA, BEN)
+            for item in list_inbox_items(hall.service, hall.council, membership(hall, who))
+            if item.id == format_operation_id(proposal)
+        ]
+
+    everyone = [(ADA, "proposal"), (BEN, "proposal")]
+    fence = hall.world.proposal(CLEO, "Fence", "Two metres.")
+    id = format_operation_id(fence)
+    await hall.settle()
+    assert list_requests(fence) == everyone
+    effect = {"kind": "form", "committee": "Fence", "remit": "Fence", "members": [membership(hall, ADA)]}
+    await pass_motion(hall, effect, ADA, BEN)
+    assert list_requests(fence) == [(ADA, "handed-over")]
+    form = f"/new?committee=Fence&handed={id}"
+    assert form in unescape(await read(pages, ADA, ""))
+    assert re.search(f'Two metres.*data-version="{id}"', await read(pages, ADA, form), re.DOTALL)
+    assert "Only a committee is asked" in await read(pages, BEN, "/proposals")
+    page = await read(pages, BEN, f"/p/{id}")
+    assert "Do you agree with" not in page
+    assert re.search("Answer anyway.*whatever the committee decides.*Yes, I agree", page, re.DOTALL)
+    answer = build_proposal_answer(hall.service, hall.council, hall.council.talk.proposals[fence])
+    assert "whatever the committee decides" in answer.vote_warnings[id][0]
+    view = ProposalView("Fence", id, everything=False, details=False, numbered=False, can_agree=True)
+    show_proposal(answer, terminal_reader(), view)
+    printed = capsys.readouterr().out
+    assert "moot ballot open Fence --committee Fence --proposal" in printed
+    assert "To agree" not in printed
+
+    await hall.end(await open_for(hall, "Fence", "Fence"))
+    assert list_requests(fence) == [(ADA, "handed-over")], "no one voted"
+    ballot = await open_for(hall, "Fence", "Fence")
+    assert "Two metres." in await read(pages, ADA, f"/b/{format_operation_id(ballot)}")
+    assert list_requests(fence) == []
+    hall.cast(ADA, ballot, "no")
+    await hall.settle()
+    await hall.end(ballot)
+    later = hall.world.proposal(CLEO, "Fence", "Paint it.")
+    await pass_motion(hall, {"kind": "dissolve", "committee": "Fence"}, ADA, BEN)
+    assert list_requests(fence) == []
+    assert list_requests(later) == everyone
+    await pass_motion(hall, {"kind": "overrule", "ballot": ballot}, ADA, BEN, needs=(ballot,))
+    assert list_requests(fence) == everyone
 
 
 async def test_nothing_is_handed_over_during_a_vote(hall: CouncilOnNode, pages: PageClient) -> None:

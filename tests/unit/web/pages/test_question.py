@@ -6,6 +6,7 @@ import pytest
 
 from node.cli.actions.federation.delegate_assents import show_delegate_assents
 from node.views.messages.people import PeopleNames
+from node.views.pending.inbox import list_inbox_items
 from node.views.queries.federation.delegate_assents import list_delegate_assents
 from node.views.queries.federation.federation_questions import list_federation_questions
 from protocol.ids import format_operation_id
@@ -238,6 +239,17 @@ async def test_text_under_review_shows_what_delays_it(tmp_path):
         federation.says("ask", version, "Who pays?")
         await hear(hall, coalition, top)
         assert "We review this for" not in await hall.page(reviewer)
+        _, other = top.adopt()
+        federation.says("ask", other, "Who opens the sluice?")
+        federation.answer(other, "Who opens the sluice?")
+        await hear(hall, coalition, top)
+        assert "“We looked into it.” Until this is in force, we can still send it back." in await hall.page(reviewer)
+        federation.endorse(other)
+        await hear(hall, coalition, top)
+        assert "send it back" not in await hall.page(reviewer)
+        # These tellers date their epochs at 0, which is too old for the page's news.
+        items = list_inbox_items(hall.node.service, hall.node.service.councils[coalition.id], None, seen=-1)
+        assert ("news", "We looked into it.") in [(item.section, item.words) for item in items]
     top.endorse(version)
     async with open_hall(tmp_path, top) as hall:
         page = await hall.page(top.people[0], address(version))
