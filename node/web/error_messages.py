@@ -65,6 +65,7 @@ REFUSAL_MESSAGES: Final = {
         "This backup is from a newer version of Folkmoot. Install the latest version here first."
     ),
     "ballot": PAGE_OUTDATED,
+    "answer-no-vote": gettext_noop("You have no vote on this question."),
     "answer-late": gettext_noop("There is too little time left for the delegates to vote on an answer."),
     "ballot-closed": gettext_noop("This vote takes no answers now. Its page says why."),
     "ballot-committee": gettext_noop("Only members of that committee can ask it questions."),

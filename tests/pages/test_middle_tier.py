@@ -7,11 +7,13 @@ import trio
 from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id
+from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
 from tests.life.tiers.district_answers import FERRY, open_vote
 from tests.life.tiers.region import open_region
 from tests.pages.halls import find_barriers, open_pending_item, put_phone_away
 from tests.pages.test_parent_council import KEEP
 from tests.pages.valleys import press_button, run_hall
+from tests.support.councils.real_charters import DAY, build_adoption
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -19,11 +21,30 @@ pytestmark = [pytest.mark.long, pytest.mark.slow]
 async def found_region(folder):
     async with open_region(folder, days=(36_500,) * 4) as region:
         region.top.world.clock = time.time_ns() // 1_000_000 - 60_000
-        open_vote(region.top, 14)
-        return region
+        top = region.top
+        author = top.list_acting()[0]
+        vote = open_vote(top, 14)
+        words = ("Boat licences", "Every boat needs a licence for 20 euros a year.")
+        text = sign(top, author, "proposal.open", {"title": 0, "text": 1}, texts=words)
+        sign_motion(top, top.list_acting(), build_adoption(text), text)
+        terms = {
+            "title": 0,
+            "question": {"rule": "approval/1", "options": ["North", "South"]},
+            "effect": {"kind": "elect", "office": "Bailiff", "candidates": [one.seat for one in top.below]},
+            "deadline": region.now + 14 * DAY,
+        }
+        election = open_planned_ballot(top, author, terms, {"needs": [], "texts": ["Who is the bailiff?"]})
+        await region.wait()
+        return region, (vote, text, election)
 
 
-def answer(phone, choice, card="Riverland asks us", fold=None):
+def check_one_screen(phone, address):
+    phone.set_viewport_size({"width": 360, "height": 740})
+    phone.goto(address)
+    expect(phone.locator("#our-answer button.do").last).to_be_in_viewport(ratio=1)
+
+
+def answer(phone, choice, card=FERRY, fold=None):
     open_pending_item(phone, card)
     if fold:
         phone.get_by_text(fold).click()
@@ -37,7 +58,7 @@ def answer(phone, choice, card="Riverland asks us", fold=None):
 
 
 def test_questions_and_ideas_pass_through_a_district(browser, tmp_path, real_time_moot):
-    region = trio.run(found_region, tmp_path)
+    region, questions = trio.run(found_region, tmp_path)
     mill, top = region.communes[0], region.top
     north, (delegate, member, third) = mill.above, mill.people
     with run_hall(tmp_path, real_time_moot, browser, mill.world, north.world, top.world) as hall:
@@ -47,6 +68,9 @@ def test_questions_and_ideas_pass_through_a_district(browser, tmp_path, real_tim
             motions = hall.hall.client.get(f"/v1/councils/{tier.id}/motions", list)
             return [one["effect"] for one in motions if one["kind"] == kind and one["state"] == "open"]
 
+        phone = hall.of(member)
+        for id in questions:
+            check_one_screen(phone, f"{hall.phones.url}/c/{mill.id}/question/{format_operation_id(id)}")
         for who in (member, third):
             answer(phone := hall.of(who), "No")
             put_phone_away(phone)
@@ -54,7 +78,9 @@ def test_questions_and_ideas_pass_through_a_district(browser, tmp_path, real_tim
         for tier in (north, top):
             phone.evaluate(KEEP, [f"above {tier.id}", list(delegate.device_seed(tier.get_device(delegate)))])
         answer(phone, "Yes")
-        expect(hall.of(delegate).locator("[data-item]", has_text="Riverland asks us")).to_have_count(0)
+        expect(
+            hall.of(delegate).locator("[data-item]", has_text="Riverland asks us").filter(has_text=FERRY)
+        ).to_have_count(0)
         put_phone_away(phone)
         phone = hall.of(member)
         open_pending_item(phone, "not following our answer")

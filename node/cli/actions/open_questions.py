@@ -82,13 +82,28 @@ class QuestionFinder:
         self._names = {person.person: person.name for person in people}
 
     @cached_property
+    def _rolls(self) -> dict[str, list[MemberAnswer]]:
+        ids = [line.council for line in self.councils]
+        return {id: self.client.get(f"/v1/councils/{id}/roll", list[MemberAnswer]) for id in ids}
+
+    @cached_property
     def _signers(self) -> dict[str, dict[str, str]]:
         """Council id -> the result of `list_local_signers`."""
-        return {line.council: list_local_signers(self.client, line, self._names) for line in self.councils}
+        return {
+            line.council: list_local_signers(self.client, line, self._names, self._rolls[line.council])
+            for line in self.councils
+        }
 
     @property
     def _homes(self) -> list[CouncilLine]:
         return [line for line in self.councils if self._signers[line.council]]
+
+    @property
+    def _voting_homes(self) -> list[CouncilLine]:
+        return [line for line in self._homes if self._has_vote(line.council)]
+
+    def _has_vote(self, council: str) -> bool:
+        return any(one.has_vote and one.membership in self._signers[council] for one in self._rolls[council])
 
     def find(self, query: str) -> list[OpenQuestion]:
         """List what `query` can mean: a title, a part of one, or the start of an id. Titles of motions count last."""
@@ -140,9 +155,9 @@ class QuestionFinder:
         title, how = ballot.title or "", "" if ballot.secret else ballot.question.how
         if home is not None and any(vote.voter.membership in self._signers[home.council] for vote in ballot.votes):
             yield OpenQuestion("vote", ballot.ballot, title, home, ballot.council, how)
-        for below in self._homes if any(vote.seat is not None for vote in ballot.votes) else []:
+        for below in self._voting_homes if any(vote.seat is not None for vote in ballot.votes) else []:
             parent = self._find_way_up(below.council, ballot.council)
-            if parent is not None and fetch_answer_force(self.client, below.council, ballot.ballot) is not None:
+            if parent is not None and fetch_answerable(self.client, below.council, ballot.ballot) is not None:
                 question = OpenQuestion("instruction", ballot.ballot, title, below, ballot.council, how, parent)
                 is_by_vote = parent == ballot.council and self._instructs_by_vote(below)
                 yield replace(question, kind="tier vote") if is_by_vote else question
@@ -162,14 +177,14 @@ class QuestionFinder:
         charter = self.client.get(f"/v1/councils/{line.council}/charter", CharterAnswer).charter
         if not charter.get("endorsement") or not get_rules(charter["rules"]).delegates_only_propose:
             return False
-        return any(one.sits for one in self.client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer]))
+        return any(one.sits for one in self._rolls[line.council])
 
     @cached_property
     def _approvals(self) -> list[tuple[CouncilLine, EndorsementAnswer]]:
         """The decisions from above that these people's councils can approve now, without passing them on."""
         return [
             (home, row.endorsement)
-            for home in self._homes
+            for home in self._voting_homes
             if self._list_parents(home.council)
             for row in self.client.get(f"/v1/councils/{home.council}/endorsements", EndorsementsAnswer).asked
             if not row.passes and row.endorsement.end is not None
@@ -198,12 +213,12 @@ class QuestionFinder:
                 yield OpenQuestion("agreement", motion.motion, title, home, home.council, "yes")
 
 
-def fetch_answer_force(client: Client, council: str, ballot: str) -> str | None:
-    """Return the sentence on whom a council's answers to a ballot above it bind. None if it cannot answer now."""
+def fetch_answerable(client: Client, council: str, ballot: str) -> AskedItem | None:
+    """Return a ballot above a council, with its members' deadline and whom they bind. None if they cannot answer now."""
     try:
         item = client.get(f"/v1/councils/{council}/asked/{ballot}", AskedItem)
     except Refused as refused:
         if refused.rule != "unknown-operation":
             raise
         return None
-    return item.binds if item.id == ballot else None
+    return item if item.id == ballot and item.binds is not None else None

@@ -12,7 +12,6 @@ from node.formats.i18n.languages import gettext_noop
 from node.formats.parsing.ballot_question import describe_answer_format
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import signed_at
-from node.views.messages.federation.answer_title import read_tier_instruction
 from node.views.messages.people import PeopleNames
 from node.views.pending.feature import (
     NO_MEMBERS,
@@ -27,6 +26,7 @@ from node.views.pending.tier_questions import ASKS_US, list_tier_items
 from node.views.queries.ballots.ballot_states import find_standing, is_open, list_running
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.federation import answer_ballots
+from node.views.queries.federation.answer_windows import AnswerWindow, find_answer_window, find_voting_seat
 from node.views.queries.federation.endorsements import build_endorsements
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
 from node.views.queries.federation.lost_delegate_keys import is_delegate_key_lost
@@ -34,12 +34,12 @@ from node.views.queries.federation.mandates import MANDATE_WARNING_MS, list_dele
 from node.views.queries.federation.matters import is_bound_by
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.seats import find_seat
-from node.views.queries.federation.tier_ballots import instructs_by_ballot
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.redundant_actions import list_absent_members
 from node.views.queries.motions.twins import group_twins
 from node.views.schemas import PersonAnswer
 from node.views.schemas.ballots import SeatVote
+from node.views.schemas.endorsements import AskedAnswer, EndorsementAnswer
 from node.views.schemas.mandates import MandateAnswer
 from protocol.council.council import Council
 from protocol.council.federation.waiting_effects import has_to_wait
@@ -92,47 +92,52 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             request = ActionRequest("ask", snapshot.voters, text.since or 0)
             yield PendingItem(text.subject, (request,), text.title, can={"ballot.open": snapshot.voters})
     for asked in endorsements.asked:
-        text = asked.endorsement
-        if (
-            not asked.passes
-            and text.ballot is not None
-            and text.end is not None
-            and not snapshot.has_vote_ended(text.end)
-        ):
-            # Our answer is in our own log before it reaches the parent's.
-            ours = own_instruction(council, parse_operation_id(text.council), parse_operation_id(text.ballot))
-            is_decided = ours is not None or asked.answer.state != "deciding"
-            says = _ASKED_AGAIN if text.again else None if text.kind == "adopt" else _EFFECT_PROPOSED
-            says = _WORDING_MISSING if text.missing else says
-            request = ActionRequest(
-                "endorse", NO_MEMBERS, words=text.asker, says=_ANSWER_DISPUTED if is_decided else says
-            )
-            parent = service.councils[parse_operation_id(text.council)]
-            above = parent.box.ballots[parse_operation_id(text.ballot)]
-            is_due = is_decided or snapshot.has_passed(compute_request_time(parent, above))
-            if not is_due and not list_proposed_instructions(council, above.id):
-                continue
-            item = _build_instruction_item(snapshot, above.id, request, is_decided)
-            item = item._replace(title=text.title, until=text.end)
-            yield item if is_decided else _ask_for_votes(snapshot, above, item)
+        yield from _ask_for_endorsement(snapshot, asked)
+
+
+def _ask_for_endorsement(snapshot: CouncilSnapshot, asked: AskedAnswer) -> Iterator[PendingItem]:
+    """Yield the item for a parent's endorsement, if members can answer it now."""
+    council = snapshot.council
+    text = asked.endorsement
+    assert text.ballot is not None
+    parent = snapshot.service.councils[parse_operation_id(text.council)]
+    above = parent.box.ballots[parse_operation_id(text.ballot)]
+    window = find_answer_window(snapshot.service, council, above)
+    if window is None or snapshot.has_vote_ended(window.end):
+        return
+    # Our answer is in our own log before it reaches the parent's.
+    is_decided = own_instruction(council, parent.id, above.id) is not None or asked.answer.state != "deciding"
+    is_due = is_decided or snapshot.has_passed(compute_request_time(parent, above))
+    if not is_due and not list_proposed_instructions(council, above.id):
+        return
+    says = _ANSWER_DISPUTED if is_decided else _choose_endorsement_sentence(text)
+    request = ActionRequest("endorse", NO_MEMBERS, words=text.asker, says=says)
+    item = _build_instruction_item(snapshot, window, request, is_decided)._replace(title=text.title)
+    yield item if is_decided else _ask_for_votes(snapshot, above, item)
+
+
+def _choose_endorsement_sentence(text: EndorsementAnswer) -> str | None:
+    if text.missing:
+        return _WORDING_MISSING
+    if text.again:
+        return _ASKED_AGAIN
+    return None if text.kind == "adopt" else _EFFECT_PROPOSED
 
 
 def _ask_for_votes(snapshot: CouncilSnapshot, above: Ballot, item: PendingItem) -> PendingItem:
-    """Give an endorsement's item the deadline of our own ballot, and keep asking those who answered without voting."""
-    service, council, (request,) = snapshot.service, snapshot.council, item.requests
+    """Keep asking those who answered an endorsement without voting in our own ballot on it."""
+    service = snapshot.service
+    council = snapshot.council
+    (request,) = item.requests
     running = answer_ballots.list_answer_ballots(service, council, above)
-    ends = {one.id: find_standing(service, council, one).end for one in running}
-    running = [one for one in running if not snapshot.has_vote_ended(ends[one.id])]
+    running = [one for one in running if not snapshot.has_vote_ended(find_standing(service, council, one).end)]
     if not running:
         return item
     standard = [one for one in running if answer_ballots.is_part_of_question(service, council, one)]
     missing = answer_ballots.list_missing_voters(council, standard, list_proposed_instructions(council, above.id))
     missing |= {who for who, asked in answer_ballots.map_crossed_voters(service, council, standard).items() if asked}
-    deciding = answer_ballots.find_deciding_ballot(service, council, above, running)
     return item._replace(
-        requests=(request._replace(members=frozenset(request.members) | missing),),
-        answered=item.answered - missing,
-        until=item.until if deciding is None else min(ends[deciding.id], item.until or ends[deciding.id]),
+        requests=(request._replace(members=frozenset(request.members) | missing),), answered=item.answered - missing
     )
 
 
@@ -220,35 +225,33 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
     """
     service, council = snapshot.service, snapshot.council
     for ballot, standing in list_running(service, parent):
-        seat = next(
-            (member for member, voter in ballot.roll.items() if voter.seat and voter.person == council.id), None
-        )
+        seat = find_voting_seat(council, ballot)
         if seat is None or ballot.drawn or ballot.endorsing:
             continue
         if snapshot.has_vote_ended(standing.end) or standing.phase != "open":
             continue
         if is_endorsed_later(council, parent, ballot) and not list_proposed_instructions(council, ballot.id):
             continue
-        if read_tier_instruction(service, parent, ballot) or (instructs_by_ballot(council) and not ballot.body.hidden):
-            continue  # See `list_tier_items`.
-        vote = build_seat_vote(service, parent, ballot, seat)
         if ballot.body.hidden:
+            vote = build_seat_vote(service, parent, ballot, seat)
             yield _build_hidden_vote_item(snapshot, parent, ballot, vote)._replace(until=standing.end)
             continue
+        window = find_answer_window(service, council, ballot)
+        if window is None or window.tier is not None:
+            continue  # See `list_tier_items`.
+        vote = build_seat_vote(service, parent, ballot, seat)
         is_decided = vote.told is not None or vote.later is not None
         # Delegates vote there themselves, so they are never asked for an instruction. Once they have voted, they have
         # answered.
         delegates = _list_voting_delegates(snapshot, parent, vote)
         is_away = bool(delegates) and vote.said is None and delegates <= list_absent_members(council)
-        says = (
-            _ANSWER_DISPUTED
-            if is_decided
-            else _NO_DELEGATE
-            if vote.delegate is None
-            else _DELEGATE_AWAY
-            if is_away
-            else None
-        )
+        says = None
+        if is_decided:
+            says = _ANSWER_DISPUTED
+        elif vote.delegate is None:
+            says = _NO_DELEGATE
+        elif is_away:
+            says = _DELEGATE_AWAY
         request = ActionRequest(
             "instruct",
             NO_MEMBERS,
@@ -257,14 +260,13 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
             says=says,
         )
         item = _build_instruction_item(
-            snapshot, ballot.id, request, is_decided, delegates if vote.said is not None else NO_MEMBERS
+            snapshot, window, request, is_decided, delegates if vote.said is not None else NO_MEMBERS
         )
         yield item._replace(
             requests=tuple(
                 request._replace(members=frozenset(request.members) - delegates) for request in item.requests
             ),
             title=find_ballot_title(service, parent, ballot),
-            until=standing.end,
             how=describe_answer_format(build_shown_question(PeopleNames(service, parent), ballot), len(ballot.roll)),
         )
 
@@ -317,20 +319,19 @@ def _list_voting_delegates(snapshot: CouncilSnapshot, parent: Council, vote: Sea
 
 def _build_instruction_item(
     snapshot: CouncilSnapshot,
-    ballot: bytes,
+    window: AnswerWindow,
     request: ActionRequest,
     is_decided: bool,
     delegates: frozenset[bytes] = NO_MEMBERS,
 ) -> PendingItem:
     """Build the inbox item that asks members how their council should vote in a parent council's ballot.
 
-    ballot: the id of that ballot.
     request: the request to the members.
     is_decided: whether the council has already decided how to vote. The question is then open only if some members
         propose another vote.
     delegates: members who are not asked, since they have already voted in that ballot as delegates.
     """
-    proposed = list_proposed_instructions(snapshot.council, ballot)
+    proposed = list_proposed_instructions(snapshot.council, window.ballot.id)
     best = proposed[0] if proposed else None
     yes = frozenset[bytes]().union(*(option.yes - option.unaware for option in proposed if not option.idle))
     apart = frozenset[bytes]().union(*(option.apart for option in proposed))
@@ -338,11 +339,12 @@ def _build_instruction_item(
     is_met = any(len(option.yes) >= option.needed and not option.idle for option in proposed)
     # Below its minimum size, a council cannot decide on an answer.
     is_over = is_met or (is_decided and not proposed) or snapshot.council.head.forming
-    awaited = NO_MEMBERS if is_over else snapshot.voters - answered
+    awaited = NO_MEMBERS if is_over else window.members - answered
     return PendingItem(
-        format_operation_id(ballot),
+        format_operation_id(window.ballot.id),
         (request._replace(members=awaited),),
-        can={"motion.assent": snapshot.voters},
+        until=window.end,
+        can={"motion.assent": window.members},
         answered=snapshot.members if is_decided and not proposed else answered,
         agree=0 if best is None else len(best.yes),
         needed=None if best is None else best.needed,

@@ -13,6 +13,7 @@ from node.views.messages.people import PeopleNames
 from node.views.pending.ballots import list_allowed_openers
 from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, PendingItem
 from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.federation.answer_windows import find_tier_window
 from node.views.queries.federation.instructions import own_instruction
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion, list_supporters, list_tier_questions
@@ -28,15 +29,18 @@ def list_tier_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     """Yield one item for each such vote while it can be answered, with the deadline of this council."""
     service = snapshot.service
     for question in list_tier_questions(service, snapshot.council):
-        origin, above = question.origin, question.above
-        if not question.is_open or snapshot.has_vote_ended(question.deadline):
+        window = find_tier_window(snapshot.council, question)
+        if window is None or snapshot.has_vote_ended(window.end):
             continue
-        request, until = (_ask_delegates if question.middle is snapshot.council else _ask_members)(snapshot, question)
+        origin = question.origin
+        above = question.above
+        ask = _ask_delegates if question.middle is snapshot.council else _ask_members
+        request = ask(snapshot, question, window.members)
         yield PendingItem(
             format_operation_id(above.id),
             (request._replace(time=signed_at(service, origin, above.id), words=snapshot.names.council(origin.id)),),
             find_ballot_title(service, origin, above),
-            until,
+            window.end,
             is_optional=True,
             how=describe_answer_format(build_shown_question(PeopleNames(service, origin), above), len(above.roll)),
         )
@@ -49,24 +53,24 @@ def _is_settled(question: TierQuestion) -> bool:
     return above.id in waiting or own_instruction(middle, above.council, above.id) is not None
 
 
-def _ask_delegates(snapshot: CouncilSnapshot, question: TierQuestion) -> tuple[ActionRequest, int]:
+def _ask_delegates(snapshot: CouncilSnapshot, question: TierQuestion, voters: frozenset[bytes]) -> ActionRequest:
     council, above = snapshot.council, question.above
     if question.running:
-        asked = (snapshot.voters & question.running[0].ballot.roll.keys()) - question.list_answered()
+        asked = voters - question.list_answered()
     elif _is_settled(question):
         asked = NO_MEMBERS
     else:
-        asked = list_allowed_openers(council) - list_supporters(council, above.id)
-    return ActionRequest("instruct-by-vote", asked), question.deadline
+        asked = voters.intersection(list_allowed_openers(council)) - list_supporters(council, above.id)
+    return ActionRequest("instruct-by-vote", asked)
 
 
-def _ask_members(snapshot: CouncilSnapshot, question: TierQuestion) -> tuple[ActionRequest, int]:
+def _ask_members(snapshot: CouncilSnapshot, question: TierQuestion, voters: frozenset[bytes]) -> ActionRequest:
     home, middle, above = snapshot.council, question.middle, question.above
     delegate = find_acting_person(middle, find_seat(middle, home.id), snapshot.now)
-    asked = snapshot.voters - {home.head.persons().get(delegate or b"")}
+    asked = voters - {home.head.persons().get(delegate or b"")}
     if question.list_contrary(home):
         asked -= question.list_insisting(home)
-        return ActionRequest("instruct", asked, says=_CONTRARY), question.deadline
+        return ActionRequest("instruct", asked, says=_CONTRARY)
     effect = read_effect(above.body.effect)
     if (
         snapshot.has_passed(question.communes_deadline)
@@ -75,4 +79,4 @@ def _ask_members(snapshot: CouncilSnapshot, question: TierQuestion) -> tuple[Act
         or (effect is not None and needs_endorsement(question.origin, effect))  # They are asked about its result.
     ):
         asked = NO_MEMBERS
-    return ActionRequest("instruct", asked - list_supporters(home, above.id), says=ASKS_US), question.communes_deadline
+    return ActionRequest("instruct", asked - list_supporters(home, above.id), says=ASKS_US)

@@ -6,6 +6,7 @@ from msgspec import Meta, field
 
 from node.views.schemas import CommentAnswer
 from node.views.schemas.base import Answer
+from node.views.schemas.endorsements import AnswerTime
 from node.views.schemas.news import DecidedAnswer
 
 # Another node may send these answers, so what pages compute with is checked.
@@ -107,3 +108,5 @@ class AskedItem(_Heading, frozen=True):
     """What came of it, as in the list of decisions; null while that is not known here."""
     binds: str | None = None
     """A sentence on whether a member's answer binds anyone, and whom; null if no one can answer on this node now."""
+    answer_time: AnswerTime | None = None
+    """The deadline of this council's members; null whenever `binds` is."""

@@ -136,6 +136,14 @@ class EndorsementAnswer(Answer, frozen=True):
         return self.origin or self.council_name
 
 
+class AnswerTime(Answer, frozen=True):
+    """Until when a council's members can answer a question from above. That can be days before the ballot there ends."""
+
+    end: int
+    all_answered: bool
+    """True if all councils have answered, so that it ends ten minutes after the last answer."""
+
+
 class AskedAnswer(Answer, frozen=True):
     """A parent council's request that a member council agree to (endorse) a text, with the member council's answer."""
 
@@ -147,6 +155,8 @@ class AskedAnswer(Answer, frozen=True):
     answer: EndorserAnswer
     endorsement: EndorsementAnswer
     """The text that the parent council asks about, and its status."""
+    answer_time: AnswerTime | None = None
+    """The deadline of this council's members; null if they cannot answer now."""
 
 
 class PassedAnswer(Answer, frozen=True):

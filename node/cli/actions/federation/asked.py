@@ -101,7 +101,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         show_last_answer(client, council, answer.id, me, is_assent=False)
     print_lines(["", f"To comment: moot comment {label} --text TEXT"])
     print_lines([f"Add --pass to tell {name} too."] if answer.can_pass else [])
-    if not (answer.asks and answer.open and is_answer_offered(answer.id)) or (endorsement and endorsement.all_answered):
+    if not (answer.binds and is_answer_offered(answer.id)) or (endorsement and endorsement.all_answered):
         return
     if answer.missing:
         print_lines(f"To answer no or abstain: {suggest_answer(f'moot endorse {label} no', answer.id, 'no', council)}")

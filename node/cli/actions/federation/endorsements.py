@@ -208,7 +208,7 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
     signer = unlock_signer(caller, row.council)
     if not caller.as_json:
         print_lines(
-            f"{clean_text(endorsement.asker)} asks for an answer{format_answer_time(endorsement)}: should {clean_text(endorsement.title)} come into force?"
+            f"{clean_text(endorsement.asker)} asks for an answer{format_answer_time(row.answer_time or endorsement)}: should {clean_text(endorsement.title)} come into force?"
         )
         print_notes(explain_answers(endorsement))
     if is_at_terminal(caller) or (endorsement.kind != "adopt" and not caller.as_json):

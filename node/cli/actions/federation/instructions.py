@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
 from node.cli.actions.federation.endorsement_output import format_answer_time
 from node.cli.actions.motions.motions import confirm_and_sign, show_motion_status
-from node.cli.actions.open_questions import fetch_answer_force
+from node.cli.actions.open_questions import fetch_answerable
 from node.cli.actions.signing import Signer
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes
@@ -76,8 +76,9 @@ def summarize_force(signer: Signer, ballot: str, binds: str | None = None) -> di
 
     binds: the sentence, if the node has already given one for this very answer.
     """
-    if is_at_terminal(signer.caller):
-        binds = binds or fetch_answer_force(signer.client, signer.council.council, ballot)
+    if not binds and is_at_terminal(signer.caller):
+        item = fetch_answerable(signer.client, signer.council.council, ballot)
+        binds = None if item is None else item.binds
     return {"Effect": binds} if binds else {}
 
 
@@ -133,11 +134,12 @@ def _parse_share(text: str) -> Fraction:
     return share
 
 
-def show_parent_question(mandate: MandateAnswer, ballot: BallotAnswer, changes: list[str]) -> None:
-    """Print the deadline, title, text and options of a parent council's ballot in which the user's council votes."""
-
+def show_parent_question(signer: Signer, mandate: MandateAnswer, ballot: BallotAnswer, changes: list[str]) -> None:
+    """Print the signer's own deadline, and the title, text and options of a ballot above her council."""
+    item = fetch_answerable(signer.client, signer.council.council, ballot.ballot)
+    time = format_answer_time(item.answer_time) if item and item.answer_time else ""
     print_lines(
-        f"{clean_text(mandate.parent_name)} asks for an answer{format_answer_time(ballot)}: {one_line(ballot.title or '(no title)', 200)}"
+        f"{clean_text(mandate.parent_name)} asks for an answer{time}: {one_line(ballot.title or '(no title)', 200)}"
     )
     print_lines(changes)
     if ballot.text:

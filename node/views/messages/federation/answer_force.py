@@ -11,10 +11,13 @@ ForceKind = Literal[
     "approval",
     "approval or vote",
     "delegates",
+    "delegates alone",
     "tier instruction",
     "tier veto",
     "early",
+    "early alone",
     "advice",
+    "unheard",
     "none",
 ]
 
@@ -54,6 +57,9 @@ _SENTENCES: Final[dict[ForceKind, str]] = {
     "delegates": gettext_noop(
         "If more than half of the delegates in %(council)s give the same answer, it is their vote in %(origin)s, and otherwise their delegate there decides."
     ),
+    "delegates alone": gettext_noop(
+        "%(council)s only has a vote in %(origin)s if more than half of its delegates give the same answer."
+    ),
     "tier instruction": gettext_noop(
         "If %(needed)s of us give the same answer while %(council)s is voting on it, that binds our delegate in %(council)s."
     ),
@@ -63,6 +69,10 @@ _SENTENCES: Final[dict[ForceKind, str]] = {
     "early": gettext_noop(
         "For now, our answers are advice for our delegate in %(council)s, but if %(needed)s of us give the same one and it is not followed, we can insist on it."
     ),
+    "early alone": gettext_noop(
+        "No one represents us in %(council)s, so our answer only counts if %(needed)s of us repeat it once the vote there has begun."
+    ),
+    "unheard": gettext_noop("No one represents us in %(council)s, so no one passes our answers on."),
     "advice": gettext_noop("Our answers are advice for our delegate in %(council)s, and bind no one."),
     "none": gettext_noop("Our answers cannot decide anything in %(council)s, because there are too few of us."),
 }

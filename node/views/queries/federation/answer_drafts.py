@@ -6,13 +6,13 @@ from node.engine.context import NodeContext
 from node.errors import Refused
 from node.views.messages.federation.answer_title import ANSWER_TITLE, compute_answer_deadline
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
-from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.federation.answer_ballots import (
     list_answer_ballots,
     map_choices,
     map_crossed_voters,
     needs_answer_ballot,
 )
+from node.views.queries.federation.answer_windows import find_answer_window
 from node.views.queries.federation.councils_above import list_questions
 from node.views.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked, BallotAsked
 from protocol.codec import encode
@@ -28,7 +28,7 @@ def plan_answer_votes(local: NodeContext, council: Council, question: bytes, ask
     """
     service, me = local.service, Membership(parse_operation_id(asked.membership))
     above = next((one for _, one in list_questions(service, council) if one.id == question), None)
-    if above is None or not above.endorsing or not takes_votes(service, service.councils[above.council], above):
+    if above is None or not above.endorsing or find_answer_window(service, council, above) is None:
         raise Refused("unknown-endorsement", "No federation is asking this council about that now.")
     skipped, opening = set(map(parse_operation_id, asked.skipped)), None
     running = [one for one in list_answer_ballots(service, council, above) if one.id not in skipped]

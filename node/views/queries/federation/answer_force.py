@@ -1,14 +1,15 @@
 """Work out whom the answers to an open ballot above can bind."""
 
+from node.engine.councils.representation import find_acting_person
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.federation.answer_force import AnswerForce, ForceKind
 from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.federation.answer_ballots import list_answer_ballots, needs_answer_ballot
+from node.views.queries.federation.answer_windows import AnswerWindow, find_voting_seat
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.seats import find_seat
-from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
+from node.views.queries.federation.tier_ballots import TierQuestion
 from protocol.council.council import Council
 from protocol.council.epoch.door import add_door_to_count
 from protocol.council.epoch.motions import count_assents
@@ -17,47 +18,46 @@ from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
 
-def find_answer_force(service: CouncilSource, home: Council, id: bytes) -> AnswerForce | None:
-    """Return what answers in `home` to the ballot `id` above can do. None if its members cannot answer it now."""
-    if (tier := find_tier_question(service, home, id)) is not None:
-        return build_tier_force(tier, home) if tier.is_open else None
-    for parent in filter(None, map(service.councils.get, sorted(home.head.parents))):
-        if (ballot := parent.box.ballots.get(id)) is not None and takes_votes(service, parent, ballot):
-            return _find_direct_force(service, home, parent, ballot)
-    return None
+def build_answer_force(service: CouncilSource, home: Council, window: AnswerWindow) -> AnswerForce:
+    """Return what the answers that `home` gives now can do."""
+    names = PeopleNames(service, home)
+    above = window.ballot
+    origin = names.council(above.council)
+    if (tier := window.tier) is not None:
+        ballots = [one.ballot for one in tier.running] or [above]
+        needed = max(count_needed_answers(home, tier.middle.id, one.id) for one in ballots)
+        return AnswerForce(_choose_tier_kind(tier, home), names.council(tier.middle.id), origin, needed)
+    delegate = None if above.endorsing else find_voting_delegate(service, home, above)
+    kind = _choose_direct_kind(service, home, above, has_delegate=delegate is not None)
+    return AnswerForce(kind, origin, origin, count_needed_answers(home, above.council, above.id), delegate)
 
 
-def _find_direct_force(service: CouncilSource, home: Council, parent: Council, ballot: Ballot) -> AnswerForce | None:
-    seat = next((id for id, one in ballot.roll.items() if one.seat and one.person == home.id), None)
-    if seat is None or ballot.drawn or ballot.body.hidden or (ballot.endorsing and home.head.refers):
-        return None
-    name = PeopleNames(service, home).council(parent.id)
-    force = AnswerForce("none", name, name, count_needed_answers(home, parent.id, ballot.id))
+def _choose_direct_kind(service: CouncilSource, home: Council, above: Ballot, *, has_delegate: bool) -> ForceKind:
     if home.head.forming:
-        return force
-    if own_instruction(home, parent.id, ballot.id) is not None:
-        return force._replace(kind="change")
-    if ballot.endorsing:
-        running = list_answer_ballots(service, home, ballot)
-        can_vote = bool(running) or needs_answer_ballot(service, home, ballot, running)
-        return force._replace(kind="approval or vote" if can_vote else "approval")
-    delegate = build_seat_vote(service, parent, ballot, seat).delegate
-    return force._replace(kind="no delegate" if delegate is None else "instruction", delegate=delegate)
+        return "none"
+    if own_instruction(home, above.council, above.id) is not None:
+        return "change"
+    if not above.endorsing:
+        return "instruction" if has_delegate else "no delegate"
+    running = list_answer_ballots(service, home, above)
+    return "approval or vote" if running or needs_answer_ballot(service, home, above, running) else "approval"
 
 
-def build_tier_force(tier: TierQuestion, home: Council) -> AnswerForce:
-    """Return the result of `find_answer_force` for an open vote above a middle tier."""
-    names, seat = PeopleNames(tier.service, home), find_seat(tier.middle, home.id)
-    ballots = [one.ballot.id for one in tier.running if seat in one.ballot.roll]
-    kind: ForceKind
+def _choose_tier_kind(tier: TierQuestion, home: Council) -> ForceKind:
     if tier.middle is home:
-        kind = "delegates"
-    elif not tier.can_bind or home.head.forming or (tier.running and not ballots):
-        kind = "advice"
-    else:
-        kind = "tier instruction" if ballots else "early"
-    needed = max(count_needed_answers(home, tier.middle.id, id) for id in ballots or [tier.above.id])
-    return AnswerForce(kind, names.council(tier.middle.id), names.council(tier.origin.id), needed)
+        return "delegates" if find_voting_delegate(tier.service, home, tier.above) else "delegates alone"
+    has_delegate = find_acting_person(tier.middle, find_seat(tier.middle, home.id), tier.service.clock()) is not None
+    if not tier.can_bind or home.head.forming:
+        return "advice" if has_delegate else "unheard"
+    if tier.running:
+        return "tier instruction" if has_delegate else "no delegate"
+    return "early" if has_delegate else "early alone"
+
+
+def find_voting_delegate(service: CouncilSource, home: Council, above: Ballot) -> str | None:
+    """Return the name of the delegate who votes for a council in its parent's ballot. None if no one can."""
+    seat = find_voting_seat(home, above)
+    return None if seat is None else build_seat_vote(service, service.councils[above.council], above, seat).delegate
 
 
 def count_needed_answers(home: Council, parent: bytes, ballot: bytes) -> int:

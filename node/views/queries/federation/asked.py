@@ -23,13 +23,15 @@ from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.discussion.change_summary import summarize_change
 from node.views.queries.discussion.comments import list_comments
 from node.views.queries.discussion.proposal_status import ProposalStatuses
-from node.views.queries.federation.answer_force import find_answer_force
+from node.views.queries.federation.answer_force import build_answer_force
+from node.views.queries.federation.answer_windows import AnswerWindow, find_answer_window
 from node.views.queries.federation.binding_decisions import get_endorsement_title
 from node.views.queries.federation.councils_above import (
     ItemAbove,
     find_item_above,
     list_questions,
     list_readable_paths,
+    list_tiers_above,
     shares_debate,
 )
 from node.views.queries.federation.endorsements import get_endorsement
@@ -77,10 +79,12 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
     if answer is None:
         return None
     anchors = read_at_home(service, home, answer).list_anchors()
-    force = find_answer_force(service, home, parse_operation_id(answer.id))
+    window = _find_window(service, home, parse_operation_id(answer.id))
+    force = None if window is None else build_answer_force(service, home, window)
     return replace(
         answer,
         binds=None if force is None else describe_answer_force(force, names.language),
+        answer_time=None if window is None else window.time,
         open=answer.open and answer.result is None,
         anchor=format_operation_id(anchors[0]) if anchors else None,
         discussion=[one for anchor in anchors for one in list_comments(service, home, names, anchor)],
@@ -123,6 +127,13 @@ def list_voted_rules(service: CouncilSource, council: Council, ballot: Ballot) -
         return []
     asked = AskedEffect(build_sheet(service, council, effect.data()))
     return describe_asked_effect(asked, PeopleNames(service, council).language).split("\n\n")
+
+
+def _find_window(service: CouncilSource, home: Council, id: bytes) -> AnswerWindow | None:
+    for council, _ in list_tiers_above(service, home):
+        if (ballot := council.box.running.get(id)) is not None:
+            return find_answer_window(service, home, ballot)
+    return None
 
 
 def _build_ended(service: CouncilSource, home: Council, id: bytes, result: DecidedAnswer | None) -> AskedItem | None:

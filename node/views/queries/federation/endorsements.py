@@ -27,6 +27,7 @@ from node.views.messages.people import PeopleNames
 from node.views.messages.rule_versions import join_english_names
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.endings import is_ending
+from node.views.queries.federation.answer_windows import find_answer_window
 from node.views.queries.federation.endorsement_outcomes import find_outcome
 from node.views.queries.federation.endorsement_subjects import (
     EndorsementSubject,
@@ -182,7 +183,9 @@ def _list_parent_questions(service: CouncilSource, council: Council) -> list[Ask
                 and find_asking_ballot(parent, subject) is ballot
                 and list_answer_chain(service.councils, ballot)
             ):
-                endorsement, id = _build_answer(service, parent, subject, ballot), format_operation_id(council.id)
+                endorsement = _build_answer(service, parent, subject, ballot)
+                id = format_operation_id(council.id)
+                window = find_answer_window(service, council, ballot)
                 questions.append(
                     AskedAnswer(
                         council=id,
@@ -190,6 +193,7 @@ def _list_parent_questions(service: CouncilSource, council: Council) -> list[Ask
                         passes=council.head.refers,
                         answer=next(one for one in endorsement.councils if one.council == id),
                         endorsement=endorsement,
+                        answer_time=None if window is None else window.time,
                     )
                 )
     return sorted(questions, key=lambda question: (question.endorsement.deadline or 0, question.endorsement.subject))

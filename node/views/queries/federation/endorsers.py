@@ -75,7 +75,7 @@ def list_future_endorsers(service: CouncilSource, council: Council, matter: str)
                     words="has not been asked yet",
                     here=member.person in service.councils,
                     councils=[],
-                    is_federation=_has_seats(service, council, Membership(seat)),
+                    is_federation=has_seats(service, council, Membership(seat)),
                 )
             )
     return sorted(endorsers, key=lambda endorser: (endorser.name.casefold(), endorser.council))
@@ -99,7 +99,7 @@ def _build_endorser_answer(
             for answer in _ANSWER_TEXTS:
                 if answer == given.split[0][1]:
                     state, instruction = answer, given
-    is_federation = _has_seats(service, council, seat)
+    is_federation = has_seats(service, council, seat)
     too_few_agreed = state == "no" and (child_ballot is not None or is_federation)
     if too_few_agreed:
         status = "did not get enough agreement from its councils"
@@ -130,7 +130,7 @@ def _build_endorser_answer(
     )
 
 
-def _has_seats(service: CouncilSource, council: Council, seat: Membership) -> bool:
+def has_seats(service: CouncilSource, council: Council, seat: Membership) -> bool:
     """Return whether a member council has shown this one that it is a federation itself."""
     link = council.head.seats.get(seat)
     return link is not None and bool(list_inner_seats(service, council, link))

@@ -7,6 +7,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.answer_windows import find_answer_window, find_voting_seat
 from node.views.queries.federation.endorsements import get_endorsement
 from node.views.queries.federation.federation_questions import (
     FederationQuestion,
@@ -51,23 +52,29 @@ def find_progress(service: CouncilSource, home: Council, id: bytes, *, exact: bo
     """
     if exact:
         found = find_version_above(service, home, id)
-        return None if found is None else _build_progress(service, *found)
+        return None if found is None else _build_progress(service, home, *found)
     for parent in _list_parents(service, home):
         if question := find_federation_question(service, parent, home, id):
-            return _build_progress(service, parent, question)
+            return _build_progress(service, home, parent, question)
     return None
 
 
-def _build_progress(service: CouncilSource, parent: Council, question: FederationQuestion) -> QuestionProgress:
-    names, standing = PeopleNames(service, parent), question.standing
+def _build_progress(
+    service: CouncilSource, home: Council, parent: Council, question: FederationQuestion
+) -> QuestionProgress:
+    names = PeopleNames(service, parent)
+    ballot = question.asking or question.vote
+    ending = None
+    if ballot is not None and question.takes_answers:
+        ending = find_answer_window(service, home, ballot) or question.standing
     return QuestionProgress(
         stage=question.stage,
         needs_communes=question.needs_communes,
         agreed=sorted(names.person(member).name for member in question.assents),
         needed=question.needed,
-        deadline=standing.end if standing and standing.takes_votes else None,
+        deadline=None if ending is None else ending.end,
         endorsement=get_endorsement(service, parent, question.asking.id) if question.asking else None,
-        all_answered=standing is not None and standing.all_answered,
+        all_answered=ending is not None and ending.all_answered,
     )
 
 
@@ -79,7 +86,7 @@ def list_instructions(service: CouncilSource, home: Council, only: bytes | None)
             standing = find_standing(service, parent, ballot)
             if not only and (ballot.endorsing or not standing.takes_votes):
                 continue
-            seat = next((id for id, one in ballot.roll.items() if one.seat and one.person == home.id), None)
+            seat = find_voting_seat(home, ballot)
             if seat and not ballot.body.hidden and (instruction := own_instruction(home, parent.id, ballot.id)):
                 answers.append(
                     InstructionAnswer(

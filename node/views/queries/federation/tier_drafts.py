@@ -8,7 +8,8 @@ from node.views.messages.federation.answer_force import describe_answer_force
 from node.views.messages.federation.answer_title import TIER_RULE, TIER_TITLE
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
-from node.views.queries.federation.answer_force import build_tier_force
+from node.views.queries.federation.answer_force import build_answer_force
+from node.views.queries.federation.answer_windows import find_tier_window
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft, TierAnswerAsked, TierVotes
@@ -26,33 +27,49 @@ def plan_tier_votes(
 
     can_insist: whether a member who repeats her commune's agreed choice among options instructs its delegate.
     """
-    question, choice = find_tier_question(local.service, home, id), asked.choice
+    question = find_tier_question(local.service, home, id)
+    choice = asked.choice
     if question is None:
         raise Refused("unknown-ballot", "Neither this council nor its federation answers that by a delegates' vote.")
     if (fault := check_choice(question.above.body.question, choice)) is not None:
         raise Refused(fault.rule, fault.message)
-    if not question.is_open and question.middle.head.forming:
-        raise Refused("ballot-forming", "This council has too few members to start a vote yet.")
-    if not question.is_open:
-        raise Refused("answer-late", "There is too little time left for the delegates to vote on an answer.")
+    window = find_tier_window(home, question)
+    if window is None:
+        raise _build_refusal(question)
+    me = Membership(parse_operation_id(asked.membership))
+    if me not in window.members:
+        raise Refused("answer-no-vote", "You have no vote on this question, so your answer would not count.")
     if question.middle is home:
-        me, openings = Membership(parse_operation_id(asked.membership)), _plan_openings(local, question, asked)
+        openings = _plan_openings(local, question, asked)
         due = [one for one in question.running if me in one.ballot.roll and one.votes.get(me) != one.get_vote(choice)]
     else:
         # Members whose budgets differ in details would otherwise block every answer.
         binds = question.can_bind or (can_insist and choice == question.find_commune_answer(home))
-        seat, openings = find_seat(question.middle, home.id), []
+        seat = find_seat(question.middle, home.id)
+        openings = []
         due = [one for one in question.running if binds and seat in one.ballot.roll]
     offered = [*(one.choice for one in question.running), *(answer for answer, _ in openings)]
-    force = build_tier_force(question, home)
+    force = build_answer_force(local.service, home, window)
     if due and question.middle is not home and not home.head.forming:
-        force = force._replace(kind="tier instruction" if choice in offered else "tier veto")
+        if choice not in offered:
+            force = force._replace(kind="tier veto")
+        elif not question.can_bind:
+            force = force._replace(kind="tier instruction")
     return TierVotes(
         {format_operation_id(one.ballot.id): one.get_vote(choice) for one in due},
         openings,
         choice in offered,
         describe_answer_force(force, PeopleNames(local.service, home).language),
     )
+
+
+def _build_refusal(question: TierQuestion) -> Refused:
+    """Say why no one in a council can answer."""
+    if question.is_open:
+        return Refused("answer-no-vote", "Your council has no vote on this question, so your answer would not count.")
+    if question.middle.head.forming:
+        return Refused("ballot-forming", "This council has too few members to start a vote yet.")
+    return Refused("answer-late", "There is too little time left for the delegates to vote on an answer.")
 
 
 def _plan_openings(local: NodeContext, question: TierQuestion, asked: TierAnswerAsked) -> list[tuple[Any, BallotDraft]]:

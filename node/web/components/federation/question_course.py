@@ -25,7 +25,7 @@ from node.views.schemas.endorsements import EndorsementAnswer
 from node.web.components.ballots.voted_texts import make_foreign
 from node.web.components.discussion.change import ChangeView, build_change
 from node.web.components.federation.commune_questions import describe_question
-from node.web.components.federation.question_rows import Mark, describe_stage, find_own_seat, list_marks
+from node.web.components.federation.question_rows import Mark, describe_stage, describe_wait, find_own_seat, list_marks
 from node.web.federation_terms import view_asked_effect
 from node.web.visits import Visit
 from protocol.council.council import Council
@@ -145,7 +145,7 @@ def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> l
         )
     elif question.is_open:
         last = Step(last.name, language.gettext("not yet"))
-    return [*steps, _build_communes_step(language, question, endorsement), last]
+    return [*steps, _build_communes_step(visit, question, endorsement), last]
 
 
 def _build_delegates_step(language: Language, question: FederationQuestion) -> Step:
@@ -165,12 +165,13 @@ def _build_delegates_step(language: Language, question: FederationQuestion) -> S
     return Step(name, language.ngettext("%(number)s said yes", "%(number)s said yes", number, number=number), "done")
 
 
-def _build_communes_step(language: Language, question: FederationQuestion, answers: EndorsementAnswer | None) -> Step:
+def _build_communes_step(visit: Visit, question: FederationQuestion, answers: EndorsementAnswer | None) -> Step:
+    language = visit.names.language
     name = language.gettext("Communes")
     if question.subject is None:
         return Step(name)
     if question.takes_answers:
-        return Step(name, language.gettext("answer now"), "current")
+        return Step(name, describe_wait(visit, question) or language.gettext("answer now"), "current")
     if question.stage == "communes" and answers is not None and answers.state == "asked":
         return Step(name, language.gettext("waiting for the count"), "current")
     if question.stage == "communes":

@@ -3,15 +3,13 @@
 import json
 from typing import Any, NamedTuple
 
-from node.views.messages.ballots.ballot_ends import describe_until
 from node.views.messages.ballots.opener_choices import describe_counting_choices
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
 from node.views.messages.discussion.attachments import find_missing_part
-from node.views.messages.federation.answer_force import describe_answer_force
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
-from node.views.queries.federation.answer_force import build_tier_force
+from node.views.queries.federation.answer_force import find_voting_delegate
 from node.views.queries.federation.member_answers import map_member_answers
 from node.views.queries.federation.tier_ballots import TierQuestion
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
@@ -32,12 +30,13 @@ class TierView(NamedTuple):
     totals: the answers in her commune, or in the council that she represents.
     insist: the commune's yes or no as JSON, if its delegate votes otherwise.
     commune: the name of the council whose totals these are.
-    binds: the sentence on whom the reader's answer can bind.
+    has_delegate: whether someone can vote for the middle tier above.
     is_instructed: whether such an instruction replaces the reader's vote as a delegate.
     is_dropped: whether members answered, but their commune has no answer in the middle tier, and the time is over.
     is_too_short: whether the vote above is open, but leaves no time to open the delegates' ballots.
     is_overdue: whether those end too late for it.
     lacks_members: whether the middle tier is too small to open any.
+    is_open: whether its delegates can answer.
     """
 
     middle: str
@@ -49,12 +48,13 @@ class TierView(NamedTuple):
     insist: str | None
     has_insisted: bool
     commune: str
-    binds: str
+    has_delegate: bool
     is_instructed: bool
     is_dropped: bool
     is_too_short: bool
     is_overdue: bool
     lacks_members: bool
+    is_open: bool
 
 
 def describe_tier_answer(
@@ -62,7 +62,8 @@ def describe_tier_answer(
 ) -> dict[str, Any]:
     """Return the values of question.html. blank: the seat's usual form, which may have the sums of pledges."""
     service, home, language, above = visit.service, visit.council, visit.names.language, tier.above
-    names, is_delegate, now = PeopleNames(service, tier.origin), tier.middle is home, service.clock()
+    names = PeopleNames(service, tier.origin)
+    is_delegate = tier.middle is home
     question = build_shown_question(names, above)
     answer = build_ballot_answer(service, tier.origin, above, voter=NO_VOTER)
     answers = tier.map_answers() if is_delegate else map_member_answers(service, home, above, tier.standing.end)
@@ -87,26 +88,21 @@ def describe_tier_answer(
         json.dumps(tier.find_commune_answer(home)) if tier.list_contrary(home) else None,
         visit.me in tier.list_insisting(home) and choice in (None, tier.find_commune_answer(home)),
         "" if below is None else visit.names.council(below.council.id),
-        describe_answer_force(build_tier_force(tier, home), language),
+        find_voting_delegate(service, tier.middle, above) is not None,
         any(one is not None and one.point.instruction is not None for one in compliances),
         bool(answers) and not (is_delegate or tier.is_open or _has_answered(visit, tier)),
         tier.standing.phase == "open" and not (tier.is_open or tier.ballots),
         tier.is_overdue,
         tier.middle.head.forming,
+        tier.is_open,
     )
-    values = {
+    return {
         "tier": view,
         "it": answer,
         "asked": form._replace(amounts=form.amounts or (blank or form).amounts, can_agree=can_agree),
         "notes": [*answer.notes, *describe_counting_choices(names, above)],
         "answers": ANSWER_LABELS,
-        "open": tier.is_open,
     }
-    if tier.is_open:
-        until = tier.deadline if is_delegate or view.insist or now >= tier.communes_deadline else tier.communes_deadline
-        asker = language.gettext("%(name)s asks us", name=view.origin)
-        values["stage"] = f"{asker} · {describe_until(tier.standing._replace(end=until), language, now)}"
-    return values
 
 
 def _has_answered(visit: Visit, tier: TierQuestion) -> bool:

@@ -254,7 +254,9 @@ async def test_a_question_says_that_one_commune_can_block_it(tmp_path):
     ballot = valley.ask(valley.adopt()[1])
     async with open_first_commune(tmp_path, valley) as hall:
         for page in ("", f"/question/{format_operation_id(ballot)}"):
-            assert "Any commune can block a decision alone." in await hall.page(valley.below[0].people[1], page)
+            html = await hall.page(valley.below[0].people[1], page)
+            assert "Any commune can block a decision alone." in html
+            assert "If enough of the others say yes" not in html
 
 
 @pytest.mark.parametrize("is_decided", [False, True])

@@ -1,0 +1,104 @@
+"""Who in a council can answer a ballot above it, and until when. Pages, commands and messages all ask here."""
+
+from typing import NamedTuple
+
+from node.engine.councils.history_index import list_endorsements_about
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.federation.answer_title import read_tier_instruction
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.answer_ballots import find_deciding_ballot, list_answer_ballots
+from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.seats import find_seat
+from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
+from node.views.schemas.endorsements import AnswerTime
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
+
+
+class AnswerWindow(NamedTuple):
+    """A council's present chance to answer a ballot above it.
+
+    ballot: the one that its members answer.
+    members: those whose answers count, whether or not they have given one.
+    end: their deadline, ms.
+    all_answered: whether it ends early, because all councils have answered.
+    tier: the question, if the answers pass through a middle tier's ballots.
+    """
+
+    ballot: Ballot
+    members: frozenset[bytes]
+    end: int
+    all_answered: bool
+    tier: TierQuestion | None = None
+
+    @property
+    def time(self) -> AnswerTime:
+        """Its end, for the API."""
+        return AnswerTime(self.end, self.all_answered)
+
+
+def find_answer_window(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerWindow | None:
+    """Return who in `home` can answer a ballot of a council above, and until when. None if no one can now."""
+    if not ballot.endorsing and (tier := find_tier_question(service, home, ballot.id)) is not None:
+        return find_tier_window(home, tier)
+    asking = [ballot] if ballot.council in home.head.parents else list_own_relays(service, home, ballot)
+    windows = (_find_direct_window(service, home, one) for one in asking)
+    return next(filter(None, windows), None)
+
+
+def find_tier_window(home: Council, tier: TierQuestion) -> AnswerWindow | None:
+    """Return the result of `find_answer_window` for a vote above a middle tier."""
+    if not tier.is_open:
+        return None
+    seats = _list_voting_seats(tier)
+    if home is tier.middle:
+        return AnswerWindow(tier.above, seats, tier.deadline, tier.standing.all_answered, tier)
+    if find_seat(tier.middle, home.id) not in seats:
+        return None
+    # Members normally leave their delegate time to follow them. Latecomers and those who insist have as long as she has.
+    is_late = tier.service.clock() >= tier.communes_deadline
+    end = tier.deadline if is_late or tier.list_contrary(home) else tier.communes_deadline
+    return AnswerWindow(tier.above, _list_voters(home), end, tier.standing.all_answered, tier)
+
+
+def list_own_relays(service: CouncilSource, home: Council, ballot: Ballot) -> list[Ballot]:
+    """List the ballots by which `home` or its parents pass an endorsement on to their member councils."""
+    here = {home.id, *home.head.parents} & service.councils.keys()
+    return [relay for id in sorted(here) for relay in list_endorsements_about(service.councils[id], ballot.id)]
+
+
+def find_voting_seat(home: Council, ballot: Ballot) -> Membership | None:
+    """Return the membership with which a council votes in a ballot. None if it has no vote there."""
+    return next((id for id, one in ballot.roll.items() if one.seat and one.person == home.id), None)
+
+
+def _find_direct_window(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerWindow | None:
+    parent = service.councils[ballot.council]
+    if ballot.drawn or ballot.body.hidden or find_voting_seat(home, ballot) is None:
+        return None
+    if ballot.endorsing and home.head.refers:
+        return None  # Its member councils answer instead.
+    if read_tier_instruction(service, parent, ballot) is not None:
+        return None  # Members answer the original question.
+    standing = find_standing(service, parent, ballot)
+    if not standing.takes_votes:
+        return None
+    end = standing.end
+    if ballot.endorsing and own_instruction(home, parent.id, ballot.id) is None:
+        own_vote = find_deciding_ballot(service, home, ballot, list_answer_ballots(service, home, ballot))
+        if own_vote is not None:
+            end = min(end, find_standing(service, home, own_vote).end)
+    return AnswerWindow(ballot, _list_voters(home), end, standing.all_answered)
+
+
+def _list_voting_seats(tier: TierQuestion) -> frozenset[bytes]:
+    """Return the middle tier's members who have a vote in its ballots, or would have in the first one."""
+    if not tier.running:
+        return _list_voters(tier.middle)
+    asked = frozenset[bytes]().union(*(one.ballot.roll for one in tier.running))
+    return asked.intersection(tier.middle.head.members)
+
+
+def _list_voters(council: Council) -> frozenset[bytes]:
+    return frozenset(id for id, member in council.head.members.items() if member.has_vote)
