@@ -18,6 +18,7 @@ from node.views.pending.vote_notes import list_vote_notes
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.federation.binding_decisions import get_endorsement_title
+from node.views.queries.federation.helper_ballots import names_helper_ballot
 from node.views.queries.motions.assent_fate import AssentFate, find_assent_fate
 from node.views.queries.motions.assent_history import get_effect, list_changed_answers
 from node.views.queries.motions.assent_lines import describe_assent_fate
@@ -35,8 +36,12 @@ def _list_fates(snapshot: CouncilSnapshot) -> Iterator[tuple[bytes, AssentFate, 
     for motion, member in list_changed_answers(council):
         if snapshot.me in (None, member) and member in snapshot.members:
             found = find_assent_fate(service, council, motion, member)
-            if found is not None and found.is_noted:
-                yield member, found, describe_assent_fate(service, council, found, snapshot.names.language)
+            if found is None or not found.is_noted:
+                continue
+            effect = get_effect(council, motion)
+            if isinstance(effect, Instruct) and names_helper_ballot(service, effect.parent, effect.ballot):
+                continue  # She signed this together with her answer to the vote above, which has its own fate.
+            yield member, found, describe_assent_fate(service, council, found, snapshot.names.language)
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:

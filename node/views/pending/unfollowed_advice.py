@@ -10,6 +10,7 @@ from node.views.pending.notice_expiry import NoticeExpiry
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.federation.answer_totals import build_answer_totals
 from node.views.queries.federation.councils_above import list_tiers_above
+from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.mandates import list_delegate_seats
 from node.views.queries.federation.member_answers import map_member_answers
 from node.views.queries.federation.tier_ballots import find_tier_question
@@ -32,7 +33,8 @@ def _list_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
         for id, ballot in {**origin.box.running, **dict(recent)}.items():
             if ballot.endorsing or (ballot.final and expiry.has_expired(origin.time_of(ballot.final.operation))):
                 continue
-            if (parent.id, id) in group_instructions(home) or list_instructing_ballots(home, id):
+            is_answered = (parent.id, id) in group_instructions(home) or list_instructing_ballots(home, id)
+            if is_answered and not is_helper_ballot(service, origin, ballot):
                 yield from _build_note(snapshot, expiry, parent, ballot)
 
 

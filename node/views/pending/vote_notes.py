@@ -2,10 +2,13 @@
 
 from collections.abc import Iterator
 from itertools import islice
-from typing import Final
+from typing import Final, NamedTuple
+
+from msgspec.structs import replace
 
 from node.views.messages.ballots.fate_lines import FateSetting, describe_fate
 from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.pending.feature import AnswerNote, CouncilSnapshot
 from node.views.pending.notice_expiry import NoticeExpiry
@@ -13,35 +16,66 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer
 from node.views.queries.federation.answer_ballots import is_part_of_question
+from node.views.queries.federation.helper_ballots import describe_vote_above, find_readable_vote
 from node.views.queries.federation.mandates import list_seat_delegates
 from node.views.queries.federation.seat_votes import find_delegate_key
 from node.views.queries.federation.seats import find_seat
 from node.views.schemas.fates import LastAnswer
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
 from protocol.tellers.ballot_close import CastVote
+from protocol.tellers.question_fields import BallotQuestion
 
 _RECENT_BALLOTS: Final = 100
 """How many of the newest ballots are searched besides the running ones, so that old councils do not slow down."""
 
 
+class _Doubt(NamedTuple):
+    """An answer that needs a note. owner: the member for whom it was given by proxy."""
+
+    facts: BallotFacts
+    last: LastAnswer
+    page: str
+    can_change: bool = False
+    owner: Membership | None = None
+
+
 def describe_last_answer(facts: BallotFacts, last: LastAnswer, owner: Membership | None = None) -> str:
     """Return a voter's line in the reader's language. owner: the member for whom she voted as a proxy."""
-    ballot, language = facts.ballot, facts.names.language
+    line = _describe_fate(facts, last, build_shown_question(facts.names, facts.ballot))
+    if owner is None:
+        return line
+    return facts.names.language.gettext("For %(name)s: %(words)s", name=facts.names.person(owner).name, words=line)
+
+
+def _describe_fate(facts: BallotFacts, last: LastAnswer, question: BallotQuestion) -> str:
+    ballot = facts.ballot
     setting = FateSetting(
-        build_shown_question(facts.names, ballot),
+        question,
         find_standing(facts.service, facts.council, ballot).end,
         ballot.profile.n,
         is_extended=ballot.current.number > 0,
         is_over=not facts.takes_votes,
         is_counted=facts.counted is not None,
     )
-    line = describe_fate(last, setting, Reader(facts.service.clock(), None, language)).words
-    if owner is None:
-        return line
-    return language.gettext("For %(name)s: %(words)s", name=facts.names.person(owner).name, words=line)
+    return describe_fate(last, setting, Reader(facts.service.clock(), None, facts.names.language)).words
+
+
+def _describe_helper_vote(facts: BallotFacts, last: LastAnswer) -> str:
+    """Word a vote in a helper ballot as an answer to the vote above. Only a yes tells which answer that was."""
+    service = facts.service
+    instruction = read_effect(facts.ballot.body.effect)
+    assert isinstance(instruction, Instruct)
+    unnamed = replace(last, choice=None, standing_choice=None, instruction=None)
+    above = find_readable_vote(service, instruction)
+    if above is None or last.choice != "yes":
+        return describe_last_answer(facts, unnamed)
+    question = build_shown_question(PeopleNames(service, service.councils[above.council]), above)
+    return _describe_fate(facts, replace(unnamed, choice=instruction.split[0][2]), question)
 
 
 def list_proxy_pairs(ballot: Ballot) -> list[tuple[Membership, Membership]]:
@@ -84,10 +118,8 @@ def _list_recent_ballots(snapshot: CouncilSnapshot, council: Council, expiry: No
             yield ballot
 
 
-def _list_former_delegate_notes(
-    snapshot: CouncilSnapshot, me: Membership, expiry: NoticeExpiry
-) -> Iterator[AnswerNote]:
-    """Tell her of votes that ended with her term. She reads this in her own council, having no seat in the parent."""
+def _list_former_delegate_doubts(snapshot: CouncilSnapshot, me: Membership, expiry: NoticeExpiry) -> Iterator[_Doubt]:
+    """Yield the votes that ended with her term. She reads of them in her own council, having no seat in the parent."""
     service, council = snapshot.service, snapshot.council
     for parent in map(service.councils.get, sorted(council.head.parents)):
         if parent is None or (found := find_seat(parent, council.id)) is None:
@@ -100,16 +132,12 @@ def _list_former_delegate_notes(
                 continue
             facts, id = BallotFacts(service, parent, ballot), format_operation_id(ballot.id)
             if (last := build_last_answer(facts, seat, votes)) is not None and last.why == "term":
-                title, words = find_ballot_title(service, parent, ballot), describe_last_answer(facts, last)
-                yield AnswerNote(id, title, words, f"question/{id}", can_change=False)
+                yield _Doubt(facts, last, f"question/{id}")
 
 
-def list_vote_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
-    """Yield a note for each answer of `snapshot.me` that is in doubt, unless she is asked about it."""
-    service, council, me = snapshot.service, snapshot.council, snapshot.me
-    assert me is not None
-    expiry = NoticeExpiry(snapshot, me)
-    yield from _list_former_delegate_notes(snapshot, me, expiry)
+def _list_own_doubts(snapshot: CouncilSnapshot, me: Membership, expiry: NoticeExpiry) -> Iterator[_Doubt]:
+    service = snapshot.service
+    council = snapshot.council
     for ballot in _list_recent_ballots(snapshot, council, expiry):
         votes, owners = ballot.own(me), [owner for owner, proxy in list_proxy_pairs(ballot) if proxy == me]
         if not owners and (not votes or _is_plain(ballot, votes)):
@@ -125,5 +153,29 @@ def list_vote_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
             page = f"b/{id}"
             if owner is not None and isinstance(ballot, ItemBallot):
                 page = f"assembly/{format_operation_id(ballot.body.call)}"
-            title, words = find_ballot_title(service, council, ballot), describe_last_answer(facts, last, owner)
-            yield AnswerNote(id, title, words, page, can_change=last.can_change and last.fate != "sent")
+            yield _Doubt(facts, last, page, last.can_change and last.fate != "sent", owner)
+
+
+def _build_note(doubt: _Doubt) -> AnswerNote:
+    facts = doubt.facts
+    above = describe_vote_above(facts.service, facts.council, facts.ballot)
+    id = format_operation_id(facts.ballot.id)
+    if above is not None:
+        words = _describe_helper_vote(facts, doubt.last)
+        return AnswerNote(above.ballot, above.title, words, f"question/{id}", doubt.can_change)
+    title = find_ballot_title(facts.service, facts.council, facts.ballot)
+    return AnswerNote(id, title, describe_last_answer(facts, doubt.last, doubt.owner), doubt.page, doubt.can_change)
+
+
+def list_vote_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
+    """Yield a note for each answer of `snapshot.me` that is in doubt, unless she is asked about it."""
+    me = snapshot.me
+    assert me is not None
+    expiry = NoticeExpiry(snapshot, me)
+    notes = dict[tuple[str, Membership | None], AnswerNote]()
+    for doubt in (*_list_former_delegate_doubts(snapshot, me, expiry), *_list_own_doubts(snapshot, me, expiry)):
+        note = _build_note(doubt)
+        # The helper ballots of one vote share a note, and the one with her yes can name her answer.
+        if (note.id, doubt.owner) not in notes or doubt.last.choice == "yes":
+            notes[note.id, doubt.owner] = note
+    yield from notes.values()

@@ -446,6 +446,17 @@ class ResultLine(Answer, frozen=True):
         )
 
 
+class VoteAbove(Answer, frozen=True):
+    """A vote of a parent council, which a middle tier answers by holding one ballot on each answer."""
+
+    ballot: str
+    """The id of that vote."""
+    title: str
+    """Its title, or a phrase such as `A vote in Region` if that cannot be read here."""
+    label: str
+    """What a yes in the middle tier's ballot supports, such as `The answer “No” to “A ferry?”`."""
+
+
 class BallotHead(Answer, frozen=True):
     """A ballot's title, deadline, state and turnout: the fields that `BallotLine` and `BallotAnswer` have in common."""
 
@@ -522,6 +533,19 @@ class BallotHead(Answer, frozen=True):
     """For an endorsement, the earlier deadline of a vote that its answers lead to; otherwise null."""
     all_answered: bool = False
     """True if everyone has answered, so that it ends ten minutes after the last answer, once the tellers are on."""
+    part_of: VoteAbove | None = None
+    """The vote above, if this ballot only offers one answer to it; otherwise null."""
+
+    @property
+    def question_id(self) -> str:
+        """The id of the vote that members are asked about."""
+        return self.part_of.ballot if self.part_of else self.ballot
+
+    @property
+    def question_title(self) -> str | None:
+        """The title of the vote that members are asked about."""
+        return self.part_of.title if self.part_of else self.title
+
     may_continue: bool = False
     """True if it takes no answers now, but the tellers may still extend it."""
     called_off: bool = False

@@ -75,9 +75,9 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_s
 
     ballot = valley.asks("Which paint?", "--option", "Red", "--option", "Blue", "--option", "Green", runs="1h")
     valley.sign("ana", "mandate", "instruct", "Which paint", "Red, Blue")
-    assert "One of us answered. That answer is Red" in terminal.run(Step("moot -c valley ballot show 'Which paint'"))
+    assert "One of us answered. Our advice: Red" in terminal.run(Step("moot -c valley ballot show 'Which paint'"))
     valley.sign("cleo", "mandate", "instruct", "Which paint", "Red, Green")
-    advice = "Advice: 2 of us answered. We chose Red."
+    advice = "Advice: 2 of us answered. Our advice: Red."
     assert advice in terminal.run(Step("moot -c valley ballot show 'Which paint'"))
     shown = terminal.run(Step("moot --as ben vote 'Which paint'", ["Your vote: "]))
     assert f"{advice}\nHow many chose each: Red 2, Blue 1, Green 1\n" in shown

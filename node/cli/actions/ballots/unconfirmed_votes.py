@@ -54,11 +54,13 @@ def describe_votes_before_stop(config: Config) -> list[str]:
 
 def _list_warnings(client: Client, councils: _Councils, *, is_stopped: bool) -> Iterator[list[str]]:
     for line, local_members, council_option in councils:
+        warned = set[tuple[str, str]]()
         for ballot, name, cast, last in _list_doubtful_votes(client, line.council, local_members):
-            title = one_line(ballot.title or "(no title)")
+            title = one_line(ballot.question_title or "(no title)")
             vote = "changed vote" if cast.revision else "vote"
             argument = command_argument(client, line.council, ballot.ballot, ballot.title, "ballot")
-            if last.fate != "sent" and not last.asked:  # A request is among the pending items.
+            # Requests, and the notes on helper ballots, are among the pending items.
+            if last.fate != "sent" and not last.asked and not ballot.part_of:
                 words = clean_text(describe_fate(last, ballot, terminal_reader()).words)
                 yield [
                     f"{name}, about “{title}” in {one_line(line.name)}:",
@@ -67,8 +69,9 @@ def _list_warnings(client: Client, councils: _Councils, *, is_stopped: bool) -> 
                 ]
             # A teller on this computer has the vote already, and writes its receipts in batches.
             is_here = all(teller.here for teller in ballot.tellers) and not is_node_stopped()
-            if is_here or last.received or last.standing is None:
+            if is_here or last.received or last.standing is None or (ballot.question_id, name) in warned:
                 continue
+            warned.add((ballot.question_id, name))
             yield [
                 f"Not confirmed: {name}'s {vote} on “{title}” in {one_line(line.name)}.",
                 f"  It is signed, but {_describe_receipts(ballot, cast)}.",

@@ -24,7 +24,7 @@ def format_totals(totals: AnswerTotals | None, indent: str = "") -> list[str]:
     """Return the lines that give the advice and its totals. Empty if there is no advice."""
     if totals is None or not totals.summary:
         return []
-    if totals.answered == 1 and is_read_at_terminal():  # One member's answer is not the council's choice.
-        return [f"{indent}Advice: {one_line(totals.summary, 4000).replace('We chose', 'That answer is', 1)}"]
+    summary = one_line(totals.summary, 4000)
     figures = ", ".join(f"{one_line(one.name)} {one.total}" for one in totals.options)
-    return [f"{indent}Advice: {one_line(totals.summary, 4000)}", f"{indent}{MEASURE_LABELS[totals.measure]}: {figures}"]
+    lines = [f"{indent}Advice: {summary}", f"{indent}{MEASURE_LABELS[totals.measure]}: {figures}"]
+    return lines[:1] if totals.answered == 1 and is_read_at_terminal() else lines

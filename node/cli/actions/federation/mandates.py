@@ -237,11 +237,25 @@ def show_delegate_votes(client: Client, lines: Sequence[StandAnswer]) -> None:
     """
     for group in separate_groups(lines, lambda line: (line.council, line.parent)):
         prefix = start_group(f"{clean_text(group[0].council_name)} in {clean_text(group[0].parent_name)}:")
+        questions = dict[str, list[StandAnswer]]()
         for line in group:
-            print_lines(f"{prefix}{one_line(line.ballot.title or '(no title)')}, {_format_phase(line.ballot)}")
-            for remark in line.seat.words:
-                print_lines(f"    {clean_text(remark)}")
-            if line.seat.says is None:
-                print_lines(format_totals(fetch_totals(client, line.council, line.ballot.ballot), "    "))
-            if line.seat.told or line.seat.later:
-                show_instruction_reason(client, line.council, line.ballot.ballot)
+            questions.setdefault(line.ballot.question_id, []).append(line)
+        for parts in questions.values():
+            _show_delegate_vote(client, parts, prefix)
+
+
+def _show_delegate_vote(client: Client, parts: Sequence[StandAnswer], prefix: str) -> None:
+    """Print a council's vote on one question. parts: its ballot, or all of its helper ballots."""
+    first = parts[0]
+    print_lines(f"{prefix}{one_line(first.ballot.question_title or '(no title)')}, {_format_phase(first.ballot)}")
+    for line in parts:
+        indent = "    "
+        if line.ballot.part_of:
+            print_lines(f"{indent}{one_line(line.ballot.part_of.label, 200)}. Does our council support it?")
+            indent += "  "
+        print_lines(f"{indent}{clean_text(remark)}" for remark in line.seat.words)
+    if all(line.seat.says is None for line in parts):
+        print_lines(format_totals(fetch_totals(client, first.council, first.ballot.question_id), "    "))
+    for line in parts:
+        if line.seat.told or line.seat.later:
+            show_instruction_reason(client, line.council, line.ballot.ballot)

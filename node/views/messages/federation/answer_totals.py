@@ -19,7 +19,7 @@ VOTED_FIRST: Final = gettext_noop("%(name)s voted before our answers, and has no
 
 
 def describe_totals(totals: AnswerTotals, question: BallotQuestion, language: Language) -> str:
-    """Return `AnswerTotals.summary`, such as `7 of us answered. We chose Battery. Cleo voted for Van.`"""
+    """Return `AnswerTotals.summary`, such as `7 of us answered. Our advice: Battery. Cleo voted for Van.`"""
     return " ".join(_list_sentences(totals, question, language)) if totals.answered and not totals.bound else ""
 
 
@@ -32,7 +32,7 @@ def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: La
     else:
         yield language.ngettext("One of us answered.", "%(number)s of us answered.", number, number=number)
     if totals.choice is not None:
-        yield language.gettext("We chose %(what)s.", what=format_choice(question, totals.choice, language))
+        yield language.gettext("Our advice: %(what)s.", what=format_choice(question, totals.choice, language))
     if totals.tied or totals.choice is None:
         yield language.gettext("There was a tie.")
     if totals.delegate is None:
@@ -52,5 +52,5 @@ def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: La
         )
         if totals.earlier not in (None, totals.choice):
             yield language.gettext(
-                "Until then, we had chosen %(what)s.", what=format_choice(question, totals.earlier, language)
+                "Until then, our advice was: %(what)s.", what=format_choice(question, totals.earlier, language)
             )

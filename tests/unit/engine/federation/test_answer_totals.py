@@ -235,7 +235,7 @@ async def test_totals_fill_the_ballot_and_stay_in_the_record_after_the_motions_e
         vote.cast([[1, 1]])
         totals = await vote.total(hall)
         assert totals.differs
-        assert totals.summary == f"7 of us answered. We chose Battery and Meters. {totals.delegate} voted for Van."
+        assert totals.summary == f"7 of us answered. Our advice: Battery and Meters. {totals.delegate} voted for Van."
         assert list_ticks(await hall.page(vote.people[0], ballot)) == [1]
         note = f"{totals.delegate} did not follow our advice. {totals.summary}"
         now = await hall.page(vote.people[2])
@@ -302,7 +302,7 @@ async def test_later_answers_are_not_held_against_the_delegate_and_a_majority_st
         totals = await vote.total(hall)
         assert (totals.words, totals.differs) == ("Battery", False)
         assert totals.summary.endswith(
-            "2 answers were given or changed after that vote. Until then, we had chosen Van."
+            "2 answers were given or changed after that vote. Until then, our advice was: Van."
         )
         for person in vote.people[4:9]:
             vote.world.assent(person, motion)
@@ -385,7 +385,7 @@ async def test_advice_rises_through_a_middle_tier_and_each_record_shows_its_own_
     middle, top = format_operation_id(district.id), format_operation_id(region.id)
     async with open_pages(tmp_path, vote.world) as hall:
         totals = await vote.total(hall)
-        assert totals.summary == f"2 of us answered. We chose Battery. {totals.delegate} voted for Roof."
+        assert totals.summary == f"2 of us answered. Our advice: Battery. {totals.delegate} voted for Roof."
         assert list_ticks(await hall.page(vote.people[0], f"//c/{top}/b/{format_operation_id(vote.id)}")) == [3]
         vote.cast([1])
         district.world.clock = terms["deadline"] - 600_000
@@ -394,5 +394,5 @@ async def test_advice_rises_through_a_middle_tier_and_each_record_shows_its_own_
         assert await vote.total(hall) == totals
         for who, page in ((0, f"//c/{middle}/federation/{top}/delegate"), (1, f"/federation/{top}")):
             record = await hall.page(vote.people[who], page)
-            assert re.search(r"<b>One of our delegates answered\. We chose Roof\. [^<]+ voted for Van\.</b>", record)
+            assert re.search(r"<b>One of our delegates answered\. Our advice: Roof\. [^<]+ voted for Van\.</b>", record)
         assert f"<b>{totals.summary}</b>" in await hall.page(vote.people[1], vote.record)

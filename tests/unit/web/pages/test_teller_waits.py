@@ -179,7 +179,9 @@ async def test_communes_that_answered_are_not_blamed_for_a_lapse(tmp_path):
 
         world.clock += DAY + HOUR
         await catch_up()
-        assert "</bdi>: The result of a vote is waiting for" in await pages.page(mill.people[1])
+        page = await pages.page(mill.people[1])
+        assert "Nothing takes effect in" in page
+        assert "The result of a vote is waiting for" not in page
         for _ in range(4):  # the first deadline, and three extensions
             world.clock = world.council.box.ballots[id].current.deadline + 3 * DAY
             run_tellers(world, valley.tellers, 300)

@@ -1,0 +1,76 @@
+"""Recognise a middle tier's helper ballots, so that lists can show the vote above in their place.
+
+A yes in the helper ballot on the answer "no" means no. Shown as a question, it would reverse what people said.
+"""
+
+from collections.abc import Iterable
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
+from node.views.messages.federation.answer_title import read_tier_instruction
+from node.views.messages.federation.waiting_effects import describe_ballot_title
+from node.views.messages.people import PeopleNames
+from node.views.schemas.ballots import VoteAbove
+from protocol.council.council import Council
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id
+
+
+def is_helper_ballot(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
+    """Return whether a ballot only offers one answer to a vote above. One with other terms or words stands alone."""
+    return read_tier_instruction(service, council, ballot) is not None
+
+
+def names_helper_ballot(service: CouncilSource, council_id: bytes, ballot_id: bytes) -> bool:
+    """Return `is_helper_ballot` for the ids in an instruction. False if that ballot is not here."""
+    council = service.councils.get(council_id)
+    if council is None or ballot_id not in council.box.ballots:
+        return False
+    return is_helper_ballot(service, council, council.box.ballots[ballot_id])
+
+
+def find_question_id(service: CouncilSource, council: Council, ballot: Ballot) -> bytes:
+    """Return the id of the vote above for a helper ballot, and its own id for any other."""
+    instruction = read_tier_instruction(service, council, ballot)
+    return ballot.id if instruction is None else instruction.ballot
+
+
+def keep_one_per_question(service: CouncilSource, council: Council, ballots: Iterable[Ballot]) -> list[Ballot]:
+    """Return these ballots with only the first helper ballot for each vote above."""
+    kept = dict[bytes, Ballot]()
+    for ballot in ballots:
+        kept.setdefault(find_question_id(service, council, ballot), ballot)
+    return list(kept.values())
+
+
+def find_readable_vote(service: CouncilSource, instruction: Instruct) -> Ballot | None:
+    """Return the vote that a helper ballot's effect answers, if it is here and the tiers below may read it."""
+    origin = service.councils.get(instruction.parent)
+    if origin is None or origin.charter.visibility == "members":
+        return None
+    return origin.box.ballots.get(instruction.ballot)
+
+
+def describe_vote_above(service: CouncilSource, council: Council, ballot: Ballot) -> VoteAbove | None:
+    """Describe the vote above and the answer that a helper ballot stands for. None for other ballots."""
+    instruction = read_tier_instruction(service, council, ballot)
+    if instruction is None:
+        return None
+    names = PeopleNames(service, council)
+    language = names.language
+    choice = instruction.split[0][2]
+    title = language.gettext("A vote in %(name)s", name=names.council(instruction.parent))
+    answer = None
+    if (above := find_readable_vote(service, instruction)) is not None:
+        origin = service.councils[above.council]
+        title = describe_ballot_title(service, origin, above) or title
+        answer = format_choice(build_shown_question(PeopleNames(service, origin), above), choice, language)
+    elif isinstance(choice, str) and choice in ANSWER_LABELS:
+        answer = language.gettext(ANSWER_LABELS[choice])
+    if answer is None:
+        label = language.gettext("One possible answer to “%(title)s”", title=title)
+    else:
+        label = language.gettext("The answer “%(answer)s” to “%(title)s”", answer=answer, title=title)
+    return VoteAbove(format_operation_id(instruction.ballot), title, label)
