@@ -16,17 +16,17 @@ def find_text_faults(c, items):
         requests = [one for item in items.get(proposal.id, ()) for one in item.requests if one.members]
         if answer.standing.draft != is_draft(c, proposal):
             yield "the API is wrong about whether a text is a draft"
-        if is_draft(c, proposal) and not all(_asks_to_take_up(c, proposal, one) for one in requests):
+        if is_draft(c, proposal) and not all(_is_about_way_up(c, proposal, one) for one in requests):
             yield "someone is asked about a draft"
         if not any(c.council.box.adopting.get(id) for id in proposal.versions):
             yield from _check_frozen(c, proposal, answer)
             yield from _check_survivors(c, proposal, answer, {who for one in requests for who in one.members})
 
 
-def _asks_to_take_up(c, proposal, request):
-    """Return whether a request is the one to a delegate, for a text that a member has proposed to a parent council."""
+def _is_about_way_up(c, proposal, request):
+    """Return whether a request is about the way up of a text that a member has proposed to a parent council."""
     is_proposed_up = any(one.body["on"] in proposal.versions for one in list_said(c, "talk.about"))
-    return is_proposed_up and request.kind == "take-up"
+    return is_proposed_up and request.kind in ("take-up", "original-withdrawn", "copy-withdrawn")
 
 
 def _check_frozen(c, proposal, answer):

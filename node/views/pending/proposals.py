@@ -31,7 +31,7 @@ from node.views.queries.discussion.amendments import Carried
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.discussion.proposal_status import ProposalStatuses, get_adoption, is_reserved
 from node.views.queries.discussion.suggestions import list_unanswered_suggestions
-from node.views.queries.federation.upward_proposals import list_upward_proposals
+from node.views.queries.federation.upward_proposals import list_current_proposals
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
@@ -58,7 +58,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council, statuses = snapshot.council, ProposalStatuses(snapshot.service, snapshot.council, snapshot.names)
     quiet = _QuietProposals(snapshot, statuses)
     # If both tiers adopted a text, the communes would have to endorse it twice.
-    upward = list_upward_proposals(snapshot.service, council) if council.head.refers else ()
+    upward = list_current_proposals(snapshot.service, council, snapshot.now) if council.head.refers else ()
     gone_up = {parse_operation_id(one.version) for one in upward if one.state == "taken up" or one.changed}
     for proposal in council.talk.proposals.values():
         if proposal.id not in gone_up and (quick_item := quiet.build_item(proposal)) is not None:

@@ -1,4 +1,4 @@
-"""Inbox items that ask a delegate to take a member's text up to the parent council."""
+"""Inbox items that ask a delegate to take a member's text up, and tell each of them if the other withdraws."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -6,7 +6,8 @@ from typing import Final
 from node.formats.i18n.languages import gettext_noop
 from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.views.queries.federation.mandates import list_delegate_seats
-from node.views.queries.federation.upward_proposals import list_upward_proposals
+from node.views.queries.federation.upward_proposals import list_current_proposals
+from node.views.schemas.upward_proposals import UpwardProposalAnswer
 from protocol.ids import parse_operation_id
 from protocol.time_units import DAY_MS
 
@@ -15,26 +16,52 @@ _ASKING_PERIOD: Final = 30 * DAY_MS
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    service, council = snapshot.service, snapshot.council
-    for text in list_upward_proposals(service, council):
-        if text.state != "waiting" or text.changed:
-            continue
-        parent = parse_operation_id(text.parent)
-        delegates = [
-            who
-            for who in snapshot.members
-            for above, _ in list_delegate_seats(service, council, who)
-            if above.id == parent
-        ]
-        is_old = snapshot.has_passed(text.time + _ASKING_PERIOD)
-        request = ActionRequest("take-up", delegates, text.time, text.by, text.destination_name, fresh=is_old)
-        page = f"p/{text.proposal}?text={text.version}"
-        yield PendingItem(text.version, (request,), text.title, page=page, is_optional=True, has_own_command=True)
+    for text in list_current_proposals(snapshot.service, snapshot.council, snapshot.now - _ASKING_PERIOD):
+        request = _ask_delegate(snapshot, text) if text.awaits_delegate else _tell_of_withdrawal(snapshot, text)
+        if request is not None:
+            page = f"p/{text.proposal}?text={text.version}"
+            yield PendingItem(text.version, (request,), text.title, page=page, is_optional=True, has_own_command=True)
+
+
+def _list_delegates(snapshot: CouncilSnapshot, text: UpwardProposalAnswer) -> list[bytes]:
+    parent = parse_operation_id(text.parent)
+    return [
+        who
+        for who in snapshot.members
+        for above, _ in list_delegate_seats(snapshot.service, snapshot.council, who)
+        if above.id == parent
+    ]
+
+
+def _ask_delegate(snapshot: CouncilSnapshot, text: UpwardProposalAnswer) -> ActionRequest:
+    is_old = snapshot.has_passed(text.time + _ASKING_PERIOD)
+    delegates = _list_delegates(snapshot, text)
+    return ActionRequest("take-up", delegates, text.time, text.by, text.destination_name, fresh=is_old)
+
+
+def _tell_of_withdrawal(snapshot: CouncilSnapshot, text: UpwardProposalAnswer) -> ActionRequest | None:
+    """Return the news that either a text or its copy was withdrawn lately. None if both were, or neither."""
+    copy = text.last_copy
+    if copy is None or (text.withdrawn_at and copy.withdrawn_at):
+        return None
+    time = text.withdrawn_at or copy.withdrawn_at
+    if time is None or snapshot.has_passed(time + _ASKING_PERIOD):
+        return None
+    author = snapshot.council.talk.proposals[parse_operation_id(text.proposal)].author
+    if not copy.withdrawn:
+        delegates = _list_delegates(snapshot, text)
+        return ActionRequest("original-withdrawn", delegates, time, author, copy.council_name, fresh=True)
+    proposers: set[bytes] = {author}
+    if text.by is not None and text.by.membership is not None:
+        proposers.add(parse_operation_id(text.by.membership))
+    return ActionRequest("copy-withdrawn", proposers & snapshot.members, time, words=copy.council_name, fresh=True)
 
 
 FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
         "take-up": ItemKind(5, gettext_noop("%(name)s asks you to take this up to %(words)s."), ("look",), "", "moot propose --up {id}"),
+        "original-withdrawn": ItemKind(7, gettext_noop("%(name)s withdrew this, but its copy in %(words)s is not withdrawn."), ("look",), "", "moot show {id}"),
+        "copy-withdrawn": ItemKind(7, gettext_noop("This was taken up to %(words)s, and withdrawn there."), ("look",), "", "moot show {id}"),
     },
 )  # fmt: skip

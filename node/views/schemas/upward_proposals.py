@@ -27,6 +27,8 @@ class LatestCopy(Answer, frozen=True):
 
     Nothing proves that it is about this text.
     """
+    withdrawn_at: int | None = None
+    """When it was withdrawn there; otherwise null."""
 
 
 class UpwardProposalAnswer(Answer, frozen=True):
@@ -70,6 +72,15 @@ class UpwardProposalAnswer(Answer, frozen=True):
     """The id of the copy in `destination` once it is taken up there; otherwise null."""
     last_copy: LatestCopy | None = None
     """What has become of the text, as far as the logs on this node show; null if it has not been taken up."""
+    withdrawn_at: int | None = None
+    """When its author withdrew the text in `council`, which does not withdraw a copy; otherwise null."""
+    has_left: bool = False
+    """True if a council on the way has left the next. The other fields say how far the text had come by then."""
+
+    @property
+    def awaits_delegate(self) -> bool:
+        """Whether the delegate is asked to take it up. One who has amended or withdrawn her copy has answered."""
+        return self.state == "waiting" and self.last_copy is None
 
 
 class DestinationAnswer(Answer, frozen=True):

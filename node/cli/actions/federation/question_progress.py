@@ -89,6 +89,11 @@ def show_upward_course(client: Client, council: str, proposal: str) -> None:
         print_lines(["", f"Proposed to {one_line(text.destination_name)}. {describe_upward_course(text)}"])
         if (copy := text.last_copy) is None:
             continue
+        if text.withdrawn_at and not copy.withdrawn:
+            print_lines("It was withdrawn here, but its copy was not.")
+        if text.has_left:
+            print_lines("We no longer take part there.")
+            continue
         if not (copy.is_passing or copy.withdrawn) and (
             progress := fetch_progress(client, council, copy.version, exact=True)
         ):
@@ -117,7 +122,7 @@ def describe_upward_course(text: UpwardProposalAnswer) -> str:
         return f"It was taken up to {there}, and withdrawn there."
     place = "there" if copy.amended_in == copy.council_name else f"in {one_line(copy.amended_in or '')}"
     wording = "word for word" if copy.amended_in is None else f"and was amended {place}"
-    if copy.is_passing:
+    if copy.is_passing and not text.has_left:
         return f"It is on its way. As far as this computer knows, it has reached {there}, {wording}."
     return f"It was taken up to {there}, {wording}."
 

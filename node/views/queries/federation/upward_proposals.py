@@ -5,7 +5,7 @@ the way, the delegate makes a draft of it and asks in the same way. A copy is re
 one can pass off other words as that text.
 """
 
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from msgspec.structs import replace
 
@@ -19,6 +19,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.discussion.alternatives import compute_wording_digest
 from node.views.queries.federation.councils_above import list_questions
+from node.views.queries.federation.departures import find_departure, get_earliest, is_before_departure, list_all_parents
 from node.views.queries.federation.destinations import HIGHEST, find_next_council, is_highest, map_destinations
 from node.views.queries.federation.mandates import list_delegate_seats
 from node.views.queries.federation.matters import group_seats_by_matter
@@ -32,10 +33,18 @@ from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 
 class _Request(NamedTuple):
-    """The parent to which a text goes next, and the anchor that asks for that, if there is one."""
+    """The parent to which a text goes next, and the anchor that asks for that, if there is one.
+
+    left_at: when the reader's way to that parent ended (ms), or None. She learns nothing that happened there later.
+    """
 
     parent: bytes
     anchor: Anchor | None = None
+    left_at: int | None = None
+
+    def may_learn(self, time: int) -> bool:
+        """Return whether the reader may know what happened in the parent at this time (ms)."""
+        return is_before_departure(time, self.left_at)
 
 
 class _Copy(NamedTuple):
@@ -52,18 +61,43 @@ class _Copy(NamedTuple):
     passed: bytes | None
     is_intact: bool
     is_done: bool
-    is_withdrawn: bool
+    withdrawn_at: int | None
 
 
 def list_upward_proposals(
     service: CouncilSource, home: Council, proposal: bytes | None = None
 ) -> list[UpwardProposalAnswer]:
-    """List the texts that members of `home` propose further up. proposal: list only the versions of this one."""
-    return [
-        _build_answer(service, home, about, request)
-        for about, request in _map_requests(service, home).items()
-        if proposal in (None, home.talk.proposal_of[about.on])
-    ]
+    """List the texts that members of `home` propose further up, and those that were taken up before that ended.
+
+    proposal: list only the versions of this one.
+    """
+    requests = _map_requests(service, home).items()
+    wanted = {about: one for about, one in requests if proposal in (None, home.talk.proposal_of[about.on])}
+    return _build_answers(service, home, wanted)
+
+
+def list_current_proposals(service: CouncilSource, home: Council, since: int) -> list[UpwardProposalAnswer]:
+    """Return `list_upward_proposals` without the texts for former parents, and those withdrawn by `since` (ms)."""
+    wanted = dict[About, _Request]()
+    for about, request in _map_requests(service, home).items():
+        withdrawn_at = _find_withdrawal_time(home, about.on)
+        if request.parent in home.head.parents and (withdrawn_at is None or withdrawn_at > since):
+            wanted[about] = request
+    return _build_answers(service, home, wanted)
+
+
+def _build_answers(
+    service: CouncilSource, home: Council, requests: dict[About, _Request]
+) -> list[UpwardProposalAnswer]:
+    """Follow these texts. A request that ended before it was taken up is left out."""
+    texts = (_build_answer(service, home, about, request) for about, request in requests.items())
+    return [one for one in texts if one.last_copy or (one.withdrawn_at is None and not one.has_left)]
+
+
+def _find_withdrawal_time(council: Council, version: bytes) -> int | None:
+    """Return when the proposal of a version was withdrawn (ms), or None if it stands."""
+    proposal = council.talk.proposals[council.talk.proposal_of[version]]
+    return min(map(council.time_of, proposal.withdrawn)) if council.withdrawn(proposal.id) else None
 
 
 def add_same_title(service: CouncilSource, home: Council, text: UpwardProposalAnswer) -> UpwardProposalAnswer:
@@ -87,8 +121,12 @@ def add_same_title(service: CouncilSource, home: Council, text: UpwardProposalAn
 
 
 def list_proposed_up(service: CouncilSource, home: Council) -> set[bytes]:
-    """Return the proposals of which a member of `home` proposes a version to a council above."""
-    return {home.talk.proposal_of[about.on] for about in _map_requests(service, home)}
+    """Return the proposals of which a member of `home` has proposed a version to a council above."""
+    return {
+        home.talk.proposal_of[about.on]
+        for about, request in _map_requests(service, home).items()
+        if request.left_at is None or _build_answer(service, home, about, request).last_copy
+    }
 
 
 def can_propose_up(home: Council, version: bytes) -> bool:
@@ -113,7 +151,7 @@ def build_upward_plan(
         home = service.councils.get(member.person, council)
     if not can_propose_up(home, version):
         raise Refused("upward-text", "Your council has no such text, or it was withdrawn or deleted.")
-    requests = _map_requests(service, home)
+    requests = {about: one for about, one in _map_requests(service, home).items() if one.left_at is None}
     asked = {about.council: one.parent for about, one in requests.items() if about.on == version}
     if home is council:
         ends = {destination} if destination else set(asked or home.head.parents)
@@ -160,18 +198,44 @@ def _list_parts(council: Council, id: bytes) -> list[tuple[str, int]]:
 
 
 def _map_requests(service: CouncilSource, home: Council) -> dict[About, _Request]:
-    """Return the standing requests.
+    """Return the requests, even if their text was withdrawn, or `home` has left the parent.
 
     A member replaces her own, but never someone else's, by naming another version or another tier on the same way.
     """
     anchors = [one for one in home.anchors.said.values() if one.body.on in home.talk.proposal_of]
-    parents = {end: find_next_council(service, home, end) for end in {one.body.council for one in anchors}}
+    ways = {end: _find_way(service, home, end) for end in {one.body.council for one in anchors}}
     latest = {
-        (one.author, parent, home.talk.proposal_of[one.body.on]): (one.body, _Request(parent, one))
+        (one.author, way.parent, home.talk.proposal_of[one.body.on]): (one.body, way._replace(anchor=one))
         for one in sorted(anchors, key=lambda one: (one.depth, one.id))
-        if (parent := parents[one.body.council]) is not None
+        if (way := ways[one.body.council]) is not None
     }
-    return {about: request for about, request in reversed(latest.values()) if can_propose_up(home, about.on)}
+    return {about: request for about, request in reversed(latest.values()) if not is_version_erased(home, about.on)}
+
+
+def _find_way(service: CouncilSource, home: Council, destination: bytes) -> _Request | None:
+    """Return the parent through which texts reach a destination, or did until a council on the way left."""
+    if (parent := find_next_council(service, home, destination)) is not None:
+        return _Request(parent, left_at=find_departure(service, home, parent))
+    for id in list_all_parents(home):
+        left_at = find_departure(service, home, id)
+        if left_at is not None and destination in (id, HIGHEST):
+            return _Request(id, left_at=left_at)
+        middle = service.councils.get(id)
+        if middle is not None and destination in list_all_parents(middle):
+            return _Request(id, left_at=get_earliest(left_at, find_departure(service, middle, destination)))
+    return None
+
+
+def _follow_onward(
+    service: CouncilSource, about: About, request: _Request, copy: _Copy, below: tuple[bytes, ...]
+) -> UpwardProposalAnswer | None:
+    """Follow the copy that a council on the way has passed on. None if it has not, or cannot."""
+    middle = service.councils[request.parent]
+    if copy.passed is None or (way := _find_way(service, middle, about.council)) is None:
+        return None
+    anchor = middle.anchors.said[middle.anchors.about(about.council, copy.passed)[-1]]
+    onward = _Request(way.parent, anchor, get_earliest(request.left_at, way.left_at))
+    return _build_answer(service, middle, About(about.council, copy.passed), onward, below)
 
 
 def _build_answer(
@@ -184,10 +248,10 @@ def _build_answer(
     copies = [] if parent is None or wording is None else _list_copies(service, home, parent, wording)
     if parent is not None and about.council == HIGHEST and _ends_in(service, parent, copies):
         about = About(parent.id, about.on)
-    found = [_read_copy(service, parent, one, about.council) for one in copies] if parent is not None else []
+    found = [] if parent is None else _read_copies(service, parent, copies, about.council, request)
     intact = [one for one in found if one.is_intact]
     moved = [one for one in intact if one.is_done]
-    amended = [one for one in found if not (one.is_intact or one.is_withdrawn)]
+    amended = [one for one in found if not one.is_intact and one.withdrawn_at is None]
     changed = format_operation_id(amended[0].id) if amended and not intact else None
     followed = next(iter(moved or amended or ([] if intact else found)), None)
     reached, arrived, latest = names.council(home.id), None, None
@@ -195,12 +259,9 @@ def _build_answer(
         reached, latest = names.council(parent.id), _describe_copy(names.council(parent.id), followed)
         if parent.id == about.council:
             arrived = format_operation_id(followed.id) if moved else None
-        elif (
-            followed.passed and parent.id not in below and (higher := find_next_council(service, parent, about.council))
+        elif parent.id not in below and (
+            onward := _follow_onward(service, about, request, followed, (*below, home.id))
         ):
-            onward = _build_answer(
-                service, parent, About(about.council, followed.passed), _Request(higher), (*below, home.id)
-            )
             if moved:
                 arrived, changed = onward.arrived, onward.changed
             if onward.last_copy is not None:
@@ -208,6 +269,10 @@ def _build_answer(
                 reached, latest = onward.reached, replace(onward.last_copy, amended_in=amended_in)
     known = {} if about.council in service.councils else map_destinations(service, home)
     known[HIGHEST] = reached if arrived else names.language.gettext("the highest council")
+    state: Literal["waiting", "taken up", "unknown"] = "taken up" if moved else "waiting"
+    if parent is None or wording is None:
+        state = "unknown"
+    copy = format_operation_id((moved or intact)[0].id) if intact else None
     return UpwardProposalAnswer(
         council=format_operation_id(home.id),
         council_name=names.council(home.id),
@@ -218,39 +283,67 @@ def _build_answer(
         title=proposal_title(service, home, proposal, version),
         by=None if request.anchor is None else names.person(request.anchor.author),
         time=0 if request.anchor is None else request.anchor.time,
-        state="unknown" if parent is None or wording is None else "taken up" if moved else "waiting",
-        copy=format_operation_id((moved or intact)[0].id) if intact else None,
+        state=state,
+        copy=copy,
         changed=changed,
         destination=format_operation_id(about.council),
         destination_name=known.get(about.council) or names.council(about.council),
         reached=reached,
         arrived=arrived,
         last_copy=latest,
+        withdrawn_at=_find_withdrawal_time(home, about.on),
+        has_left=request.left_at is not None,
     )
 
 
-def _read_copy(service: CouncilSource, parent: Council, copy: Proposal, destination: bytes) -> _Copy:
-    base, is_withdrawn = find_base_version(parent, copy).id, not can_propose_up(parent, copy.id)
-    versions = [one.id for one in copy.ordered()]
+def _read_copies(
+    service: CouncilSource, parent: Council, copies: list[Proposal], destination: bytes, request: _Request
+) -> list[_Copy]:
+    """Read the copies that the reader may know of. One that was withdrawn before a request is no answer to it."""
+    asked_at = 0 if request.anchor is None else request.anchor.time
+    known = (one for one in copies if request.may_learn(parent.time_of(one.id)))
+    found = (_read_copy(service, parent, one, destination, request) for one in known)
+    return [one for one in found if one.withdrawn_at is None or one.withdrawn_at >= asked_at]
+
+
+def _find_copy_end(parent: Council, copy: Proposal, request: _Request) -> int | None:
+    """Return when a copy was withdrawn or erased (ms). None if it stands, as far as the reader may know."""
+    if can_propose_up(parent, copy.id):
+        return None
+    operations = copy.withdrawn or parent.talk.erasures.get(copy.id) or [copy.id]
+    time = min(map(parent.time_of, operations))
+    return time if request.may_learn(time) else None
+
+
+def _read_copy(service: CouncilSource, parent: Council, copy: Proposal, destination: bytes, request: _Request) -> _Copy:
+    withdrawn_at = _find_copy_end(parent, copy, request)
+    versions = [one.id for one in copy.ordered() if request.may_learn(parent.time_of(one.id))]
+    base = find_base_version(parent, copy).id
+    if base not in versions:
+        base = copy.id
     if parent.id == destination:
-        done, passed = [id for id in versions if _is_moved(service, parent, id)], None
+        passed = None
+        done = [id for id in versions if _is_moved(service, parent, id)]
+        if request.left_at is not None:
+            done.append(copy.id)  # Our delegate's agreement ended with her seat.
         later = [id for id in versions[versions.index(base) :] if id in done]
         version = later[-1] if later and base not in later else base
     else:
         done = [id for id in versions if parent.anchors.about(destination, id)]
         passed = done[-1] if done else None
         version = passed or base
-    is_intact = not is_withdrawn and (version == base == copy.id or _was_adopted(parent, copy.id))
-    return _Copy(copy.id, version, passed, is_intact, copy.id in done, is_withdrawn)
+    is_intact = withdrawn_at is None and (version == base == copy.id or _was_adopted(parent, copy.id))
+    return _Copy(copy.id, version, passed, is_intact, copy.id in done, withdrawn_at)
 
 
 def _describe_copy(council_name: str, copy: _Copy) -> LatestCopy:
     return LatestCopy(
         version=format_operation_id(copy.version),
         council_name=council_name,
-        is_passing=copy.passed is not None and not copy.is_withdrawn,
+        is_passing=copy.passed is not None and copy.withdrawn_at is None,
         amended_in=None if copy.version == copy.id else council_name,
-        withdrawn=copy.is_withdrawn,
+        withdrawn=copy.withdrawn_at is not None,
+        withdrawn_at=copy.withdrawn_at,
     )
 
 
@@ -262,7 +355,7 @@ def _ends_in(service: CouncilSource, parent: Council, copies: list[Proposal]) ->
 
 def _list_copies(service: CouncilSource, home: Council, parent: Council, wording: tuple[str, bytes]) -> list[Proposal]:
     """List the proposals of our delegates whose first version has this digest, by id."""
-    seats = {seat for seat, link in parent.head.seats.items() if link.council == home.id}
+    seats = parent.branch.seats_of(home.id)
     ours = (one for one in parent.talk.proposals.values() if one.author in seats)
     same = (one for one in ours if compute_wording_digest(service, parent, one, one.versions[one.id]) == wording)
     return sorted(same, key=lambda one: one.id)

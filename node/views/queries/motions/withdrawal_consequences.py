@@ -1,5 +1,6 @@
-"""Warn a member of the ballots that depend on a proposal, an invitation or a text that she is about to withdraw."""
+"""Warn a member of the ballots and copies that depend on a proposal, an invitation or a text that she is about to withdraw."""
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -7,6 +8,7 @@ from node.views.messages.ballots.ballot_events import describe_ballot
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import capitalize
 from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.upward_proposals import list_upward_proposals
 from node.views.schemas import ConsequenceAnswer
 from protocol.council.council import Council
 from protocol.council.epoch.effects import predict_lapse
@@ -21,7 +23,7 @@ def list_withdrawal_consequences(
 ) -> list[ConsequenceAnswer]:
     """Return a warning for each undecided ballot that depends on a proposal or an invitation about to be withdrawn.
 
-    The warning says whether the ballot would have no result, or would go on anyway.
+    The warning says whether the ballot would have no result, or would go on anyway. Copies in councils above go on.
 
     operation: the id of the proposal or the invitation, or of the text to erase.
     erased: True if a text is to be erased, and not withdrawn.
@@ -32,7 +34,7 @@ def list_withdrawal_consequences(
         if erased
         else _mark_withdrawn(before, operation)
     )
-    warnings = []
+    warnings = [] if erased else list(_list_copy_warnings(service, council, names, operation))
     for ballot in council.box.ballots.values():
         if ballot.id in council.head.decided:
             continue
@@ -55,6 +57,24 @@ def list_withdrawal_consequences(
             )
             warnings.append(ConsequenceAnswer(kind="vote", words=text))
     return warnings
+
+
+def _list_copy_warnings(
+    service: CouncilSource, council: Council, names: PeopleNames, proposal: bytes
+) -> Iterator[ConsequenceAnswer]:
+    for text in list_upward_proposals(service, council, proposal):
+        if text.last_copy is not None and not text.last_copy.withdrawn:
+            words = names.language.gettext(
+                "This was already taken up to %(name)s. Withdrawing it here does not withdraw the copy there.",
+                name=text.last_copy.council_name,
+            )
+            yield ConsequenceAnswer(kind="goes-on", words=words)
+        elif text.state == "unknown":
+            words = names.language.gettext(
+                "This may have been taken up to %(name)s. Withdrawing it here does not withdraw a copy there.",
+                name=text.parent_name,
+            )
+            yield ConsequenceAnswer(kind="goes-on", words=words)
 
 
 def _mark_withdrawn(state: EpochState, operation: bytes) -> EpochState:

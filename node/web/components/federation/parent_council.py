@@ -53,7 +53,7 @@ def find_sitting_delegate(mandate: MandateAnswer) -> DelegateAnswer | None:
 def list_waiting_proposals(visit: Visit, parent: str) -> list[UpwardProposalAnswer]:
     """List the texts that our members have proposed to a parent council, and that our delegate has not taken up."""
     proposals = list_upward_proposals(visit.service, visit.council)
-    return [one for one in proposals if one.parent == parent and one.state == "waiting" and not one.changed]
+    return [one for one in proposals if one.parent == parent and one.awaits_delegate]
 
 
 def get_mandate(visit: Visit, parent: str) -> MandateAnswer:

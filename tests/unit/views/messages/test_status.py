@@ -430,6 +430,8 @@ TURNS: list[tuple[TurnAnswer, str, tuple[str, ...]]] = [
     (make_pending_item("mine", words="remove nina"), "This is about you, so you are not asked to agree: remove nina. If it is not right, tell the others at once.", ("say",)),
     (make_pending_item("instruct-by-vote", words="Region"), "Region asks us. We can answer until 8 this evening.", ("answer",)),
     (make_pending_item("reading-pass", words="Region"), "You need them to vote in Region.", ("look",)),
+    (make_pending_item("original-withdrawn", words="Valley"), "Ben withdrew this, but its copy in Valley is not withdrawn.", ("look",)),
+    (make_pending_item("copy-withdrawn", words="Valley"), "This was taken up to Valley, and withdrawn there.", ("look",)),
     (make_pending_item("take-up", words="Valley"), "Ben asks you to take this up to Valley.", ("look",)),
     *((make_pending_item(kind, words="For now, 5% counts."), "For now, 5% counts.", ("answer",)) for kind in ("agree-again", "endorse-again", "instruct-again")),
     (make_pending_item("returned"), "Ben is still here. Do you withdraw your agreement to take them off the list?", ("take-back",)),

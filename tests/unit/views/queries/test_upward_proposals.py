@@ -131,7 +131,33 @@ async def test_members_see_if_the_delegate_buries_the_copy(scene, kind):
     heading = {"proposal.amend": ", and changed there", "proposal.withdraw": ", and withdrawn there"}
     assert heading.get(kind, "Not yet taken up") in page
     assert "word for word" not in page
-    assert scene.list_requests(scene.delegate) == ([] if kind == "proposal.amend" else ["take-up"])
+    assert scene.list_requests(scene.delegate) == (["take-up"] if kind == "motion.withdraw" else [])
+    assert scene.list_requests(scene.member) == (["copy-withdrawn"] if kind == "proposal.withdraw" else [])
+
+
+async def test_a_withdrawn_copy_is_no_answer_to_a_later_request(scene):
+    copy, motion = scene.take_up()
+    scene.say_above("proposal.withdraw", {"proposal": copy}, copy, motion)
+    scene.mill.clock = scene.valley.world.clock + 1000
+    scene.ask(scene.member, scene.mill.proposal(scene.member, *WORDS))
+    await scene.read()
+    assert scene.list_requests(scene.delegate).count("take-up") == 1
+
+
+async def test_an_author_is_warned_that_the_copy_goes_on_and_her_delegate_is_told(scene):
+    warning = "Withdrawing it here does not withdraw the copy there."
+    path = f"/p/{format_operation_id(scene.draft)}"
+    await scene.read()
+    assert warning not in await scene.pages.page(scene.member, path)
+    copy, motion = scene.take_up()
+    await scene.read()
+    assert warning in await scene.pages.page(scene.member, path)
+    scene.mill.say(scene.member, "proposal.withdraw", {"proposal": scene.draft}, (scene.draft,))
+    assert "It was withdrawn here, but its copy was not." in await scene.show(scene.member)
+    assert scene.list_requests(scene.delegate) == ["original-withdrawn"]
+    scene.say_above("proposal.withdraw", {"proposal": copy}, copy, motion)
+    assert "Take it up" not in await scene.show(scene.delegate)
+    assert scene.list_requests(scene.delegate) == scene.list_requests(scene.member) == []
 
 
 async def test_an_adopted_copy_stays_taken_up_after_a_later_amendment(scene):
