@@ -1,14 +1,16 @@
 """A member who answers a vote of the region is told about that vote, and never about the district's helper ballots."""
 
+import os
 import re
 
 import pytest
 
 from tests.life.busy.phones import sign
 from tests.life.predictions.terminal import build_listing, read_commands
-from tests.life.tiers.district_answers import FERRY, answer_as_delegate, open_vote
+from tests.life.tiers.district_answers import FERRY, answer_as_delegate, answer_as_member, open_vote
 from tests.life.tiers.region import open_region
 from tests.support.councils.real_charters import HOUR
+from tests.support.nodes.homes import PASSPHRASE
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
@@ -42,3 +44,41 @@ async def test_a_recalled_delegate_is_told_once_about_the_answer_that_she_gave(r
     await region.wait(HOUR)
     for words in (await read(region, delegate), " ".join(await run(region, delegate))):
         assert re.findall(r"Your \W?(\w+)\W? does not count", words) == ["No"], words
+
+
+async def insist(region, who):
+    """Answer no with the command that `moot vote` runs, and return its output."""
+    reading, writing = os.pipe()
+    os.write(writing, f"{PASSPHRASE}\n".encode())
+    os.close(writing)
+    options = ("--passphrase-fd", str(reading), "-c", region.barn.id)
+    (output,) = await run(region, who, "mandate", "instruct", FERRY, "no", *options)
+    return output
+
+
+async def test_members_who_insist_find_one_question_in_every_list(region):
+    north = region.north
+    delegate, reader, *others = region.barn.people
+    vote = open_vote(region.top, 9)
+    for who in (reader, *others[:2]):
+        await answer_as_member(region, who, vote, "no")
+    await region.wait(HOUR)
+    await answer_as_delegate(region, delegate, vote, "yes")
+    await region.wait(HOUR)
+    assert "is not following our answer" in await read(region, reader)
+    await answer_as_member(region, reader, vote, "no")
+    await region.wait(HOUR)
+    assert not re.search("advice: Yes|voted: No|voted before our answers", await read(region, reader))
+    for path in ("/proposals", "/decided", "/search?q=ferry", f"/federation/{north.id}"):
+        page = await read(region, reader, path)
+        assert page.count("ferry") == 1, page
+    for path in ("/proposals", f"/federation/{north.id}"):
+        page = await read(region, delegate, path, north)
+        assert page.count(FERRY) == 1, page
+    (row,) = await run(region, reader, "ballot", "list", "-c", region.barn.id)
+    assert row.endswith("Riverland")
+    record, *_ = await run(region, reader, "mandate", "check", "-c", region.barn.id)
+    assert re.findall(r"Barn 0 (?:answered:|voted) (\w+)", record) == ["Yes"]
+    output = await insist(region, reader)
+    assert "insist on our answer, no. 1 of 5 members agrees; 2 more are needed." in output
+    assert "Decided" not in output

@@ -1,5 +1,6 @@
 """`moot ballot`: open a ballot, vote in it, and show its result."""
 
+import sys
 from copy import copy
 from typing import Any
 
@@ -10,6 +11,7 @@ from node.cli.actions.ballots.ballot_subject import filter_supports
 from node.cli.actions.ballots.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
 from node.cli.actions.ballots.ballots import pick_ballot, quoted_title, show_ballots, wait_for_ballot
 from node.cli.actions.discussion.proposals import describe_vote_start
+from node.cli.actions.federation.tier_answers import select_votes_above
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.wait_for_effect import is_counting_stopped, wait_until
 from node.cli.commands.remind import command as remind
@@ -70,13 +72,18 @@ def list_(caller: CommandContext, everything: bool) -> None:
         if everything or status.is_running(ballot, now_ms())
     ]
     # Also list the ballots of parent councils in which this council votes through its delegate.
-    parent_votes = [
+    stands = [
         vote
         for vote in client.get(f"/v1/councils/{line.council}/stands", list[StandAnswer])
-        if vote.council == line.council and (everything or status.is_running(vote.ballot, now_ms()))
+        if everything or status.is_running(vote.ballot, now_ms())
     ]
+    parent_votes = [vote for vote in stands if vote.council == line.council]
     if caller.as_json:
         return print_json({"ballots": ballots, "above": parent_votes})
+    if sys.stdout.isatty():
+        parent_votes = list(select_votes_above(client, line.council, stands))
+        listed = {vote.ballot.ballot for vote in parent_votes}
+        ballots = [ballot for ballot in ballots if ballot.question_id not in listed]
     if not ballots and not parent_votes:
         print_lines("There have been no votes yet." if everything else "No votes are open.")
     has_uncounted = any(ballot.state == "closed" for ballot in ballots)

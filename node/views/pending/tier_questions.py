@@ -23,6 +23,7 @@ from protocol.ids import format_operation_id
 
 ASKS_US: Final = gettext_noop("%(words)s asks us. We can answer %(until)s.")
 _CONTRARY: Final = gettext_noop("Our delegate is not following our answer to %(words)s. We can insist on it %(until)s.")
+_SILENT: Final = gettext_noop("Our answer to %(words)s has not been passed on yet. We can insist on it %(until)s.")
 
 
 def list_tier_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -70,7 +71,7 @@ def _ask_members(snapshot: CouncilSnapshot, question: TierQuestion, voters: froz
     asked = voters - {home.head.persons().get(delegate or b"")}
     if question.list_contrary(home):
         asked -= question.list_insisting(home)
-        return ActionRequest("instruct", asked, says=_CONTRARY)
+        return ActionRequest("instruct", asked, says=_CONTRARY if question.is_contradicted(home) else _SILENT)
     effect = read_effect(above.body.effect)
     if (
         snapshot.has_passed(question.communes_deadline)

@@ -453,6 +453,8 @@ class VoteAbove(Answer, frozen=True):
     """The id of that vote."""
     title: str
     """Its title, or a phrase such as `A vote in Region` if that cannot be read here."""
+    answer: str | None
+    """The answer that the middle tier's ballot offers, in words; null if that cannot be read here."""
     label: str
     """What a yes in the middle tier's ballot supports, such as `The answer “No” to “A ferry?”`."""
 

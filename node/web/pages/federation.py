@@ -3,6 +3,7 @@
 Members of a commune and the delegates inside the federation see the same page.
 """
 
+from collections.abc import Iterator
 from typing import Any, Final
 
 from litestar import Response, get
@@ -32,17 +33,14 @@ from node.web.components.federation.parent_council import (
     list_waiting_proposals,
 )
 from node.web.components.federation.parting import build_parting
-from node.web.components.federation.question_rows import (
-    build_question_row,
-    list_record,
-    merge_ended_answers,
-    merge_tier_answers,
-)
+from node.web.components.federation.question_rows import build_question_row, list_record, merge_helper_ballots
 from node.web.components.tellers.tellers import describe_parent_silence
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 
 _PAGE_LENGTH: Final = 10
@@ -146,7 +144,7 @@ def _describe_questions(visit: Visit, parent: Council | None, skip: int, debated
         return {"questions": [], "older": None}
     questions = list_federation_questions(visit.service, parent, None if parent is visit.council else visit.council)
     listed = {parse_operation_id(one.id) for one in debated}
-    questions = merge_ended_answers(visit, parent, merge_tier_answers(visit, questions), listed)
+    questions = merge_helper_ballots(visit, parent, questions, listed)
     end = max(skip + _PAGE_LENGTH, min(sum(one.is_open for one in questions), _MAX_DEBATED))
     rows = visit.service.faults.build_each(
         "features", "a federation's question", questions[skip:end], lambda one: build_question_row(visit, parent, one)
@@ -161,8 +159,16 @@ async def _fetch_other_debates(visit: Visit, parent: bytes) -> list[AskedLine]:
     if visit.is_for_download or not wanted:
         return []
     lines = await fetch_asked_lines(visit.service, visit.hall.local.ask_teller, visit.council)
-    listed = set() if council is None else set(map(format_operation_id, council.box.ballots))
+    listed = set() if council is None else set(map(format_operation_id, _list_own_questions(council)))
     return [one for one in lines if one.open and one.council in wanted and one.id not in listed][:_MAX_DEBATED]
+
+
+def _list_own_questions(council: Council) -> Iterator[bytes]:
+    """Yield the ids of a federation's ballots, and of those above that it has passed on to its communes."""
+    for ballot in council.box.ballots.values():
+        yield ballot.id
+        if ballot.endorsing and isinstance(effect := read_effect(ballot.body.effect), Instruct):
+            yield effect.ballot
 
 
 @get("/c/{council:str}/above/{parent:str}", sync_to_thread=False)

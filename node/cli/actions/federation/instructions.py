@@ -8,11 +8,15 @@ from collections.abc import Mapping, Sequence
 from fractions import Fraction
 from typing import TYPE_CHECKING, Any
 
+from msgspec.structs import replace
+
 from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
 from node.cli.actions.federation.endorsement_output import format_answer_time
-from node.cli.actions.motions.motions import confirm_and_sign, show_motion_status
+from node.cli.actions.motions.motions import confirm_and_sign, fetch_motion_status, show_motion_status
+from node.cli.actions.motions.sole_decisions import explain_missing_say
 from node.cli.actions.open_questions import fetch_answerable
 from node.cli.actions.signing import Signer
+from node.cli.actions.wait_for_effect import describe_motion_status
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes
 from node.cli.terminal.selection import pick_operation
@@ -83,7 +87,13 @@ def summarize_force(signer: Signer, ballot: str, binds: str | None = None) -> di
 
 
 def instruct_seat(
-    signer: Signer, effect: "Instruct", description: str, params: Mapping[str, Any], next_step: str = ""
+    signer: Signer,
+    effect: "Instruct",
+    description: str,
+    params: Mapping[str, Any],
+    next_step: str = "",
+    *,
+    binding: Sequence[str] = (),
 ) -> str:
     """Propose how the council's delegate has to vote (an instruction), or agree if others have proposed the same.
 
@@ -94,6 +104,7 @@ def instruct_seat(
     description: its description for messages.
     params: the options of the command.
     next_step: a sentence about the next step, which is printed at the end.
+    binding: the motions for a middle tier's helper ballots, without which the answer is only advice.
     """
     plan = plan_motion(signer, effect)
     _note_second_reason(signer, effect, plan.motions)
@@ -106,8 +117,24 @@ def instruct_seat(
             "instructed",
             f"{clean_text(signer.council.name)} has already held a vote, and decided to answer {description} there.",
         ) from refused
-    show_motion_status(signer, motion, params, next_step)
+    if binding and not signer.caller.as_json:
+        _show_binding_status(signer, description, [motion, *binding], params)
+    else:
+        show_motion_status(signer, motion, params, next_step)
     return motion
+
+
+def _show_binding_status(signer: Signer, description: str, motions: Sequence[str], params: Mapping[str, Any]) -> None:
+    """Print whether an answer binds the delegate. motions: that of the answer, then those for the helper ballots."""
+    answer, *helpers = (fetch_motion_status(signer, one, params) for one in motions)
+    undecided = [one for one in helpers if one.state != "effective"]
+    if not undecided or not (answer.met or answer.state == "effective"):
+        print_lines(describe_motion_status(answer, explain_missing_say(signer, answer.effect)))
+        return
+    weakest = min(undecided, key=lambda one: one.yes)
+    insisting = replace(weakest, words=f"insist on our answer, {description}")
+    print_lines(describe_motion_status(insisting, explain_missing_say(signer, weakest.effect)))
+    print_lines("So far, our answer does not bind our delegate.")
 
 
 def _note_second_reason(signer: Signer, effect: "Instruct", same: Sequence[MotionAnswer]) -> None:

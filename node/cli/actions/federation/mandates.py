@@ -13,6 +13,7 @@ from node.cli.actions.ballots.ballots import wait_for_ballot
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.delegates import list_mandates
+from node.cli.actions.federation.tier_answers import describe_tier_vote
 from node.cli.actions.motions.charter import parse_mandate_duration
 from node.cli.actions.signing import Signer
 from node.cli.terminal.advice import make_pasteable, print_advice, quote_at_terminal
@@ -58,11 +59,12 @@ def find_own_council(
     person = keystore.person(keystore.pick_name(caller.name)).person
     mandates = list_mandates(client, None)
     named = find_by_name(mandates, parent, lambda one: [one.parent_name], lambda one: [one.parent]) if parent else []
-    councils = [
-        council
-        for council in {mandate.council for mandate in named or mandates}
-        if any(one.person == person for one in client.get(f"/v1/councils/{council}/roll", list[MemberAnswer]))
-    ] or [council for council in {one.council for one in named} if list_represented(client, council, {person})]
+    councils = []
+    for council in {mandate.council for mandate in named or mandates}:
+        if any(one.person == person for one in client.get(f"/v1/councils/{council}/roll", list[MemberAnswer])):
+            councils.append(council)
+    if not councils:
+        councils = [id for id in {one.council for one in named} if list_represented(client, id, {person})]
     return councils[0] if len(councils) == 1 else None
 
 
@@ -248,12 +250,8 @@ def _show_delegate_vote(client: Client, parts: Sequence[StandAnswer], prefix: st
     """Print a council's vote on one question. parts: its ballot, or all of its helper ballots."""
     first = parts[0]
     print_lines(f"{prefix}{one_line(first.ballot.question_title or '(no title)')}, {_format_phase(first.ballot)}")
-    for line in parts:
-        indent = "    "
-        if line.ballot.part_of:
-            print_lines(f"{indent}{one_line(line.ballot.part_of.label, 200)}. Does our council support it?")
-            indent += "  "
-        print_lines(f"{indent}{clean_text(remark)}" for remark in line.seat.words)
+    remarks = describe_tier_vote(parts) if first.ballot.part_of else first.seat.words
+    print_lines(f"    {clean_text(remark)}" for remark in remarks)
     if all(line.seat.says is None for line in parts):
         print_lines(format_totals(fetch_totals(client, first.council, first.ballot.question_id), "    "))
     for line in parts:

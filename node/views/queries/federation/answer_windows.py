@@ -4,9 +4,9 @@ from typing import NamedTuple
 
 from node.engine.councils.history_index import list_endorsements_about
 from node.engine.councils.visitor_view import CouncilSource
-from node.views.messages.federation.answer_title import read_tier_instruction
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.answer_ballots import find_deciding_ballot, list_answer_ballots
+from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import own_instruction
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
@@ -79,7 +79,7 @@ def _find_direct_window(service: CouncilSource, home: Council, ballot: Ballot) -
         return None
     if ballot.endorsing and home.head.refers:
         return None  # Its member councils answer instead.
-    if read_tier_instruction(service, parent, ballot) is not None:
+    if is_helper_ballot(service, parent, ballot):
         return None  # Members answer the original question.
     standing = find_standing(service, parent, ballot)
     if not standing.takes_votes:

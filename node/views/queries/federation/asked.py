@@ -37,6 +37,7 @@ from node.views.queries.federation.councils_above import (
 from node.views.queries.federation.endorsements import get_endorsement
 from node.views.queries.federation.federation_questions import list_open_texts
 from node.views.queries.federation.foreign_debates import SubjectReader
+from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import own_instruction
 from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.seats import find_seat
@@ -200,6 +201,8 @@ def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
         unsettled = _list_open_proposals(service, top)
         found |= {About(top.id, id): (top, id, id in unsettled) for id in top.talk.proposals}
     for council, ballot in (*((top, one) for top in shared for one in top.box.ballots.values()), *questions):
+        if is_helper_ballot(service, council, ballot):
+            continue
         about = find_subject(service.councils, council.id, ballot.id)
         if (is_open := takes_votes(service, council, ballot)) or about not in found:
             found[about] = council, ballot.id, is_open

@@ -6,7 +6,6 @@ from node.engine.councils.relayed_words import is_relay, list_relayed_ballots, r
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.audience_language import audience_language
 from node.views.messages.discussion.attachments import format_version_title
-from node.views.messages.federation.answer_title import read_tier_instruction
 from node.views.messages.federation.referrals import find_referral, is_referred
 from node.views.messages.federation.waiting_effects import find_asked_effect, format_effect_title
 from node.views.messages.people import PeopleNames
@@ -16,6 +15,7 @@ from node.views.queries.federation.departures import FollowedTier, is_before_dep
 from node.views.queries.federation.endorsement_outcomes import DatedOutcome, find_outcome_above
 from node.views.queries.federation.endorsements import build_ballot_endorsement
 from node.views.queries.federation.held_reports import HeldReport
+from node.views.queries.federation.helper_ballots import is_losing_answer
 from node.views.queries.federation.matters import is_bound_by
 from node.views.queries.federation.recorded_outcomes import TERMS
 from node.views.queries.federation.result_reports import ReportedResult
@@ -81,8 +81,8 @@ def build_vote_result(
     if any(is_referred(council.settled[id][1]) for id in ballot.certificates if id in council.settled):
         return None
     row = build_ballot_decision(service, council, PeopleNames(service, council), ballot)
-    if read_tier_instruction(service, council, ballot) is not None and not (row.brief and row.brief.adopted):
-        return None  # Each answer has a ballot, and only the one that won is news.
+    if is_losing_answer(service, council, ballot):
+        return None
     if tier.until is not None and row.brief is not None:
         # The reason why it no longer applies would tell of later decisions.
         row = replace(row, ended=None, brief=replace(row.brief, ended=None))

@@ -14,6 +14,7 @@ from node.views.queries.federation.federation_questions import (
     find_federation_question,
     find_version_above,
 )
+from node.views.queries.federation.helper_ballots import describe_vote_above
 from node.views.queries.federation.instructions import own_instruction
 from node.views.queries.federation.quiet_seats import map_last_answers
 from node.views.queries.federation.seat_votes import build_seat_vote
@@ -88,10 +89,11 @@ def list_instructions(service: CouncilSource, home: Council, only: bytes | None)
                 continue
             seat = find_voting_seat(home, ballot)
             if seat and not ballot.body.hidden and (instruction := own_instruction(home, parent.id, ballot.id)):
+                above = describe_vote_above(service, parent, ballot)
                 answers.append(
                     InstructionAnswer(
                         ballot=format_operation_id(ballot.id),
-                        title=find_title(service, parent, ballot.id),
+                        title=find_title(service, parent, ballot.id) if above is None else above.label,
                         deadline=standing.end,
                         seat=build_seat_vote(service, parent, ballot, seat),
                         reason=instruction.why or _find_proposer_reason(service, home, parent.id, ballot.id),

@@ -11,6 +11,7 @@ from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
 from node.views.messages.federation.answer_title import read_tier_instruction
 from node.views.messages.federation.waiting_effects import describe_ballot_title
 from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_results import build_result_line
 from node.views.schemas.ballots import VoteAbove
 from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
@@ -29,6 +30,14 @@ def names_helper_ballot(service: CouncilSource, council_id: bytes, ballot_id: by
     if council is None or ballot_id not in council.box.ballots:
         return False
     return is_helper_ballot(service, council, council.box.ballots[ballot_id])
+
+
+def is_losing_answer(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
+    """Return whether a counted ballot is a helper ballot that did not pass. Only the answer that won is a decision."""
+    if not is_helper_ballot(service, council, ballot):
+        return False
+    result = build_result_line(council, PeopleNames(service, council), ballot)
+    return result is None or not result.adopted
 
 
 def find_question_id(service: CouncilSource, council: Council, ballot: Ballot) -> bytes:
@@ -73,4 +82,4 @@ def describe_vote_above(service: CouncilSource, council: Council, ballot: Ballot
         label = language.gettext("One possible answer to “%(title)s”", title=title)
     else:
         label = language.gettext("The answer “%(answer)s” to “%(title)s”", answer=answer, title=title)
-    return VoteAbove(format_operation_id(instruction.ballot), title, label)
+    return VoteAbove(format_operation_id(instruction.ballot), title, answer, label)

@@ -19,10 +19,10 @@ from node.views.queries.ballots.ballot_states import Standing, find_standing
 from node.views.queries.federation.answer_ballots import map_choices
 from node.views.queries.federation.councils_above import shares_debate
 from node.views.queries.federation.delegate_votes import list_delegate_votes
+from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
 from node.views.queries.federation.seats import find_seat
 from protocol.council.council import Council
-from protocol.council.epoch_entry import EpochEntry
 from protocol.council.voting.ballot import Ballot
 from protocol.tellers.ballot_question import check_choice
 
@@ -167,13 +167,17 @@ class TierQuestion:
         """
         choice = self.find_commune_answer(commune) if self.can_bind else None
         seat = find_seat(self.middle, commune.id)
-        return [
-            one
-            for one in (() if choice is None else self.running)
-            if seat in (one.ballot.roll if self.service.clock() >= self.communes_deadline else one.votes)
-            and (seat in one.supporters) != (choice == one.choice)
-            and own_instruction(commune, self.middle.id, one.ballot.id) is None
-        ]
+        if choice is None:
+            return []
+        is_late = self.service.clock() >= self.communes_deadline
+        due = [one for one in self.running if seat in (one.ballot.roll if is_late else one.votes)]
+        contrary = [one for one in due if (seat in one.supporters) != (choice == one.choice)]
+        return [one for one in contrary if own_instruction(commune, self.middle.id, one.ballot.id) is None]
+
+    def is_contradicted(self, commune: Council) -> bool:
+        """Return whether a commune's present delegate has voted in one of those ballots, and is not just silent."""
+        seat = find_seat(self.middle, commune.id)
+        return any(seat in one.votes for one in self.list_contrary(commune))
 
     def list_insisting(self, commune: Council) -> frozenset[bytes]:
         """Return the members who have said how to vote in each of those ballots."""
@@ -212,7 +216,7 @@ def list_tier_questions(service: CouncilSource, home: Council, only: bytes | Non
     for middle in filter(instructs_by_ballot, middles):
         for origin in list_parents(middle):
             for above in filter(None, [origin.box.ballots.get(only)] if only else origin.box.running.values()):
-                if above.endorsing or above.drawn or above.body.hidden or read_tier_instruction(service, origin, above):
+                if above.endorsing or above.drawn or above.body.hidden or is_helper_ballot(service, origin, above):
                     continue
                 # What one commune can give is no answer for the whole middle tier.
                 is_for_communes = shares_debate(origin) and not isinstance(
@@ -226,20 +230,6 @@ def list_tier_questions(service: CouncilSource, home: Council, only: bytes | Non
 def find_tier_question(service: CouncilSource, home: Council, id: bytes) -> TierQuestion | None:
     """Return the vote `id` if `home` answers it as a middle tier, or as a commune directly below one."""
     return next(list_tier_questions(service, home, id), None)
-
-
-def follows_from_answer(service: CouncilSource, commune: Council, entry: EpochEntry) -> bool:
-    """Return whether a commune's decision only repeats, for a middle tier's ballot, its answer to the original."""
-    if entry["kind"] != "instruct":
-        return False
-    middle = service.councils.get(entry["parent"])
-    ballot = None if middle is None else middle.box.ballots.get(entry["ballot"])
-    if middle is None or ballot is None or (effect := read_tier_instruction(service, middle, ballot)) is None:
-        return False
-    if (answer := own_instruction(commune, middle.id, effect.ballot)) is None:
-        return False
-    vote = "yes" if list(answer.choices) == [effect.split[0][2]] else "no"
-    return [list(part) for part in entry.get("split", ())] == [[1, 1, vote]]
 
 
 def find_original_question(service: CouncilSource, home: Council, ballot: Ballot) -> TierQuestion | None:

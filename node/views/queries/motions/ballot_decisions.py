@@ -14,6 +14,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import build_result_line
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.cache import cached_by_results
+from node.views.queries.federation.helper_ballots import describe_vote_above
 from node.views.queries.federation.late_instructions import find_referral_failure
 from node.views.queries.motions.assignments import build_assignment_answer
 from node.views.queries.motions.decision_status import find_end_reason
@@ -50,7 +51,8 @@ def build_ballot_decision(
         return msgspec.structs.replace(answer, sort="ballot", id=format_operation_id(ballot.id), ended=ended)
     if ballot.endorsing and settled is not None and settled[1]["kind"] in ENDORSEMENT_EFFECTS:
         return _build_endorsement_result(service, council, names, *settled, time)
-    title = find_ballot_title(service, council, ballot)
+    above = describe_vote_above(service, council, ballot)
+    title = find_ballot_title(service, council, ballot) if above is None else above.label
     wording = None if effect is None else word_entry(service, council, names, effect)
     return DecidedAnswer(
         sort="ballot",

@@ -14,8 +14,8 @@ from node.views.messages.motions.effect_wording import word_entry
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_epoch_effect
 from node.views.queries.federation.departures import list_all_parents
+from node.views.queries.federation.helper_ballots import is_losing_answer, names_helper_ballot
 from node.views.queries.federation.outcomes_above import OutcomesAbove
-from node.views.queries.federation.tier_ballots import follows_from_answer
 from node.views.queries.motions.assignments import build_assignment_answer
 from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS, build_ballot_decision, list_counted_ballots
 from node.views.queries.motions.decision_status import find_end_reason
@@ -104,6 +104,8 @@ def _list_results(
     """Yield the council's counted ballots, the newest first. steps: those to leave out."""
 
     def build(ballot: Ballot) -> DecidedAnswer | None:
+        if steps is not None and is_losing_answer(service, council, ballot):
+            return None
         is_step = steps is not None and steps.has_ballot(ballot)
         return None if is_step else build_ballot_decision(service, council, names, ballot)
 
@@ -129,7 +131,9 @@ def _list_assented(
 
     def build(effect: EpochEntry, time: int, number: int) -> DecidedAnswer | None:
         is_step = steps is not None and steps.has_entry(number, effect)
-        if is_step or follows_from_answer(service, council, effect):
+        if is_step or (
+            effect["kind"] == "instruct" and names_helper_ballot(service, effect["parent"], effect["ballot"])
+        ):
             return None
         entry = effect.copy()
         entry.setdefault("reason", council.branch.links[number].operation)

@@ -28,7 +28,8 @@ class TierView(NamedTuple):
     own: her answer in words; empty if she only voted against the others' answers; None if she has given none.
     rows: each answer that a delegate supports, how many do, and how many have to.
     totals: the answers in her commune, or in the council that she represents.
-    insist: the commune's yes or no as JSON, if its delegate votes otherwise.
+    insist: the commune's yes or no as JSON, if its delegate does not give it.
+    is_contradicted: whether she has voted otherwise, and is not just silent.
     commune: the name of the council whose totals these are.
     has_delegate: whether someone can vote for the middle tier above.
     is_instructed: whether such an instruction replaces the reader's vote as a delegate.
@@ -46,6 +47,7 @@ class TierView(NamedTuple):
     rows: list[tuple[str, int, int]]
     totals: TotalsView | None
     insist: str | None
+    is_contradicted: bool
     has_insisted: bool
     commune: str
     has_delegate: bool
@@ -86,6 +88,7 @@ def describe_tier_answer(
         [(format_choice(question, one.choice, language), len(one.supporters), one.needed) for one in supported],
         totals,
         json.dumps(tier.find_commune_answer(home)) if tier.list_contrary(home) else None,
+        tier.is_contradicted(home),
         visit.me in tier.list_insisting(home) and choice in (None, tier.find_commune_answer(home)),
         "" if below is None else visit.names.council(below.council.id),
         find_voting_delegate(service, tier.middle, above) is not None,
