@@ -21,6 +21,22 @@ def find_wrong_money(c: Commune, names: PeopleNames) -> Iterator[str]:
     if entries:
         yield from _check_dues(c, names, entries)
         yield from _check_payments(c, names, entries)
+        yield from _check_capital(c, names, entries)
+
+
+def _check_capital(c: Commune, names: PeopleNames, entries: dict[bytes, Entry]) -> Iterator[str]:
+    stakes = Counter[str | None]()
+    sent = [c.council.book.entry(id).body for kind, id in c.council.book.balances("EUR") if kind == "way"]
+    for body in (*entries.values(), *sent):
+        root = body
+        while earlier := c.council.book.entry(root.on or b""):
+            root = earlier.body
+        if root.heading == "member shares" and [kind for kind, _, _ in body.lines] == ["member", "place"]:
+            _, member, amount = body.lines[0]
+            stakes[names.person(member).person] += amount
+    shown = get_period_sums(c.shelf, c.council, names, "EUR", None).capital
+    if shown != (+stakes).total():
+        yield f"{shown} is shown as capital, and the stakes are {list(stakes.values())}"
 
 
 def _check_dues(c: Commune, names: PeopleNames, entries: dict[bytes, Entry]) -> Iterator[str]:

@@ -3,9 +3,11 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
+from node.features.accounts.period_totals import SHARES_HEADING
+from node.features.accounts.shares_queries import sum_stakes
 from node.features.till.queries import build_common_fund
 from node.views.messages.people import PeopleNames
-from tests.life.account_entries import _entry, no
+from tests.life.account_entries import _entry, no, yes
 from tests.life.bank_payments import put_right
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Deed, Feature, OfferedAction
@@ -65,6 +67,25 @@ def give_deposit(c: Commune, who: str, _: bytes, how: int) -> bytes:
     return _entry(c, who, "EUR", _TILL, ["home", b"held:flat 07"], 5000)
 
 
+def buy_shares(c: Commune, who: str, _: bytes, how: int) -> bytes:
+    """pays 250 euros for shares"""
+    return _entry(c, who, "EUR", ["member", c.member(who)], _TILL, 25000, heading=SHARES_HEADING)
+
+
+def repay_shares(c: Commune, who: str, on: bytes, how: int) -> bytes:
+    """pays back 100 or 200 euros of a member's shares"""
+    _keeps(c, who)
+    return _entry(c, who, "EUR", _TILL, ["member", on], 10000 * (1 + how % 2), heading=SHARES_HEADING)
+
+
+def undo_repayment(c: Commune, who: str, on: bytes, how: int) -> None:
+    """corrects a repayment of shares, and their holder confirms that"""
+    put_right(c, who, on, how)
+    for name in c.here():
+        if any(entry.id == on for entry in c.council.book.asked(c.member(name))):
+            yes(c, name, on, how)
+
+
 def ask_homes(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """asks two households for their contributions"""
     _keeps(c, who)
@@ -90,15 +111,18 @@ class CommonFundFeature(Feature):
     )
     back: ClassVar[Mapping[Deed, Deed]] = {
         count_till: till_back, put_in: till_back, buy_directly: till_back, buy_for: till_back, set_apart: till_back, hold: till_back,
-        give_deposit: till_back, ask_homes: till_back,
+        give_deposit: till_back, ask_homes: till_back, buy_shares: till_back, repay_shares: undo_repayment,
     }  # fmt: skip
 
     def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         yield OfferedAction(put_in)
         yield OfferedAction(buy_for)
+        yield OfferedAction(buy_shares)
         if c.member(who) in c.council.book.keepers():
             for one in (count_till, buy_directly, set_apart, hold, give_deposit, ask_homes):
                 yield OfferedAction(one)
+            for holder in +sum_stakes(c.council, "EUR"):
+                yield OfferedAction(repay_shares, holder)
             for one in c.council.book.entries():
                 if any(kind not in ("member", "home") for kind, *_ in one.body.lines) and one.body.unit != "min":
                     yield OfferedAction(till_back, one.id)
@@ -110,3 +134,4 @@ class CommonFundFeature(Feature):
                 yield f"{fund.there} {fund.unit} in the till, {fund.on_way} on its way"
                 yield from (f"for {pot.name} {pot.apart} apart, {pot.spent} spent" for pot in fund.pots)
                 yield from (f"{kept.amount} held for {kept.name}" for kept in fund.held)
+                yield from (f"{stake.amount} in shares of {stake.who.name}" for stake in fund.stakes)

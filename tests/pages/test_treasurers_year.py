@@ -1,7 +1,7 @@
 """Test of a treasurer's year on a phone: after each month, the bank and the accounts show the same balance.
 
-It includes rents and bills from the bank's files, a deposit, a payment that was assigned to the wrong household, and a
-member who leaves.
+It includes rents and bills from the bank's files, a deposit, shares, a payment that was assigned to the wrong
+household, and a member who leaves.
 """
 
 from collections.abc import Iterator
@@ -125,6 +125,22 @@ def press_with_late_response(button: Locator, result: Locator) -> None:
     expect(result).to_be_visible()
 
 
+def buy_and_repay_shares(page: Page) -> None:
+    """As Ana, pay 100 euros in cash for shares, and pay back as much of Ben's 250."""
+    page.get_by_text("Members’ shares").click()
+    page.locator("#amount-shares").fill("100")
+    press_button(page, "I paid this for shares")
+    expect(page.get_by_text("Ana has €100.00 in shares.")).to_be_visible()
+    page.get_by_label("Whose shares did we pay back?").select_option("Ben")
+    page.locator("#amount-repaid").fill("251")
+    press_button(page, "Record the repayment")
+    expect(page.get_by_text("That is more than their shares, which come to €250.00.")).to_be_visible()
+    assert find_barriers(page) == []
+    page.locator("#amount-repaid").fill("100")
+    press_button(page, "Record the repayment")
+    expect(page.get_by_text("Ben has €150.00 in shares.")).to_be_visible()
+
+
 @pytest.fixture
 def house(tmp_path: Path, browser: Browser) -> Iterator[TreasurerYear]:
     with (
@@ -172,13 +188,15 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
     page = house.goes("/till")
     expect(page.get_by_role("heading", name="To be paid back")).to_have_count(0)
 
-    # This month N. Novak paid for flat 2, and O. Ohm for both; a deposit has also arrived.
+    # This month N. Novak paid for flat 2, and O. Ohm for both; a deposit and Ben's shares have also arrived.
     house.passes()
     page = house.reads(
         (12, "City Power", "power", -9050),
         (20, "N. Novak", "for my neighbour", 5000),
         (21, "Yara Lund", "deposit", 90000),
+        (22, "B. Roth", "shares", 25000),
     )
+    page.get_by_label("B. Roth shares").select_option("Shares of Ben")
     page.get_by_text("N. Novak: flat 1").nth(0).click()
     page.get_by_label("Whose is it this time?").and_(page.locator(":visible")).select_option("flat 2")
     page.get_by_label("Yara Lund deposit").select_option("A deposit that is not listed yet")
@@ -215,6 +233,7 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
     ben.close()
     page = house.goes("/till")
     expect(page.get_by_text("on its way")).to_have_count(0)
+    buy_and_repay_shares(page)
 
     for _ in range(7):
         house.passes()
@@ -222,13 +241,17 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
         house.agrees()
         house.asks()
     house.passes()
-    page = house.reads((12, "City Power", "power", -9050), (28, "Yara Lund", "deposit back", -90000))
+    page = house.reads(
+        (12, "City Power", "power", -9050), (28, "Yara Lund", "deposit back", -90000), (28, "B. Roth", "shares", -15000)
+    )
+    page.get_by_label("B. Roth shares").select_option("Shares of Ben")
     page.get_by_label("Yara Lund deposit back").select_option("Yara")
     house.agrees()
 
     page = house.goes("/year")
     balance = f"€{(house.bank.there + 450) / 100:,.2f}"
     expect(page.locator("#sums").get_by_text(f"There is {balance} now.")).to_be_visible()
+    expect(page.locator("#sums")).to_contain_text("Capital from members’ shares: €100.00.")
     expect(page.get_by_text("power: €1,086.00", exact=True)).to_be_visible()
     expect(page.get_by_text("overspent")).to_have_count(0)  # nothing was ever set aside for it
     page.get_by_role("link", name="A summary of each month, to print").click()

@@ -11,6 +11,8 @@ from node.errors import Refused
 from node.features.accounts.derived_values import cached_by_entry
 from node.features.accounts.entry_lines import NamedAccount, NamedEntry, NamedLine
 from node.features.accounts.exports import export_entries, get_export_format
+from node.features.accounts.period_totals import SHARES_HEADING
+from node.features.accounts.shares_queries import is_share_entry
 from node.features.accounts.table_headings_messages import get_headings
 from node.formats.i18n.languages import Language
 from node.views.messages.discussion.attachments import attachment_text
@@ -92,10 +94,11 @@ def build_export_items(
                 body.unit,
                 tuple(NamedLine(get_account(kind, name), amount) for kind, name, amount in lines),
                 attachment_text(service, council, described.id, described.body.text) or "",
-                _get_heading(book, body),
+                _get_heading(book, entry),
                 names.person(entry.author).name,
                 None if body.on is None else format_operation_id(body.on),
                 book.is_unconfirmed(entry.id),
+                is_share_entry(book, entry),
             )
         )
     return items
@@ -120,9 +123,10 @@ def build_anonymous_item(book: Book, entry: SignedEntry[Entry]) -> NamedEntry | 
             body.day,
             body.unit,
             lines,
-            heading=_get_heading(book, body),
+            heading=_get_heading(book, entry),
             corrected_id=corrected_id,
             unconfirmed=book.is_unconfirmed(entry.id),
+            is_shares=is_share_entry(book, entry),
         )
         if lines
         else None
@@ -145,7 +149,10 @@ def _list_effective_lines(book: Book, entry: SignedEntry[Entry]) -> Sequence[Boo
     )
 
 
-def _get_heading(book: Book, body: Entry) -> str:
+def _get_heading(book: Book, entry: SignedEntry[Entry]) -> str:
+    if is_share_entry(book, entry):
+        return SHARES_HEADING  # A reversal has no heading of its own.
+    body = entry.body
     bill = book.bill(body.on or b"")
     return body.heading or (bill.body.heading if bill else None) or ""
 

@@ -3,6 +3,9 @@
 import { compare } from "./codec.js";
 import { parseOperation } from "./ids.js";
 
+// As in node/features/accounts/period_totals.py.
+export const SHARES_HEADING = "member shares";
+
 const encodeName = (text) => new TextEncoder().encode(text.trim().replace(/\s+/g, " "));
 // Money held for a person is booked as a household account with a special name (node/features/accounts/deposits.py).
 export const account = (kind, name) => kind === "held" ? ["home", encodeName(`held for ${name}`)] : [kind, ["member", "seat"].includes(kind) ? parseOperation(name) : encodeName(name ?? "")];

@@ -36,6 +36,7 @@ class NamedEntry:
     heading: the category under which income and expenses are added up.
     corrected_id: the entry that it corrects, if any.
     unconfirmed: whether it counts only because no one objected.
+    is_shares: whether it changes a member's shares.
     """
 
     id: str
@@ -47,3 +48,4 @@ class NamedEntry:
     author: str = ""
     corrected_id: str | None = None
     unconfirmed: bool = False
+    is_shares: bool = False

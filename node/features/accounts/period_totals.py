@@ -17,6 +17,9 @@ CONTRIBUTIONS_HEADING: Final = "contributions"
 DEPOSIT_HEADING: Final = "held"
 """The heading of money that is kept for others, such as a deposit."""
 
+SHARES_HEADING: Final = "member shares"
+"""The heading of a payment for a member's shares, and of their repayment."""
+
 
 class CashFlow(NamedTuple):
     """The money that entered and left a council's cash boxes and bank accounts, by category.

@@ -23,6 +23,7 @@ _ACCOUNT_ROOTS: Final = {
     "place": "Assets",
     "way": "Assets:On-its-way",
 }
+_SHARES_ROOT: Final = "Equity:Shares"
 _HOURS_ROOT: Final = "Equity:Hours"
 """The account for hours. It is separate from those for money, so that accountants can tell them apart."""
 _COMMODITIES: Final = {MINUTES: "MIN"}
@@ -78,6 +79,8 @@ def _format_entries(
         lines.append(format_title(item))
         for line in item.lines:
             name = _find_income_account(item, line, entries_by_id, format_name) or names[line.account, item.unit]
+            if item.is_shares and line.account.sort == "member":
+                name = _SHARES_ROOT + name.removeprefix(_ACCOUNT_ROOTS["member"])
             used.add(name)
             amount = (
                 str(-line.amount) if get_decimal_places(item.unit) is None else format_amount(-line.amount, item.unit)

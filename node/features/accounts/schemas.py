@@ -206,6 +206,8 @@ class YearAnswer(Answer, frozen=True, omit_defaults=True):
     """The part of `went` that has no heading and belongs to a decision, by its title. Left out if there is none."""
     undecided: int = 0
     """What was paid without naming a decision. Left out if there is none."""
+    capital: int = 0
+    """The total of the members' shares. It is part of `ours`, and not of `owed`. Left out if there is none."""
 
 
 class PeriodAnswer(Answer, frozen=True):

@@ -4,7 +4,7 @@ from typing import Final
 
 from node.features.accounts.schemas import SampledAnswer
 from node.features.accounts.silent_entries_messages import describe_objection_time, describe_unconfirmed
-from node.features.till.schemas import HeldAnswer, MoveAnswer, PotAnswer, PurseAnswer, TillAnswer
+from node.features.till.schemas import HeldAnswer, MoveAnswer, PotAnswer, PurseAnswer, StakeAnswer, TillAnswer
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages import hooks
 from node.views.messages.hooks import OperationTexts
@@ -93,8 +93,31 @@ def describe_held_money(answer: HeldAnswer, unit: str, reader: Reader) -> str:
     )
 
 
+def describe_stake(answer: StakeAnswer, unit: str, language: Language) -> str:
+    """Describe a member's shares in the currency `unit`, or warn that more than these were paid back."""
+    values = {"name": answer.who.name, "amount": language.money(abs(answer.amount), unit)}
+    if answer.amount < 0:
+        return language.gettext(
+            "%(name)s got back %(amount)s more than they paid for shares. Undo the wrong entry, or ask for the money back.",
+            **values,
+        )
+    return language.gettext("%(name)s has %(amount)s in shares.", **values)
+
+
+def _describe_share_entry(answer: MoveAnswer, name: str, language: Language) -> str:
+    amount = language.money(answer.amount, answer.unit)
+    if answer.shares == "correction":
+        change = amount if answer.sort == "lent" else language.money(-answer.amount, answer.unit)
+        return language.gettext("Correction to the shares of %(name)s: %(amount)s.", name=name, amount=change)
+    if answer.sort == "lent":
+        return language.gettext("%(name)s paid %(amount)s for shares.", name=name, amount=amount)
+    return language.gettext("Shares paid back to %(name)s: %(amount)s.", name=name, amount=amount)
+
+
 def describe_movement(answer: MoveAnswer, reader: Reader) -> str:
     """Describe who paid what to whom, or what else an entry about the common fund records."""
+    if answer.shares and answer.who is not None:
+        return _describe_share_entry(answer, answer.who.name, reader.language)
     if answer.held:
         held_values = {"amount": reader.language.money(abs(answer.amount), answer.unit), "name": answer.held}
         if answer.amount < 0:
@@ -164,8 +187,12 @@ def describe_entry_state(answer: MoveAnswer, reader: Reader) -> str:
             return language.gettext("%(name)s undid this.", name=answer.author.name)
         case "no":
             return language.gettext("Someone says this was wrong.")
+        case "waits" if answer.shares == "payment" and answer.undone:
+            return language.gettext("Part of a correction, so it changes nothing.")
         case "waits" if answer.silence is not None:
             return describe_objection_time(answer.silence, answer.who, reader)
+        case "waits" if answer.shares == "correction":
+            return language.gettext("This correction has not been confirmed yet.")
         case "waits" if answer.sort == "back" and answer.who is not None:
             if answer.who.membership == reader.me:
                 return language.gettext("Say whether you have received it.")

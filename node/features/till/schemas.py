@@ -58,6 +58,11 @@ class MoveAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
 
     `amount` is then negative if it was returned. Left out if the money is ours.
     """
+    shares: Literal["payment", "correction"] | None = None
+    """Whether the entry is a payment for the shares of `who`, in either direction, or undoes one.
+
+    `sort` is then `lent` if the stake rises, and `back` if it falls. Left out for other entries.
+    """
     text: str | None
     receipts: list[ReceiptAnswer]
     state: Literal["counts", "waits", "no", "back"]
@@ -92,6 +97,17 @@ class HeldAnswer(Answer, frozen=True):
     amount: int
 
 
+class StakeAnswer(Answer, frozen=True):
+    """The shares of a present or former member, in one currency."""
+
+    who: PersonAnswer
+    amount: int
+    """What they paid in, minus what the fund paid back, even if they have not confirmed receiving it.
+
+    Negative if the fund paid back too much.
+    """
+
+
 class PlaceAnswer(Answer, frozen=True):
     """The part of the council's shared money that is kept in one place other than the cash box, such as a bank account.
 
@@ -115,6 +131,8 @@ class PurseAnswer(Answer, frozen=True, omit_defaults=True):
     """Money in the fund and at the bank that belongs to others, such as deposits. Left out if there is none."""
     places: list[PlaceAnswer] = msgspec.field(default_factory=list)
     """Money in other places, such as the bank. Left out if there is none."""
+    stakes: list[StakeAnswer] = msgspec.field(default_factory=list)
+    """The members' shares, sorted by name. Left out if there are none."""
 
 
 class TillAnswer(Answer, frozen=True):

@@ -1,7 +1,7 @@
 // Import a bank statement. The page previews the entries, asks which account the payments of new payers belong to, and
 // records them with one press. form_actions.js passes these functions on to the pages.
 import { compare, encode } from "./codec.js";
-import { account, lines } from "./entries.js";
+import { SHARES_HEADING, account, lines } from "./entries.js";
 import { bytesOf } from "./files.js";
 import { parseOperation, unhex } from "./ids.js";
 import { afresh, sayMany } from "./batch_submit.js";
@@ -151,6 +151,14 @@ function buildOperations(payment, place, shares) {
   return [payment.mark, ["book.entry", body, { texts: [[...`${payment.who}\n${payment.text}`].slice(0, 200).join("")] }]];
 }
 
+// Build the operations for a payment from the accounts that were chosen for it.
+async function assignPayment(context, payment, place, rows, errorMessage) {
+  if (!rows.some(([kind]) => kind === "shares")) return buildOperations(payment, place, await splitPayment(context, payment, rows, errorMessage));
+  if (rows.length > 1) throw new Error("whole");
+  const [[, holder]] = rows;
+  return buildOperations({ ...payment, heading: SHARES_HEADING }, place, [[...account("member", holder), payment.amount]]);
+}
+
 // Record the balance of the account before its first payment in the book.
 async function buildOpeningBalance({ path }, place, typed) {
   const { amount, unit } = await call(`${path}/till/amount`, { amount: typed, unit: preview.unit });
@@ -167,11 +175,11 @@ export async function bankWrite(context, { called, wrong }, _, form) {
   const changed = [...form.querySelectorAll("#shown .asked")].map((question) => readAccounts(question, called));
   for (const payment of preview.lines) {
     const other = payment.entry ? null : changed.shift(), accounts = other ?? [[payment.sort, payment.account, ""]];
-    if (accounts.length) items.push(buildOperations(payment, place, payment.entry ? [] : await splitPayment(context, payment, accounts, wrong)));
+    if (accounts.length) items.push(payment.entry ? buildOperations(payment, place, []) : await assignPayment(context, payment, place, accounts, wrong));
   }
   const answers = [...form.querySelectorAll("#asked > *")].map((question) => readAccounts(question, called));
   for (const [index, { lines: payments }] of preview.asked.entries())
-    for (const payment of answers[index]?.length ? payments : []) items.push(buildOperations(payment, place, await splitPayment(context, payment, answers[index], wrong)));
+    for (const payment of answers[index]?.length ? payments : []) items.push(await assignPayment(context, payment, place, answers[index], wrong));
   const reversals = preview.twice.map((entry) => buildReversal(entry, preview.day));
   const opening = preview.first && form.elements.before.value.trim() ? [await buildOpeningBalance(context, place, form.elements.before.value)] : [];
   await sayMany(context, [...opening, ...reversals, ...items]);

@@ -12,6 +12,7 @@ from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.deposits import find_deposit_owner
 from node.features.accounts.period_totals import reverse_lines
 from node.features.accounts.schemas import MAX_BANK_FILE_SIZE, BankAnswer, BankLineAnswer
+from node.features.accounts.shares_queries import sum_stakes
 from node.features.year import bank_messages as words
 from node.features.year.bank_queries import list_account_names
 from node.features.year.routes import compare_bank_file
@@ -103,11 +104,13 @@ def show_bank_import(visit: VisitDependency) -> Response[str]:
     if visit.me not in visit.council.book.keepers():
         raise AccessDenied
     banks = [name for name in list_account_names(visit.council, PLACE_ACCOUNT) if name.encode() != TILL]
+    holders = {member for unit in visit.council.book.units() for member in sum_stakes(visit.council, unit)}
     return render_page(
         visit,
         "bank.html",
         "us",
         members=visit.people,
+        former_holders=[visit.names.person(id) for id in sorted(holders.difference(visit.council.head.members))],
         banks=banks,
         currencies=list_currencies(visit.names.language.code),
         usual=find_usual_currency(visit.council) or guess_currency(visit.browser.headers.get("accept-language", "")),

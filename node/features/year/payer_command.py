@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text
+from node.cli.terminal.selection import pick_member
 from node.errors import Refused
 from node.features.accounts.deposits import DEPOSIT_PREFIX
 from node.features.accounts.entries_command import parse_typed_amount
@@ -17,7 +18,9 @@ from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 
 LATER: Final = "later"
 """The word that a user types in place of an account for a payment in a bank's file that should not be recorded yet."""
-_ACCOUNT_KINDS: Final = ("home", "ours", "held", "member")
+SHARES: Final = "shares"
+"""The type of account that a user types for a member's shares, as in `shares:ana`."""
+_ACCOUNT_KINDS: Final = ("home", "ours", "held", "member", SHARES)
 _DATED_PAYER: Final = re.compile(r"(\d{4}-\d\d-\d\d)\s+(.+)")
 _SHARE_SEPARATOR: Final = re.compile(r"\s\+\s")
 
@@ -83,14 +86,14 @@ def _parse_share(signer: Signer, typed: str, unit: str) -> LineShare:
     amount = parse_typed_amount(signer, size, unit)[0] if size else None
     kind, colon, name = account.partition(":")
     if not colon:
-        from node.cli.terminal.selection import pick_member
-
         return LineShare("member", pick_member(signer.client, signer.council.council, account).membership, amount)
     if kind not in _ACCOUNT_KINDS or not (name.strip() or kind == "ours"):
         raise Refused(
             "bank-account",
-            f"{clean_text(account)} is not an account. Write home:NAME, ours:NAME, held:NAME or a member's name.",
+            f"{clean_text(account)} is not an account. Write home:NAME, ours:NAME, held:NAME, shares:NAME or a member's name.",
         )
+    if kind == SHARES:
+        return LineShare(SHARES, pick_member(signer.client, signer.council.council, name.strip()).membership, amount)
     if kind == "held":
         return LineShare("home", f"{DEPOSIT_PREFIX}{name.strip()}", amount)
     return LineShare(kind, name.strip(), amount)
@@ -112,6 +115,8 @@ def split_bank_line(payment: BankLineAnswer, accounts: PayerAccounts, *, by_name
             if payment.sort is None or payment.account is None
             else [LineShare(payment.sort, payment.account, payment.amount)]
         )
+    if len(parts) > 1 and any(part.sort == SHARES for part in parts):
+        raise Refused("bank-parts", "A payment for shares cannot be split. Choose one member's shares for all of it.")
     total, equal_parts = abs(payment.amount), sum(part.amount is None for part in parts)
     remaining = total - sum(part.amount or 0 for part in parts)
     if parts and (remaining < equal_parts or (remaining and not equal_parts)):

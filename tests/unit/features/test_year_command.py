@@ -137,6 +137,17 @@ def test_the_banks_balance_is_shown_beside_the_books_and_a_line_can_be_split(tmp
             ).err
         )
 
+        file.write_text(
+            "Date,Name,Text,Amount,Currency\n2027-04-20,A. Roth,van,250.00,EUR\n2027-04-21,A. Roth,tea,3.00,EUR\n"
+        )
+        split = ana.moot("year", "bank", str(file), "--is", "A. Roth=shares:ana + home:flat 1", passphrase=PASSPHRASE)
+        assert "cannot be split" in split.err
+        told = ana.sign("year", "bank", str(file), "--is", "2027-04-20 A. Roth=shares:ana", "--write").out
+        assert "A. Roth: Shares of ana" in told
+        assert "Whose is this? 2027-04-21" in ana.moot("year", "bank", str(file)).out
+        assert "ana has €250.00 in shares." in ana.moot("till", "list").out
+        assert "Capital from members’ shares: €250.00." in ana.moot("year", "report").out
+
         file.write_text("Date,Text,Amount\n2027-05-02,Novak,50.00\n2027-05-03,Power,-30.00\n")
         assert (
             "Choose the line that is right, such as --read-as"

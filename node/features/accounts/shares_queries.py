@@ -1,0 +1,69 @@
+"""Members' shares: capital that members put into the common fund, which the council may spend and pay back.
+
+In the log, a payment for shares is a loan to the fund with the heading `SHARES_HEADING`.
+"""
+
+from collections import Counter
+from collections.abc import Mapping
+from typing import Final
+
+from node.features.accounts.corrected_entries_queries import find_reversed_entry
+from node.features.accounts.derived_values import cached_by_entry
+from node.features.accounts.period_totals import SHARES_HEADING
+from node.views.queries.cache import cached_by_epochs
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT, PLACE_ACCOUNT, TRANSIT_ACCOUNT, Account
+from protocol.council.accounting.book import Book, SignedEntry
+from protocol.council.council import Council
+from protocol.council.operations.accounts import Entry
+
+_MAX_REVERSALS: Final = 8
+"""How many reversals of reversals are followed. Removing a duplicate needs two, but anyone can sign thousands."""
+
+
+def is_share_entry(book: Book, entry: SignedEntry[Entry]) -> bool:
+    """Return whether an entry pays for one member's shares, pays them back, or reverses such an entry."""
+    if [kind for kind, _, _ in entry.body.lines] != [MEMBER_ACCOUNT, PLACE_ACCOUNT]:
+        return False
+    for _ in range(_MAX_REVERSALS):
+        original = find_reversed_entry(book, entry)
+        if original is None:
+            break
+        entry = original
+    return entry.body.heading == SHARES_HEADING
+
+
+def is_in_transit(book: Book, entry: SignedEntry[Entry]) -> bool:
+    """Return whether an entry has moved the fund's money, although it does not count yet."""
+    return Account(TRANSIT_ACCOUNT, entry.id) in book.balances(entry.body.unit)
+
+
+@cached_by_entry
+def _list_share_entries(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
+    return entry if is_share_entry(book, entry) else None
+
+
+@cached_by_epochs
+def map_holders(council: Council) -> Mapping[bytes, bytes]:
+    """Map all memberships of a person to the same one, which is the current one if the person is a member."""
+    people = {id: member.person for id, member in council.branch.people.items() if member.seat is None}
+    latest = {person: id for id, person in people.items()}
+    latest.update(council.head.persons())
+    return {id: latest[person] for id, person in people.items()}
+
+
+def sum_stakes(council: Council, unit: str, until: str | None = None) -> Counter[bytes]:
+    """Map present and former members to what they paid for shares in a currency, minus what they got back.
+
+    A repayment is deducted once the money has left the fund, even if its recipient has not confirmed it.
+
+    until: the last day, or None for no limit.
+    """
+    book = council.book
+    stakes = Counter[bytes]()
+    for entry in _list_share_entries(council):
+        if entry.body.unit != unit or (until is not None and entry.body.day > until):
+            continue
+        if book.counts(entry.id) or is_in_transit(book, entry):
+            _, member, amount = entry.body.lines[0]
+            stakes[map_holders(council).get(member, member)] += amount
+    return stakes
