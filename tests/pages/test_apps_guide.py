@@ -68,6 +68,22 @@ def press_and_confirm(page: Page, app: FrameLocator, press: str) -> None:
     expect(page.get_by_role("dialog")).to_be_hidden()
 
 
+def check_lot(app: FrameLocator) -> None:
+    """Check that the example `lot` gives the codes and the order of the `sha256sum` script in the guide to votes."""
+    script = re.search(r"(?ms)^for name in .*?\| sort$", (GUIDES / "ballots.md").read_text())
+    assert script is not None
+    printed = subprocess.check_output(["sh", "-c", script[0]], encoding="utf-8").splitlines()
+    assert len(printed) == 4
+    app.get_by_label("The names").fill("Ana\n Ben  O'Neill \n\nCleo\nZoe\N{COMBINING DIAERESIS}\n")
+    app.get_by_label("The numbers").fill("4 17  23 58 81 ")
+    app.get_by_role("button", name="Show the order").click()
+    expect(app.get_by_role("listitem")).to_have_text(printed)
+    app.get_by_label("The names").fill("Ana\nCleo\nAna ")
+    app.get_by_role("button", name="Show the order").click()
+    expect(app.get_by_role("alert")).to_contain_text("A name is here twice.")
+    expect(app.get_by_role("listitem")).to_have_count(0)
+
+
 def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window: BrowserContext) -> None:
     guide = (GUIDES / "apps.md").read_text()
     page, pending_page = re.finditer(r"```html\n(.*?)```", guide, re.DOTALL)
@@ -126,6 +142,10 @@ def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window:
         cleo.get_by_role("checkbox", name="Oat milk, for Ben").check()
         press_and_confirm(cleos, cleo, "I bought these")
         expect(ben.get_by_text("Oat milk, by Cleo")).to_be_visible()
+        assert bens.locator("#mistakes").inner_text() == ""
+        file.write_text((EXAMPLES / "lot.html").read_text())
+        bens.reload()
+        check_lot(ben)
         assert bens.locator("#mistakes").inner_text() == ""
 
 

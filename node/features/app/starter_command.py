@@ -25,10 +25,11 @@ def example(name: str) -> None:
     \b
       moot app example cakes > cakes.html
 
-    There are four examples:
+    There are five examples:
 
     \b
       cakes      Who brings what.
+      lot        An order of names that follows from public numbers, such as a lottery's.
       shopping   What is needed, and who has bought it.
       tools      Things that members lend each other, with pictures.
       weeks      Who does a task in each of the next eight weeks.

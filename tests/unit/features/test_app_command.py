@@ -43,10 +43,13 @@ def test_app_authors_get_examples_and_types(tmp_path: Path) -> None:
     module = (Path(app.__file__).parent / "sandbox" / "moot.js").read_text()
     described = re.findall(r"(?m)^export function (\w+)", types)
     assert sorted(described) == sorted(re.findall(r"(?m)^export (?:async )?(?:const|function) (\w+)", module))
-    assert list(EXAMPLES) == ["cakes", "shopping", "tools", "weeks"]
+    assert list(EXAMPLES) == ["cakes", "lot", "shopping", "tools", "weeks"]
     for name, file in EXAMPLES.items():
         shown = home.moot("app", "example", name).out
         assert shown == file.read_text()
+        if name == "lot":
+            assert "/moot.js" not in shown, "the order depends on nothing that the server says"
+            continue
         used = re.search(r'import \{ (.*) \} from "/moot.js"', shown)
         assert used is not None
         assert {*used[1].split(", ")} <= {*described}
