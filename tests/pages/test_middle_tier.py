@@ -29,8 +29,12 @@ async def found_region(folder):
         sign_motion(top, top.list_acting(), build_adoption(text), text)
         terms = {
             "title": 0,
-            "question": {"rule": "approval/1", "options": ["North", "South"]},
-            "effect": {"kind": "elect", "office": "Bailiff", "candidates": [one.seat for one in top.below]},
+            "question": {
+                "rule": "schulze-winning/1",
+                "options": ["North", "South", "no one"],
+                "settings": {"status_quo": 2},
+            },
+            "effect": {"kind": "elect", "office": "Bailiff", "candidates": [*(one.seat for one in top.below), None]},
             "deadline": region.now + 14 * DAY,
         }
         election = open_planned_ballot(top, author, terms, {"needs": [], "texts": ["Who is the bailiff?"]})

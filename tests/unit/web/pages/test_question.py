@@ -154,7 +154,7 @@ async def test_each_version_keeps_its_own_history(tmp_path):
     top, who = region.top, region.mill.people[0]
     first, second = top.world.council.box.ballots
     async with open_hall(tmp_path, region.mill, region.valley, top) as hall:
-        assert "The region asks this." in await hall.page(who, address(second))
+        assert "The region asks us" in await hall.page(who, address(second))
         region.valley.hear(region.relay)
         top.bring(0)
         top.tells(0, second)
