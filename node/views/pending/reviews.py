@@ -28,6 +28,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _list_open_questions(snapshot: CouncilSnapshot, review: ReviewAnswer) -> Iterator[PendingItem]:
+    if review.state == "returned":
+        return  # An answer only matters if the communes are asked again.
     asked = snapshot.members - {find_seat(snapshot.council, parse_operation_id(review.reviewer))}
     for question in review.questions:
         if question.state == "open":

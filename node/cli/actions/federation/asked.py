@@ -118,7 +118,7 @@ def name_decision_command(decision: DecidedAnswer) -> str:
     if decision.reported_by is not None:
         return "show"
     if decision.above is not None:
-        return "endorse"
+        return "show" if decision.above.has_left else "endorse"
     return "trace" if decision.is_from_above else "minutes"
 
 

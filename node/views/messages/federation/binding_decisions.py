@@ -154,18 +154,14 @@ def _choose_sides(answer: BindingAnswer) -> tuple[str, ...]:
 
 def _list_sides(councils: Sequence[EndorserAnswer], language: Language, shown: tuple[str, ...]) -> tuple[str, ...]:
     """Return a sentence for each of the answers `shown`, which names the councils that gave it, with their reasons."""
-    sides = {
-        side: [
-            council.name
-            if council.why is None
-            else language.gettext("%(name)s (“%(why)s”)", name=council.name, why=council.why)
-            for council in councils
-            if council.shown_state == side
-        ]
-        for side in shown
-    }
-    return tuple(
-        language.gettext(_SIDE_TEXTS[side], councils=language.format_list(names))
-        for side, names in sides.items()
-        if names
-    )
+    sentences = []
+    for side in shown:
+        if names := [_name_with_reason(one, language) for one in councils if one.shown_state == side]:
+            sentences.append(language.gettext(_SIDE_TEXTS[side], councils=language.format_list(names)))
+    return tuple(sentences)
+
+
+def _name_with_reason(council: EndorserAnswer, language: Language) -> str:
+    if council.why is None:
+        return council.name
+    return language.gettext("%(name)s (“%(why)s”)", name=council.name, why=council.why)

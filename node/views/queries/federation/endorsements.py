@@ -383,10 +383,9 @@ def _describe_ineffective(council: Council, ballot: Ballot) -> str:
 
 def _describe_refusals(endorsers: Sequence[EndorserAnswer]) -> str:
     """Describe why too few councils endorsed a text: which of them refused and why, or that too few answered."""
-    refused = [
-        (f"too few councils in {endorser.name} agreed" if endorser.too_few_agreed else f"{endorser.name} disagreed")
-        + (f" ({endorser.why})" if endorser.why else "")
-        for endorser in endorsers
-        if endorser.state == "no"
-    ]
+    refused = []
+    for one in endorsers:
+        if one.state == "no":
+            words = f"too few councils in {one.name} agreed" if one.too_few_agreed else f"{one.name} disagreed"
+            refused.append(f"{words} ({one.why})" if one.why else words)
     return ", ".join(refused) or "too few of the member councils agreed in time"
