@@ -9,6 +9,7 @@ from node.formats.file_formats.spreadsheets.zip_files import read_parts
 from node.support.zip_errors import ZIP_ERRORS
 from protocol.errors import Malformed
 
+_UNREADABLE: Final[tuple[type[Exception], ...]] = (Malformed, *ZIP_ERRORS)
 _MAX_BYTES: Final = 32 << 20
 _HIDDEN_PART: Final = re.compile(r"xl/(?:comments|threadedComments/)|Versions/")
 """Matches the names of the parts with a workbook's comments, and with earlier versions of a document."""
@@ -46,5 +47,5 @@ def has_hidden_content(data: bytes) -> bool:
             parts = [part for part in archive.infolist() if _SEARCHED_PART.fullmatch(part.filename)]
             contents = read_parts(archive, parts, _MAX_BYTES, Malformed("archive.size", "The file is too large."))
             return any(map(_HIDDEN_MARKUP.search, contents))
-    except (Malformed, *ZIP_ERRORS):
+    except _UNREADABLE:
         return True
