@@ -111,7 +111,7 @@ def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Pa
         press_button(otto, "Vote")
         expect_sent(otto)
         follow_links(dock.open(NIA, "/us"), "Valley", "The delegate of Valley is from Dock")
-        expect(nia.locator("#record")).to_contain_text(re.compile(r"Our advice: Battery\. Otto voted for Van\."))
+        expect(nia.locator("#record")).to_contain_text(re.compile(r"Their advice: Battery\. Otto voted for Van\."))
         assert find_barriers(nia) == []
 
         follow_links(otto, "Go to Valley", "Go to Dock", "Us", "Valley")

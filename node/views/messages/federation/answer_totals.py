@@ -29,10 +29,15 @@ def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: La
         yield language.ngettext(
             "One of our delegates answered.", "%(number)s of our delegates answered.", number, number=number
         )
+        # The members of their communes read this too, and may have advised the opposite.
+        advice = gettext_noop("Their advice: %(what)s.")
+        earlier_advice = gettext_noop("Until then, their advice was: %(what)s.")
     else:
         yield language.ngettext("One of us answered.", "%(number)s of us answered.", number, number=number)
+        advice = gettext_noop("Our advice: %(what)s.")
+        earlier_advice = gettext_noop("Until then, our advice was: %(what)s.")
     if totals.choice is not None:
-        yield language.gettext("Our advice: %(what)s.", what=format_choice(question, totals.choice, language))
+        yield language.gettext(advice, what=format_choice(question, totals.choice, language))
     if totals.tied or totals.choice is None:
         yield language.gettext("There was a tie.")
     if totals.delegate is None:
@@ -51,6 +56,4 @@ def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: La
             number=totals.later,
         )
         if totals.earlier not in (None, totals.choice):
-            yield language.gettext(
-                "Until then, our advice was: %(what)s.", what=format_choice(question, totals.earlier, language)
-            )
+            yield language.gettext(earlier_advice, what=format_choice(question, totals.earlier, language))

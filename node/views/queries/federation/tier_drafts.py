@@ -11,7 +11,7 @@ from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.federation.answer_force import build_answer_force
 from node.views.queries.federation.answer_windows import find_tier_window
 from node.views.queries.federation.seats import find_seat
-from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
+from node.views.queries.federation.tier_ballots import TierBallot, TierQuestion, find_tier_question
 from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft, TierAnswerAsked, TierVotes
 from protocol.codec import encode
 from protocol.council.council import Council
@@ -41,7 +41,7 @@ def plan_tier_votes(
         raise Refused("answer-no-vote", "You have no vote on this question, so your answer would not count.")
     if question.middle is home:
         openings = _plan_openings(local, question, asked)
-        due = [one for one in question.running if me in one.ballot.roll and one.votes.get(me) != one.get_vote(choice)]
+        due = [one for one in question.running if me in one.ballot.roll and _needs_vote(one, me, choice)]
     else:
         # Members whose budgets differ in details would otherwise block every answer.
         binds = question.can_bind or (can_insist and choice == question.find_commune_answer(home))
@@ -61,6 +61,15 @@ def plan_tier_votes(
         choice in offered,
         describe_answer_force(force, PeopleNames(local.service, home).language),
     )
+
+
+def _needs_vote(helper: TierBallot, me: Membership, choice: Any) -> bool:
+    """Return whether a delegate's answer differs from the vote that counts for her, or from the last that she signed.
+
+    The two differ once her commune has overruled her, and the record has to show that she then gave in.
+    """
+    signed = [cast.choice for cast in helper.ballot.latest(me)]
+    return any(vote != helper.get_vote(choice) for vote in (helper.votes.get(me), *signed))
 
 
 def _build_refusal(question: TierQuestion) -> Refused:

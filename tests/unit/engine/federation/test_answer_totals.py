@@ -394,5 +394,7 @@ async def test_advice_rises_through_a_middle_tier_and_each_record_shows_its_own_
         assert await vote.total(hall) == totals
         for who, page in ((0, f"//c/{middle}/federation/{top}/delegate"), (1, f"/federation/{top}")):
             record = await hall.page(vote.people[who], page)
-            assert re.search(r"<b>One of our delegates answered\. Our advice: Roof\. [^<]+ voted for Van\.</b>", record)
+            assert re.search(
+                r"<b>One of our delegates answered\. Their advice: Roof\. [^<]+ voted for Van\.</b>", record
+            )
         assert f"<b>{totals.summary}</b>" in await hall.page(vote.people[1], vote.record)
