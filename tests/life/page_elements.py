@@ -59,7 +59,11 @@ class Element:
         return sign == "> " and words[0] in '"“„«'
 
     def _matches(self, selector: str) -> bool:
-        return selector in (self.tag, f"#{self.attributes.get('id')}", *(f".{name}" for name in self.classes))
+        if selector[0] == ".":
+            return selector[1:] in self.classes
+        if selector[0] == "#":
+            return selector[1:] == self.attributes.get("id")
+        return selector == self.tag
 
     def _walk(self) -> "Iterator[Element]":
         for child in self.children:

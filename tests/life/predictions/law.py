@@ -1,15 +1,19 @@
-"""The clauses of the law. Each compares claims with what the real tellers then did. Times are in ms."""
+"""The clauses of the law. Each compares claims with the diary, or with what the tellers then did. Times are in ms."""
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
 from typing import Final, NamedTuple
 
-from tests.life.predictions.claims import Claim
+from tests.life.predictions.claims import OUTCOMES, PHRASES, Claim
+from tests.life.predictions.diary import Diary
 
 TEN_MINUTES: Final = 600_000
 SOON: Final = 300_000
 """The longest wait that still counts as "in a minute", and the time that tellers get to agree on a result."""
+_PROMISE: Final = re.compile(r"will (come into force|be in force|take effect)")
+_CONDITION: Final = re.compile(r"\b(if|once|unless|when)\b", re.I)
 
 
 class Fault(NamedTuple):
@@ -74,7 +78,8 @@ def judge_secrecy(claims: list[Claim], twins: list[Claim]) -> Iterator[Fault]:
     twins: the claims in the same story with other choices.
     """
     for page in dict.fromkeys(one.page for one in (*claims, *twins)):
-        ours, theirs = _list_words(claims, page), _list_words(twins, page)
+        ours = _list_words(claims, page)
+        theirs = _list_words(twins, page)
         if ours != theirs:
             _, start, end, *_ = next(
                 one for one in SequenceMatcher(None, ours, theirs).get_opcodes() if one[0] != "equal"
@@ -105,6 +110,51 @@ def judge_overview(claims: list[Claim], outcome: str) -> Iterator[Fault]:
     rows = [one.words for one in claims if one.page == "moot"]
     if not any(re.search(outcome, row) for row in rows):
         yield Fault("outcome", "moot", f"{outcome} is not in {rows}")
+
+
+def judge_news(claims: list[Claim], page: str, diary: Diary) -> Iterator[Fault]:
+    """An outcome is news at her first look after it, although she has read everything before."""
+    rows = [one.words for one in claims]
+    if not any(re.search(OUTCOMES[diary.outcome], row) for row in rows):
+        yield Fault("news", page, f"{diary.outcome} is not in {rows}")
+
+
+def judge_stage(claims: list[Claim], diary: Diary) -> Iterator[Fault]:
+    """A text is only called agreed while that holds, and her news give a text no outcome that it does not have."""
+    yield from _blame("stage", [one for one in claims if one.says("agreed") and not diary.is_agreed])
+    news = [one for one in claims if one.page in ("/now", "/decided", "moot")]
+    for outcome in ("in force", "refused"):
+        if outcome != diary.outcome:
+            yield from _blame("stage", [one for one in news if re.search(OUTCOMES[outcome], one.words)])
+
+
+def judge_promises(claims: list[Claim], diary: Diary) -> Iterator[Fault]:
+    """If anything has said, without a condition, that a text will come into force, it is in force in the end."""
+    for claim in claims if diary.outcome != "in force" else ():
+        sentences = claim.words.split(". ")
+        if any(_PROMISE.search(one) and not _CONDITION.search(one) for one in sentences):
+            yield Fault("promise", claim.page, claim.words)
+
+
+def judge_quotes(claims: list[Claim], diary: Diary, reader: str) -> Iterator[Fault]:
+    """Each yes or no that is attributed to the members, to their delegate or to the reader is one that they pressed."""
+    pressed = {
+        "|".join(PHRASES["advice"]): diary.advice,
+        f"{diary.delegate} voted:": {diary.answers.get(diary.delegate)},
+        "Your|Your answer:": {diary.answers.get(reader)},
+    }
+    for claim in claims:
+        for words, answers in pressed.items():
+            for quote in re.finditer(rf"(?:{words}):? “?(Yes|No)\b", claim.words):
+                if quote[1].lower() not in answers:
+                    yield Fault("quote", claim.page, f"{quote[0]} | {claim.words}")
+    yield from _blame("quote", [one for one in claims if one.says("voted first") and diary.is_delegate_last])
+
+
+def judge_rows(claims: list[Claim], *pages: str) -> Iterator[Fault]:
+    """No list on these pages has a vote twice, however many ballots a district needs for its answer."""
+    rows = Counter(one.container for one in claims if one.page in pages)
+    return _blame("one row", [one for one in claims if rows[one.container] > 1])
 
 
 def judge_coverage(claims: list[Claim], pages: Sequence[str], *kinds: str) -> Iterator[Fault]:

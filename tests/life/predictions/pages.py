@@ -27,18 +27,16 @@ _DEEPEST: Final = 4
 async def read_pages(node: PageClient, who: Person, council: bytes, title: str, device: int = 0) -> list[Claim]:
     """Start on a council's "Now", and follow the links to lists and to everything that has this title."""
     home = f"/c/{format_operation_id(council)}"
-    presses, claims = {home: 0}, list[Claim]()
+    presses = {home: 0}
+    claims = list[Claim]()
     queue = [home, f"{home}/search?q={title.split()[-1]}"]
     for address in queue:  # The list grows meanwhile.
-        with mark_ends():
-            status, html = await node.asks(who, f"/{address}", device=device)
-        assert status < 500, address
-        if status != 200:
+        page = await fetch_page(node, who, address, device)
+        if page is None:
             continue
-        page, depth = parse_page(html[html.index("<body") :]), presses.get(address, 1)
-        parts = _find_parts(page, address, title)
-        kind = re.sub(r"/baf\w+|\?.*", "", address.removeprefix(home)) or "/now"
-        claims += [Claim(kind, read_text(part), depth, _has_form(part)) for part in parts]
+        depth = presses.get(address, 1)
+        parts = find_parts(page, address, title)
+        claims += build_claims(parts, address, depth)
         if parts:
             claims += [
                 Claim("poster", read_text(Element("", {}, children=one.children))) for one in page.select(".poster")
@@ -49,6 +47,19 @@ async def read_pages(node: PageClient, who: Person, council: bytes, title: str, 
                 presses[link] = depth + 1
                 queue.append(link)
     return claims
+
+
+async def fetch_page(node: PageClient, who: Person, address: str, device: int = 0, **cookies: str) -> Element | None:
+    """Return a page with the exact time of each deadline, or None if the node refuses it or leads elsewhere."""
+    with mark_ends():
+        status, html = await node.asks(who, f"/{address}", device=device, **cookies)
+    assert status < 500, address
+    return parse_page(html[html.index("<body") :]) if status == 200 else None
+
+
+def build_claims(parts: list[Element], address: str, presses: int = 0) -> list[Claim]:
+    kind = re.sub(r"^/c|/baf\w+|\?.*", "", address) or "/now"
+    return [Claim(kind, read_text(part), presses, _has_form(part), part.parent) for part in parts]
 
 
 def read_text(element: Element) -> str:
@@ -71,7 +82,7 @@ def _has_form(part: Element) -> bool:
     return any(one.attributes.get("data-act") in _ANSWER_ACTIONS for one in part.select("form"))
 
 
-def _find_parts(page: Element, address: str, title: str) -> list[Element]:
+def find_parts(page: Element, address: str, title: str) -> list[Element]:
     """Return the whole page if it is the question's own, and otherwise the smallest rows and cards with its title."""
     if _OWN_PAGES.search(address):
         shown = Element("", {}, children=[*page.select("#bar"), *page.select("main")])
@@ -88,7 +99,8 @@ async def read_notifications(
 
     ballots: the ids of the question's ballots, since a push message has no titles.
     """
-    hall, key = node.hall, who.device(device)
+    hall = node.hall
+    key = who.device(device)
     state = hall.service.councils[council]
     me = state.head.persons()[who.key]
     with mark_ends():

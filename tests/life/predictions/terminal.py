@@ -39,17 +39,22 @@ def build_listing(member: bytes, node: str) -> dict[str, Any]:
 
 
 async def read_commands(
-    node: PageClient, who: Person, title: str, commands: Sequence[Sequence[str]], device: int = 0
+    node: PageClient, who: Person, title: str, commands: Sequence[Sequence[str]], device: int = 0, last_look: int = 1
 ) -> list[Claim]:
-    """Type `moot` with each of these arguments. All output of a command that names the title is about the question."""
-    local, name = node.hall.local, f"reader{device}"
+    """Type `moot` with each of these arguments. All output of a command that names the title is about the question.
+
+    last_look: when she last typed `moot`, ms. By default that was before the story, so all is news.
+    """
+    local = node.hall.local
+    name = f"reader{device}"
     config = local.config
     keystore = Keystore(config.keys_dir, cost=CHEAP, entropy=lambda size: who.device_seed(device)[:size])
     if name not in keystore.names():
         keystore.create(name, PASSPHRASE.encode(), who.seed)
-    config.seen_path.write_text('{"at": 1, "since": 1}')  # Her last look was before the story, so all is news.
+    config.seen_path.write_text(json.dumps({"at": last_look, "since": last_look}))
     settings = {"MOOT_HOME": str(config.home), "COLUMNS": "400", "NO_COLOR": "1", "LC_ALL": "C"}
-    app, claims = build_application(local, ensure_token(config.token_path)), list[Claim]()
+    app = build_application(local, ensure_token(config.token_path))
+    claims = list[Claim]()
     async with trio.open_nursery() as nursery:
         with closing(open_listener(0)) as listener:
             port = await nursery.start(serve, app, listener, node.node.arrival_counts.faults)
