@@ -85,6 +85,8 @@ def _describe_outcome(answer: DecidedAnswer, reader: Reader) -> StatusText:
         return StatusText(answer.outcome.state, words)
     if answer.above is not None:
         return describe_binding_decision(answer.above, reader)
+    if answer.assessment is not None and answer.ended is None:
+        return StatusText("elected", answer.assessment, ("see-count",))
     if answer.brief is not None:
         return describe_result(answer.brief, language)
     day = language.day(answer.time, reader.now)

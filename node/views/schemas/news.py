@@ -76,6 +76,8 @@ class DecidedAnswer(Answer, frozen=True):
     """True if the decision is a rule, false if it is something to do; null if no one said which."""
     committee: str | None = None
     """The committee that decided; null if the whole council did."""
+    assessment: str | None = None
+    """The grades as a sentence, if the ballot assessed a service; otherwise null."""
     council: str | None = None
     """The id of the council above that decided, which can be further up than a parent; null for this council's own.
 

@@ -361,6 +361,7 @@ async def test_pages_tell_a_false_assessment_from_the_true_one(tmp_path):
         for general in ("The middle rating for each", "Is this a rule"):
             assert general in await pages.page(ada, f"/b/{format_operation_id(false)}")
             assert general not in await pages.page(ada, f"/b/{format_operation_id(true)}")
+        assert "“On time” 1 out of 5, “Fair pay” 4 out of 5." in await pages.page(ada, "/decided")
     assert care.list_payable() == {care.id, false}
 
 

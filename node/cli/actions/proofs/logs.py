@@ -129,7 +129,7 @@ def _quote_options(decision: DecidedAnswer) -> DecidedAnswer:
     marks = result.marks and {quote_name(name): mark for name, mark in result.marks.items()}
     given = [msgspec.structs.replace(need, name=need.name and quote_name(need.name)) for need in result.given]
     quoted = msgspec.structs.replace(result, elected=elected, marks=marks, given=given)
-    return msgspec.structs.replace(decision, brief=quoted)
+    return msgspec.structs.replace(decision, brief=quoted, assessment=None)
 
 
 def _find_decisions(decisions: Sequence[DecidedAnswer], title: str) -> list[DecidedAnswer]:

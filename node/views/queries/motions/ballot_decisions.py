@@ -11,6 +11,7 @@ from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.federation.referrals import find_referral
 from node.views.messages.motions.effect_wording import word_entry
 from node.views.messages.people import PeopleNames
+from node.views.queries import hooks
 from node.views.queries.ballots.ballot_results import build_result_line
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.cache import cached_by_results
@@ -71,6 +72,9 @@ def build_ballot_decision(
         on=format_operation_id(ballot.id),
         rule=is_rule(council, find_subject(council, ballot.id)),
         committee=ballot.body.committee,
+        assessment=hooks.find_assessment.find(service.faults, service, council, names, ballot)
+        if ballot.body.pins
+        else None,
     )
 
 
