@@ -49,6 +49,7 @@ async def test_a_refusal_is_news_after_the_districts_count_and_is_the_last_outco
         waiting = f"{TEXT} Not enough communes agreed in North."
         assert f"{waiting} Riverland is due to count by" in await read(region, region.hall, "/decided")
         assert f"{waiting} The outcome further up is not known" in await read(region, region.laptop, "/decided")
+        assert "Riverland is due to count by" in await show(region, TEXT)
         last_visit = region.now
         await region.wait(5 * DAY)
         for node in nodes:
@@ -100,3 +101,19 @@ async def test_an_outcome_comes_down_without_the_districts_count_and_no_report_o
         await submit(region.laptop.node, all_envelopes(region.top.world))
         row = lie()
         assert (row.above.state, row.reported_by) == ("refused", None), "a refusal is final, even in an old copy"
+
+
+async def test_a_second_reading_in_the_region_is_the_same_question_in_the_district(tmp_path):
+    async with open_region(tmp_path, reviewed="Riverland") as region:
+        north = region.communes[0].above
+        first = await ask(region, TEXT, [])
+        stay = {"kind": "stay", "subject": north.council.box.ballots[first].body.endorses, "text": "Too early."}
+        await region.enact(region.top.reviewer, {**stay, "parent": region.top.council.id})
+        await region.wait(HOUR)
+        await region.wait(HOUR)
+        assert "The reviewer sent this back" in await read(region, region.hall, "")
+        await region.wait(25 * DAY)
+        for node in (region.hall, region.laptop):
+            for path in ("/decided", f"/federation/{north.id}"):
+                assert (await read(region, node, path)).count(TEXT) == 1
+            assert "did not come into force" in await read(region, node, f"/question/{format_operation_id(first)}")

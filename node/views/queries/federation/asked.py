@@ -72,7 +72,9 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
     if answer is None:
         answer = _build_ended(service, home, id, outcomes.find(id))
     elif answer.version is None:
-        answer = replace(answer, result=outcomes.find(parse_operation_id(answer.id)))
+        ballot = parse_operation_id(answer.id)
+        # An endorsement further up has its outcome under the ballot that relays it.
+        answer = replace(answer, result=outcomes.find(ballot) or outcomes.find_for_subject(ballot))
     else:
         answer = replace(
             answer, result=None if answer.open else outcomes.find_for_subject(parse_operation_id(answer.version))

@@ -88,7 +88,7 @@ def leads_up(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
     if is_counted(ballot):
         return True
     has_rival = any(map(is_counted, list_same_questions(council, ballot))) or is_spare_endorsement(council, ballot)
-    return not has_rival and _was_opened(service, council, ballot)
+    return not has_rival and was_opened(service, council, ballot)
 
 
 def find_outcome(
@@ -111,7 +111,7 @@ def _find_result(service: CouncilSource, council: Council, ballot: Ballot) -> Ou
     assert subject is not None
     answers = read_answers(council, ballot)
     if answers in ("sent back", "superseded"):
-        return answers if _was_opened(service, council, ballot) else None
+        return answers if was_opened(service, council, ballot) else None
     if ballot.final is None or is_dead_duplicate(council, ballot):
         return None
     referral = None if is_relay(ballot) else find_referral(council, subject, ballot.epoch)
@@ -122,5 +122,6 @@ def _find_result(service: CouncilSource, council: Council, ballot: Ballot) -> Ou
     return None if TERMS[outcome].binding is None else outcome
 
 
-def _was_opened(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
+def was_opened(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
+    """Return whether the tellers accepted a ballot. Until then, it is only the claim of whoever wrote it."""
     return find_standing(service, council, ballot).state not in ("waiting", "declined")

@@ -17,7 +17,7 @@ from node.views.messages.federation.referrals import (
     list_referrals,
     needs_endorsement,
 )
-from node.views.messages.federation.waiting_effects import build_sheet, format_effect_title
+from node.views.messages.federation.waiting_effects import build_sheet, find_asked_effect, format_effect_title
 from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.motions.motions import describe_motion
 from node.views.messages.people import PeopleNames
@@ -31,7 +31,7 @@ from node.views.queries.federation.binding_decisions import get_endorsement_titl
 from node.views.queries.federation.councils_above import list_tiers_above, shares_debate
 from node.views.queries.federation.delegate_votes import asks_member_councils
 from node.views.queries.federation.departures import find_departure
-from node.views.queries.federation.endorsement_outcomes import find_outcome
+from node.views.queries.federation.endorsement_outcomes import find_outcome, was_opened
 from node.views.queries.federation.mandates import list_seat_delegates
 from node.views.queries.federation.recorded_outcomes import TERMS, Stage
 from node.views.queries.federation.seats import find_seat
@@ -309,7 +309,9 @@ class _Histories:
     def _add_asking(self, ballot: Ballot) -> None:
         council, subject, effect = self._council, ballot.body.endorses, read_effect(ballot.body.effect)
         if isinstance(effect, Instruct):
-            same = (one.id for one in self._questions.values() if (one.relays, one.subject) == (effect, subject))
+            same = (
+                one.id for one in self._questions.values() if one.subject == subject and self._continues(ballot, one)
+            )
             question = self._note(next(same, ballot.id), ballot.id)
             question.relays, question.proposer, question.subject = effect, None, subject
         elif (referral := find_referral(council, subject, ballot.epoch)) is not None:
@@ -317,6 +319,16 @@ class _Histories:
         else:
             question = self._note(subject if subject and subject in council.talk.proposal_of else ballot.id, ballot.id)
         question.ballots.append(ballot)
+
+    def _continues(self, relay: Ballot, question: FederationQuestion) -> bool:
+        """Return whether a relay belongs to an earlier one on its subject, as in a text's second reading."""
+        if question.relays is None:
+            return False
+        if question.relays == read_effect(relay.body.effect):
+            return True
+        # An effect that is decided twice has the same digest, but is a new question.
+        is_text = find_asked_effect(self._service, self._council, relay) is None
+        return is_text and was_opened(self._service, self._council, relay)
 
     def _settle(self, question: FederationQuestion) -> None:
         """Give a question that the delegates have decided or relayed its stage, and any question its standing."""

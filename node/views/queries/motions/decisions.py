@@ -16,6 +16,7 @@ from node.views.queries.ballots.ballot_results import find_epoch_effect
 from node.views.queries.federation.departures import list_all_parents
 from node.views.queries.federation.helper_ballots import is_losing_answer, names_helper_ballot
 from node.views.queries.federation.outcomes_above import OutcomesAbove
+from node.views.queries.federation.recorded_outcomes import read_answers
 from node.views.queries.motions.assignments import build_assignment_answer
 from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS, build_ballot_decision, list_counted_ballots
 from node.views.queries.motions.decision_status import find_end_reason
@@ -48,7 +49,9 @@ class _Steps(NamedTuple):
     def has_ballot(self, ballot: Ballot) -> bool:
         if self.outcomes is not None and self.outcomes.is_step(ballot):
             return True
-        settled = None if ballot.endorsing else find_epoch_effect(self.council, ballot)
+        if ballot.endorsing:
+            return read_answers(self.council, ballot) == "sent back"
+        settled = find_epoch_effect(self.council, ballot)
         return settled is not None and is_answered(self.council, *settled)
 
     def has_entry(self, epoch: int, entry: EpochEntry) -> bool:
