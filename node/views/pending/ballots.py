@@ -27,6 +27,7 @@ from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.ballots.proxies import is_barred
 from node.views.queries.ballots.strongly_affected import map_unseen_annotations
 from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer, find_vote_fate
+from node.views.queries.ballots.vote_obstacles import find_vote_obstacle
 from node.views.queries.ballots.votes import map_own_votes
 from node.views.queries.federation.answer_ballots import is_part_of_question
 from node.views.queries.federation.tier_ballots import find_original_question
@@ -114,10 +115,9 @@ def _get_voter_statuses(facts: BallotFacts, *voters: bytes) -> dict[bytes, _Vote
         voter = roll.get(who)
         if voter is None:
             continue
-        if ballot.secret and is_barred(ballot, who):
+        if find_vote_obstacle(ballot, who, voter, casts) is not None:
             statuses[who] = _VoterStatus(None, can=False)
             continue
-        can_change = bool(casts) and max(cast.revision for cast in casts) + 1 < ballot.share
         if voter.seat is not None:
             position = facts.seats.find_position(who, casts)
             # Another delegate voted for the seat, or this one did with another key, so that vote no longer counts.
@@ -132,7 +132,7 @@ def _get_voter_statuses(facts: BallotFacts, *voters: bytes) -> dict[bytes, _Vote
             elif position.is_asked:
                 statuses[who] = _VoterStatus(ActionRequest("vote", [who]))
             else:
-                statuses[who] = _VoterStatus(None, can_change and position.can_choose)
+                statuses[who] = _VoterStatus(None, bool(casts) and position.can_choose)
             continue
         if not casts and who in facts.assembly_votes:
             statuses[who] = _VoterStatus(None)
@@ -140,10 +140,10 @@ def _get_voter_statuses(facts: BallotFacts, *voters: bytes) -> dict[bytes, _Vote
             statuses[who] = _VoterStatus(ActionRequest("vote", [who], says=_BARRED if is_barred(ballot, who) else None))
         elif again := _ask_again(facts, who, casts):
             statuses[who] = _VoterStatus(again)
-        elif can_change and (annotations := unseen.get(who)):
+        elif annotations := unseen.get(who):
             statuses[who] = _VoterStatus(ActionRequest("touched", [who], by=annotations[-1].author))
         else:
-            statuses[who] = _VoterStatus(None, can_change)
+            statuses[who] = _VoterStatus(None)
     return statuses
 
 

@@ -94,7 +94,10 @@ async def check_totals(region: Region, chance: Random) -> None:
         if commune in question.decided:
             continue
         ticks = Counter(PROJECTS[tick] for who in commune.people for tick, _ in question.answers.get(who.name, ()))
-        page = await region.read(chance.choice(commune.people), f"/question/{format_operation_id(question.id)}")
+        reader = chance.choice(commune.people)
+        if reader.name not in question.answers:  # The region's page shows its totals only to those who have answered.
+            reader = next((who for who in commune.people if who.name in question.answers), reader)
+        page = await region.read(reader, f"/question/{format_operation_id(question.id)}")
         rows = [_read(row).split() for chart in page.select(".totals")[:1] for row in chart.select(".duel")]
         shown = Counter({name: int(total) for name, total in rows})
         assert shown == ticks, f"totals: {commune.name} reads {shown} for {ticks} in {question.title}"

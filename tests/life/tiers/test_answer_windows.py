@@ -41,11 +41,11 @@ async def list_page_ends(region, who, id, tier):
         return list_ends(await region.hall.page(who, f"//c/{tier.id}{get_path(id)}"))
 
 
-async def answer_in_terminal(region, who, title, *command):
+async def answer_in_terminal(region, who, title, tier):
     reading, writing = os.pipe()
     os.write(writing, f"{PASSPHRASE}\n".encode())
     os.close(writing)
-    words = (*command, title, "no", "--passphrase-fd", str(reading), "-c", region.get_home(who).id)
+    words = ("mandate", "instruct", title, "no", "--passphrase-fd", str(reading), "-c", tier.id)
     return " ".join(one.words for one in await read_commands(region.hall, who, title, [words]))
 
 
@@ -75,7 +75,7 @@ async def test_each_reader_gets_one_deadline_for_a_vote(tmp_path):
         (delegates_end,) = await list_page_ends(region, delegate, vote, barn.above)
         assert own_end < delegates_end == region.top.council.box.ballots[vote].body.deadline - 36 * HOUR
         assert list_ends(await read(region, member)) == [own_end]
-        assert list_ends(await answer_in_terminal(region, member, FERRY, "mandate", "instruct")) == [own_end]
+        assert list_ends(await answer_in_terminal(region, member, FERRY, barn)) == [own_end]
 
 
 async def test_a_text_has_the_communes_deadline_and_its_tallies_follow_the_answers(tmp_path):
@@ -128,6 +128,7 @@ async def test_those_without_a_vote_are_not_asked(tmp_path):
         rules = sorted([*barn.council.charter.rules, ASSEMBLY_RULES, SHARES_RULES])
         await region.enact(barn, charter_change(barn.world, rules=rules, assembly=assembly, shares=1))
         await region.enact(barn, {"kind": "shares", "shares": [[barn.council.head.persons()[shareless.key], 0]]})
+        list_hall(region, shareless)
         relay = await ask_about_text(region)
         vote = open_vote(region.top, 9)
         for who in (voter, shareless, reviewer.people[1]):
@@ -141,6 +142,8 @@ async def test_those_without_a_vote_are_not_asked(tmp_path):
         assert "You have no shares" in await read(region, shareless, get_path(vote))
         assert "we have no vote on this in North" in await read(region, reviewer.people[1], get_path(vote))
         assert FERRY not in await read(region, reviewer.people[0])
+        (shown,) = await read_commands(region.hall, shareless, TEXT, [("show", TEXT, "-c", barn.id)])
+        assert "To answer" not in shown.words
 
 
 async def test_no_sentence_relies_on_a_missing_delegate(tmp_path):

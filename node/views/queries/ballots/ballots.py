@@ -37,6 +37,7 @@ from node.views.queries.ballots.secret_ballots import build_sealing, list_awaite
 from node.views.queries.ballots.strongly_affected import list_affected_by_ballot
 from node.views.queries.ballots.turnout import count_needed_voters, format_needed_turnout
 from node.views.queries.ballots.vote_fate import list_settling_needs
+from node.views.queries.ballots.vote_obstacles import find_vote_obstacle
 from node.views.queries.ballots.votes import count_voters, list_equivocations, list_teller_equivocations, list_votes
 from node.views.queries.federation.endorsements import build_ballot_endorsement
 from node.views.queries.federation.helper_ballots import describe_vote_above
@@ -391,9 +392,10 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
         raise Refused(
             "cast-roll", f"Only those who were members when the vote started can answer. This person {situation}."
         )
-    seat = ballot.roll[Membership(voter)].seat
-    if seat is not None and not ballot.has_delegate(ballot.roll[Membership(voter)]):
-        reason = "the council was suspended" if seat.suspended else "no delegate had a mandate up to the deadline"
+    member = ballot.roll[Membership(voter)]
+    obstacle = find_vote_obstacle(ballot, Membership(voter), member, ballot.own(Membership(voter)))
+    if obstacle == "no delegate":
+        reason = "no delegate had a mandate up to the deadline" if member.has_vote else "the council was suspended"
         raise Refused(
             "cast-mandate",
             f"No delegate can vote for that council here: when the vote started, {reason}. Its members can still decide its vote: moot mandate instruct BALLOT CHOICE",
@@ -403,12 +405,12 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
             error.rule,
             f"{error.message} Write it like this: {describe_answer_format(build_shown_question(PeopleNames(service, council), ballot))}",
         )
-    if is_barred(ballot, voter) and (ballot.secret or choice not in (None, "abstain")):
+    if obstacle == "barred" or (is_barred(ballot, voter) and choice not in (None, "abstain")):
         remedy = "In a secret vote, you cannot abstain either." if ballot.secret else "Abstain to count as present."
         raise Refused("cast-barred", f"The invitation says that you may not vote on this. {remedy}")
     latest = choose_casts(list_replaceable_votes(ballot, Membership(voter)))
     revision = latest[0].revision + 1 if latest else 0
-    if revision >= ballot.share:
+    if obstacle == "no changes left":
         raise Refused("cast-revision", f"You can change your answer only {ballot.share - 1} times in this vote.")
     replaces = format_operation_id(latest[0].id) if latest else None
     settling = list_settling_needs(council, ballot, ballot.own(Membership(voter)))
@@ -421,7 +423,7 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
         tellers=[format_did_key(teller) for teller in ballot.tellers],
         secret=build_sealing(ballot, voter),
         against_instruction=choice is not None
-        and seat is not None
+        and member.seat is not None
         and is_against_instruction(service, council, ballot, Membership(voter), choice),
         ticks_only=isinstance(ballot, ItemBallot) and bool(ballot.agenda_item.seats),
     )

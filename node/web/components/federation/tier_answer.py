@@ -69,9 +69,11 @@ def describe_tier_answer(
     question = build_shown_question(names, above)
     answer = build_ballot_answer(service, tier.origin, above, voter=NO_VOTER)
     answers = tier.map_answers() if is_delegate else map_member_answers(service, home, above, tier.standing.end)
-    choice, own = None, "" if is_delegate and visit.me in tier.list_answered() else None
+    choice = None
+    own = "" if is_delegate and visit.me in tier.list_answered() else None
     if visit.me in answers and check_choice(question, answers[visit.me]) is None:
-        choice, own = answers[visit.me], format_choice(question, answers[visit.me], language)
+        choice = answers[visit.me]
+        own = format_choice(question, choice, language)
     below = find_represented_council(visit) if is_delegate else visit
     totals = None if below is None else build_totals_view(visit, below.council, above)
     if choice is None and is_delegate and totals is not None:
@@ -80,24 +82,30 @@ def describe_tier_answer(
     can_agree = can_show_all(texts) and find_missing_part(service, tier.origin, above.id) != "text"
     supported = [one for one in tier.leading if one.supporters]
     compliances = [one.ballot.obedience().get(visit.me) for one in tier.leading]
+    rows = [(format_choice(question, one.choice, language), len(one.supporters), one.needed) for one in supported]
+    agreed = tier.find_commune_answer(home)
+    has_insisted = visit.me in tier.list_insisting(home) and choice in (None, agreed)
+    is_instructed = any(one is not None and one.point.instruction is not None for one in compliances)
+    is_dropped = bool(answers) and not (is_delegate or tier.is_open or _has_answered(visit, tier))
+    is_too_short = tier.standing.phase == "open" and not (tier.is_open or tier.ballots)
     view = TierView(
-        visit.names.council(tier.middle.id),
-        visit.names.council(tier.origin.id),
-        is_delegate,
-        own,
-        [(format_choice(question, one.choice, language), len(one.supporters), one.needed) for one in supported],
-        totals,
-        json.dumps(tier.find_commune_answer(home)) if tier.list_contrary(home) else None,
-        tier.is_contradicted(home),
-        visit.me in tier.list_insisting(home) and choice in (None, tier.find_commune_answer(home)),
-        "" if below is None else visit.names.council(below.council.id),
-        find_voting_delegate(service, tier.middle, above) is not None,
-        any(one is not None and one.point.instruction is not None for one in compliances),
-        bool(answers) and not (is_delegate or tier.is_open or _has_answered(visit, tier)),
-        tier.standing.phase == "open" and not (tier.is_open or tier.ballots),
-        tier.is_overdue,
-        tier.middle.head.forming,
-        tier.is_open,
+        middle=visit.names.council(tier.middle.id),
+        origin=visit.names.council(tier.origin.id),
+        is_delegate=is_delegate,
+        own=own,
+        rows=rows,
+        totals=totals,
+        insist=json.dumps(agreed) if tier.list_contrary(home) else None,
+        is_contradicted=tier.is_contradicted(home),
+        has_insisted=has_insisted,
+        commune="" if below is None else visit.names.council(below.council.id),
+        has_delegate=find_voting_delegate(service, tier.middle, above) is not None,
+        is_instructed=is_instructed,
+        is_dropped=is_dropped,
+        is_too_short=is_too_short,
+        is_overdue=tier.is_overdue,
+        lacks_members=tier.middle.head.forming,
+        is_open=tier.is_open,
     )
     return {
         "tier": view,
