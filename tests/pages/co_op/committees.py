@@ -88,6 +88,7 @@ def let_the_affected_decide(co_op: CoOp) -> None:
     press_button(eva, "Ask the committee")
     eva.wait_for_url("**/b/*")
     co_op.open(EVA, eva.url).get_by_role("radio", name="Yes").check()
+    expect(eva.get_by_text("Ida is strongly affected")).to_have_count(1)
     press_button(eva, "Vote")
     expect(eva.locator("#head")).to_have_attribute("data-stage", "ask voted")
     co_op.vote_alike(eva, [IDA])

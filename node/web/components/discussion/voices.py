@@ -83,6 +83,11 @@ def arrange_voices(found: Iterable[Voice], messages: int = 0) -> Voices:
     return Voices(voices[:_MAX_SHOWN], voices[_MAX_SHOWN:], messages)
 
 
+def drop_statements(voices: Voices) -> Voices:
+    """Leave out those who are strongly affected by a text, since the voices of a ballot on it include them."""
+    return arrange_voices((one for one in (*voices.shown, *voices.more) if one.kind != "affected"), voices.messages)
+
+
 def find_last_message(visit: Visit, ballot: bytes, member: bytes) -> Voice | None:
     """Return a member's last message about a ballot. None if there is none, or if it is erased, hidden or muted."""
     council, remarks = visit.council, visit.council.talk.remarks
