@@ -5,10 +5,11 @@ import re
 
 import pytest
 
-from tests.life.busy.phones import sign
+from protocol.ids import format_operation_id
+from tests.life.busy.phones import sign, sign_motion
 from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers.district_answers import FERRY, answer_as_delegate, answer_as_member, open_vote
-from tests.life.tiers.region import open_region
+from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import HOUR
 from tests.support.nodes.homes import PASSPHRASE
 
@@ -82,3 +83,14 @@ async def test_members_who_insist_find_one_question_in_every_list(region):
     output = await insist(region, reader)
     assert "insist on our answer, no. 1 of 5 members agrees; 2 more are needed." in output
     assert "Decided" not in output
+
+
+async def test_one_members_answer_is_called_advice_and_not_a_choice_or_no_answer(region):
+    north = region.north
+    delegate, member, *_ = region.barn.people
+    vote = open_vote(north, 7)
+    sign(north, delegate, "ballot.cast", {"ballot": vote, "revision": 0, "choice": "yes"}, vote)
+    await region.wait(HOUR)
+    sign_motion(region.barn, [member], build_instruction(north, vote, "no"))
+    assert "One of us answered. Our advice: No." in await read(region, member)
+    assert "not decided on a binding answer" in await read(region, member, f"/question/{format_operation_id(vote)}")

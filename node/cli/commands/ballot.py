@@ -11,7 +11,7 @@ from node.cli.actions.ballots.ballot_subject import filter_supports
 from node.cli.actions.ballots.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
 from node.cli.actions.ballots.ballots import pick_ballot, quoted_title, show_ballots, wait_for_ballot
 from node.cli.actions.discussion.proposals import describe_vote_start
-from node.cli.actions.federation.tier_answers import select_votes_above
+from node.cli.actions.federation.tier_listing import select_votes_above
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.wait_for_effect import is_counting_stopped, wait_until
 from node.cli.commands.remind import command as remind

@@ -13,7 +13,7 @@ from node.cli.actions.ballots.ballots import wait_for_ballot
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.delegates import list_mandates
-from node.cli.actions.federation.tier_answers import describe_tier_vote
+from node.cli.actions.federation.tier_listing import describe_tier_vote
 from node.cli.actions.motions.charter import parse_mandate_duration
 from node.cli.actions.signing import Signer
 from node.cli.terminal.advice import make_pasteable, print_advice, quote_at_terminal

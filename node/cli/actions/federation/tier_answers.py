@@ -1,14 +1,9 @@
-"""List and answer the votes above a middle tier, whose delegates answer by ballots."""
+"""The steps of `moot mandate instruct` for a vote above a middle tier, whose delegates answer by ballots."""
 
-from collections import defaultdict
-from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING, NamedTuple
-
-from msgspec.structs import replace
+from typing import TYPE_CHECKING
 
 from node.cli.actions.federation.instructions import pick_parent_ballot
 from node.cli.actions.motions.motions import confirm_and_sign
-from node.cli.actions.open_questions import fetch_answerable
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import one_line, print_notes
 from node.client import Client
@@ -17,65 +12,13 @@ from node.client.motions import plan_motion
 from node.errors import Refused
 from node.views.schemas import CharterAnswer
 from node.views.schemas.ballot_drafts import TierAnswerAsked, TierVotes, VotedBallotsAnswer
-from node.views.schemas.ballots import BallotAnswer, SeatVote
-from node.views.schemas.mandates import MandateAnswer, StandAnswer
+from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.mandates import MandateAnswer
 from node.views.schemas.seats import SeatsAnswer
 from protocol.ids import format_operation_id
 
 if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
-
-
-class _Choice(NamedTuple):
-    """A vote or an instruction for or against one answer."""
-
-    answer: str
-    is_supported: bool
-    remark: str
-
-
-def select_votes_above(client: Client, council: str, stands: Sequence[StandAnswer]) -> Iterator[StandAnswer]:
-    """Yield the votes above in which a council takes part, with its members' deadline, and without helper ballots."""
-    answered = {one.ballot.question_id for one in stands if one.council == council}
-    for stand in stands:
-        line = stand.ballot
-        if line.part_of:
-            continue
-        item = fetch_answerable(client, council, line.ballot) if line.takes_votes else None
-        if item is not None and item.answer_time is not None:
-            yield replace(stand, ballot=replace(line, limit=item.answer_time.end))
-        elif line.ballot in answered:
-            yield stand
-
-
-def describe_tier_vote(parts: Sequence[StandAnswer]) -> list[str]:
-    """Say what a commune and its delegates did in the helper ballots of one vote, in terms of that vote's answers."""
-    choices = defaultdict[str, list[_Choice]](list)
-    for part in parts:
-        assert part.ballot.part_of is not None
-        answer = part.ballot.part_of.answer or "an answer that cannot be read here"
-        for who, vote, remark in _list_seat_choices(part.seat):
-            if vote in ("yes", "no", "abstain"):
-                choices[who].append(_Choice(answer, vote == "yes", remark))
-            else:  # A script can split the vote, or leave the delegate a choice.
-                choices[who].append(_Choice(f"{vote} on whether to say {answer}", True, remark))
-    lines = []
-    for who, given in choices.items():
-        supported = [f"{who}: {one.answer}{one.remark}" for one in given if one.is_supported]
-        lines += supported or [f"{who}: not for {one.answer}{one.remark}" for one in given]
-    return list(dict.fromkeys(lines)) or parts[0].seat.words
-
-
-def _list_seat_choices(seat: SeatVote) -> Iterator[tuple[str, str, str]]:
-    """Yield who chose, their yes or no, and a remark on whether it counts."""
-    if seat.told is not None:
-        yield "instructed to answer", seat.told, ""
-    if seat.later is not None:
-        yield "new instruction", seat.later, ", which came too late" if seat.late else ", which is on its way"
-    if seat.said is not None:
-        yield f"{seat.delegate} answered", seat.said, ", which has no effect" if seat.verdict == "differs" else ""
-    for former in seat.former:
-        yield f"former delegate {former.delegate} answered", former.said, ", which does not count"
 
 
 def pick_ballot_above(client: Client, mandate: MandateAnswer, query: str) -> tuple[MandateAnswer, BallotAnswer]:

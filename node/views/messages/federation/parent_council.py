@@ -49,7 +49,7 @@ def describe_seat_vote(
         sentences.append(
             language.gettext("No answer of ours is binding.")
             if totals
-            else language.gettext("We have given no answer.")
+            else language.gettext("We have not decided on a binding answer.")
         )
         if runs and answer.delegate is None:
             sentences.append(

@@ -17,9 +17,9 @@ UNANSWERED = {
 @pytest.mark.parametrize(
     ("fields", "words"),
     [
-        ({}, "We have given no answer."),
+        ({}, "We have not decided on a binding answer."),
         ({"later": "no", "late": True}, "We answered: No. That did not reach the vote in time."),
-        ({"said": "yes", "verdict": "free"}, "We have given no answer. Dan voted: Yes."),
+        ({"said": "yes", "verdict": "free"}, "We have not decided on a binding answer. Dan voted: Yes."),
         ({"told": "yes", "said": "yes", "verdict": "as told"}, "We answered: Yes. Dan voted: Yes."),
         (
             {"told": "yes", "said": "no", "verdict": "differs"},
