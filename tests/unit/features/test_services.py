@@ -416,11 +416,11 @@ async def test_federations_service_ends_once_the_communes_agree(tmp_path):
 
         in_force = "In force(?! only on| from .* to )|(is|has been) in force"
         assert await list_matches(in_force) == readers
-        assert await list_matches("Ended|this ended") == []
+        assert await list_matches("Ended|This ended") == []
         valley.endorse(end)
         await sync_logs(hall, valley)
         assert [path for _, path in await list_matches(in_force)] == []
-        assert await list_matches("Ended|this ended") == readers[1:]
+        assert await list_matches("Ended|This ended") == readers[1:]
         service = hall.node.service
         progress = find_progress(service, service.councils[barn.id], end)
         assert format_stages(progress).endswith("✓ Ended")

@@ -136,7 +136,7 @@ class OutcomesAbove:
 
     def list_candidates(self) -> Iterator[tuple[int, bytes]]:
         """Yield `(the latest time that its outcome can have in ms, id)` for the ballots, the newest first, each once."""
-        logged = [_list_dated_ballots(self._service, tier.council) for tier in self._tiers]
+        logged = [_list_tier_candidates(self._service, tier) for tier in self._tiers]
         reported = [((one.time, id) for id, one in held.report.results.items()) for held in self._reports]
         seen = set[bytes]()
         for latest, id in merge(*logged, *reported, key=lambda one: -one[0]):
@@ -250,6 +250,15 @@ def _find_voted(council: Council, ballot: Ballot) -> bytes | None:
     settled = find_epoch_effect(council, ballot)
     referral = None if settled is None else find_entry_referral(council, settled[1])
     return ballot.adopts if referral is None else referral.subject
+
+
+def _list_tier_candidates(service: CouncilSource, tier: FollowedTier) -> Iterator[tuple[int, bytes]]:
+    """Yield `_list_dated_ballots`, without those that were opened after the members' council left."""
+    for latest, id in _list_dated_ballots(service, tier.council):
+        if tier.until is None or latest <= tier.until:
+            yield latest, id
+        elif tier.council.time_of(id) <= tier.until:
+            yield tier.until, id
 
 
 def _list_dated_ballots(service: CouncilSource, parent: Council) -> list[tuple[int, bytes]]:

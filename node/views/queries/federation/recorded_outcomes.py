@@ -5,7 +5,7 @@ The API's three vocabularies for that are columns of one table. `endorsement_out
 
 from typing import Final, Literal, NamedTuple
 
-from node.engine.councils.history_index import fold_epochs, get_epoch_time
+from node.engine.councils.history_index import fold_epochs, get_epoch_time, list_endorsements_about
 from node.engine.federation.endorsement_ballots import find_endorsement_ballot, find_lapse_reason
 from node.views.messages.federation.referrals import Referral, find_referral, is_referred
 from node.views.queries.federation.endorsement_subjects import find_epoch_in_force
@@ -107,7 +107,7 @@ def read_outcome(council: Council, subject: bytes, ballot: Ballot | None, referr
 def read_latest_outcome(council: Council, subject: bytes, referral: Referral | None = None) -> Outcome:
     """Return `read_outcome` for the ballot that counts now. Without a `referral`, `subject` is an adopted version."""
     decision = referral or council.head.adopted[council.talk.proposal_of[subject]]
-    return read_outcome(council, subject, find_endorsement_ballot(council, subject, decision.epoch), referral)
+    return read_outcome(council, subject, _find_latest_ballot(council, subject, decision.epoch), referral)
 
 
 def is_refused(council: Council, subject: bytes, referral: Referral | None = None) -> bool:
@@ -120,6 +120,8 @@ def read_answers(council: Council, ballot: Ballot | None) -> Outcome:
     if ballot is None:
         return "unasked"
     record = _find_record(council, ballot)
+    if _is_refusal(record):
+        return "returned"
     event = _find_deciding_event(council, ballot, record)
     if event is not None and event.outcome != "in force":
         return event.outcome
@@ -192,6 +194,19 @@ def _read_effect_outcome(council: Council, referral: Referral, ballot: Ballot | 
     if ballot is None or not ballot.certified or find_void_cause(council, ballot):
         return read_answers(council, ballot)
     return "ineffective" if ballot.id in council.head.decided else "unrecorded"
+
+
+def _find_latest_ballot(council: Council, subject: bytes, epoch: int) -> Ballot | None:
+    # Refused texts pile up over the years, and most have only one ballot, which needs no search.
+    asked = list_endorsements_about(council, subject)
+    is_only = len(asked) == 1 and asked[0].epoch >= epoch and subject not in council.head.stayed
+    if is_only and _is_refusal(_find_record(council, asked[0])):
+        return asked[0]
+    return find_endorsement_ballot(council, subject, epoch)
+
+
+def _is_refusal(record: tuple[int, EpochEntry] | None) -> bool:
+    return record is not None and record[1]["kind"] == "returned" and "why" not in record[1]
 
 
 def _find_record(council: Council, ballot: Ballot) -> tuple[int, EpochEntry] | None:
