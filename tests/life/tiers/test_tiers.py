@@ -53,8 +53,8 @@ def keep_first_answer(_):
     return lambda council, answers: [min(answers, key=council.time_of)]
 
 
-def reach_only_parents(_):
-    return lambda _, home, destination: destination if destination in home.head.parents else None
+def reach_only_parents(find_way):
+    return lambda service, home, end: find_way(service, home, end) if end in home.head.parents else None
 
 
 FAULTS = {
@@ -68,7 +68,7 @@ FAULTS = {
     "chain": (visits, "list_roles", ignore_expiry, "pass_days"),
     "reading": (reading_passes.ReadingPasses, "is_confirmed", confirm_everyone, "sign_passes"),
     "totals": (member_answers, "list_last_answers", keep_first_answer, "open_budget answer answer answer"),
-    "ideas": (upward_proposals, "find_next_council", reach_only_parents, "have_idea"),
+    "ideas": (upward_proposals, "_find_way", reach_only_parents, "have_idea"),
 }
 
 
