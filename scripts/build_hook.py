@@ -1,9 +1,11 @@
 """Record the commit in wheels and source archives, for `moot --version`. Hatchling runs this during a build.
 
 If the source has no `.git`, as in a container's build, the environment variable `MOOT_COMMIT` can name the commit.
+A build with an unsupported Python is refused.
 """
 
 import os
+import sys
 from pathlib import Path
 from runpy import run_path
 from tempfile import TemporaryDirectory
@@ -19,6 +21,7 @@ class CommitHook(BuildHookInterface):  # type: ignore[type-arg]  # Its parameter
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         """Add the file, unless the source already has it, or the installation is editable and can ask the checkout."""
+        self._check_python()
         root = Path(self.root)
         build = run_path(str(root / "node" / "support" / "build.py"))  # Nothing is installed yet.
         self._folder = TemporaryDirectory()
@@ -31,3 +34,9 @@ class CommitHook(BuildHookInterface):  # type: ignore[type-arg]  # Its parameter
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
         """Delete the temporary file."""
         self._folder.cleanup()
+
+    def _check_python(self) -> None:
+        """Exit if this Python is too new. uv checks only the lower bound of `requires-python`."""
+        running = ".".join(map(str, sys.version_info[:2]))
+        if running not in self.metadata.core.python_constraint:
+            sys.exit(f"Python {running} is too new: Folkmoot needs Python 3.11 to 3.15. With uv, use --python 3.13.")

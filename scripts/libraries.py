@@ -1,11 +1,13 @@
 """Pin the libraries that are installed here: `python -m scripts.libraries`.
 
 Run it after a change of the dependencies, or for newer versions after `make clean && make test UNPINNED=1`.
+Use the oldest supported Python, since the newest ones lack some of the libraries.
 
 This writes `scripts/package/libraries.txt`: each library that is used, in the version with which the tests run here,
 and the hashes of its files for every Python and every type of computer that the package supports. So everyone who
 builds the package gets the same files, even later. `scripts/constraints.txt` gets the same versions, and those of all
 other libraries that a checkout installs. It has no hashes, since uv would then refuse the files for other systems.
+`scripts/excludes.txt` gets the libraries that uv leaves out.
 """
 
 import json
@@ -19,11 +21,12 @@ from typing import Any, Final
 
 from packaging.requirements import Requirement
 
-from scripts.stand_ins import STAND_INS
+from scripts.stand_ins import EXCLUDED, STAND_INS
 
 __all__ = [
     "COMPUTERS",
     "CONSTRAINTS",
+    "EXCLUDES",
     "LAST_PYTHONS",
     "NEWEST_LIBC",
     "PINNED",
@@ -36,8 +39,8 @@ __all__ = [
     "pip_platform_options",
 ]
 
-PYTHONS: Final = (11, 12, 13, 14)
-"""The minor versions of Python in Debian 12 and 13, Ubuntu 24.04 and 26.04, and Raspberry Pi OS: 3.11 and so on."""
+PYTHONS: Final = (11, 12, 13, 14, 15)
+"""The minor versions of Python that Folkmoot supports: 3.11 and so on."""
 COMPUTERS: Final = {"amd64": "x86_64", "arm64": "aarch64"}
 """Debian's name of an architecture -> its name in wheels."""
 SOURCES: Final = ("python-baseconv", "varint")
@@ -49,15 +52,15 @@ With a later Python, the program runs without them.
 """
 PINNED: Final = Path(__file__).parent / "package" / "libraries.txt"
 CONSTRAINTS: Final = Path(__file__).parent / "constraints.txt"
+EXCLUDES: Final = Path(__file__).parent / "excludes.txt"
 _ROOT: Final = Path(__file__).parent.parent
 NEWEST_LIBC: Final = 36
 """The newest minor version of glibc (2.X) that compiled files may need. It is that of Debian 12; Ubuntu 24.04 has a
 newer one.
 """
 _LEFT_OUT: Final = {
-    "coincurve", "fastecdsa",  # `node.engine.transport.libp2p_import` has stand-ins
-    "grpcio", "lru-dict", "mypy-protobuf", "rpcudp",  # parts of libp2p that our nodes do not use
-    "types-protobuf", "types-requests", "mypy-extensions", "packaging",  # for programmers
+    *EXCLUDED,
+    "types-protobuf", "mypy-extensions", "packaging",  # for programmers
     "litestar-htmx", "rich", "pygments", "polyfactory", "rich-click",  # parts of Litestar that our nodes do not use
     "importlib-metadata", "httpcore", "pycparser", "six",
 }  # fmt: skip
@@ -83,7 +86,8 @@ def pip_platform_options(minor: int, arch: str) -> list[str]:
 
 
 def main() -> None:
-    """Write both lists of pinned libraries, and print how many the package has."""
+    """Write the three lists of libraries, and print how many the package has."""
+    _write_excludes()
     _write_constraints()
     versions = list_dependencies()
     hashes: dict[str, set[str]] = {name: set() for name in versions}
@@ -133,6 +137,11 @@ def list_development_libraries() -> dict[str, str]:
     return {name: version for name, version in _collect_versions(is_installed).items() if name not in others}
 
 
+def _write_excludes() -> None:
+    head = "# For uv's `--excludes`: libp2p requires these, but no node loads them. `python -m scripts.libraries` writes this file.\n"
+    EXCLUDES.write_text(head + "".join(f"{name}\n" for name in EXCLUDED))
+
+
 def _write_constraints() -> None:
     head = "# The tested version of each library, for uv and pip; `python -m scripts.libraries` writes this file.\n"
     versions = sorted((list_dependencies() | list_development_libraries()).items())
@@ -146,7 +155,8 @@ def _collect_versions(follows: Callable[[str, Requirement], bool]) -> dict[str, 
 
     follows: whether to include a requirement of the named library.
     """
-    pending, chosen = ["folkmoot"], dict[str, str]()
+    pending = ["folkmoot"]
+    chosen: dict[str, str] = {}
     while pending:
         user = pending.pop()
         for text in distribution(user).requires or ():

@@ -1,4 +1,4 @@
-"""Write stand-ins for three libraries that libp2p requires: `python3 scripts/stand_ins.py FOLDER`.
+"""Write stand-ins for libraries that libp2p requires: `python3 scripts/stand_ins.py FOLDER`.
 
 With `--find-links FOLDER --only-binary miniupnpc`, pip and uv then install Folkmoot without a compiler. Its
 dependencies count as satisfied, so installing a plug-in later compiles nothing either. This script runs before anything
@@ -12,12 +12,24 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Final
 
-__all__ = ["STAND_INS", "write_stand_ins"]
+__all__ = ["EXCLUDED", "STAND_INS", "write_stand_ins"]
 
-STAND_INS: Final = {
-    # Never used (`node.engine.transport.libp2p_import`). Installers prefer these to the versions that libp2p names.
-    "fastecdsa": ("2.3.2+empty", ["curve", "keys", "point", "encoding/sec1", "encoding/util"]),
+EXCLUDED: Final[dict[str, tuple[str, list[str]] | None]] = {
     "coincurve": ("21.0.0+empty", ["__init__"]),
+    "fastecdsa": ("2.3.2+empty", ["curve", "keys", "point", "encoding/sec1", "encoding/util"]),
+    "grpcio": None,
+    "lru-dict": ("999+empty", []),
+    "mypy-protobuf": None,
+    "rpcudp": None,
+    "types-requests": None,
+}
+"""Each library that libp2p requires and no node loads -> its stand-in, or None if pip needs no compiler for it.
+
+Installers prefer these versions to every real one that libp2p allows. `scripts.libraries` leaves the libraries out of
+the Debian package, and writes their names into `scripts/excludes.txt` for uv.
+"""
+STAND_INS: Final = {
+    **{name: stand_in for name, stand_in in EXCLUDED.items() if stand_in},
     # Older than the real library, so that it is chosen only if that has no wheel for this Python and computer.
     "miniupnpc": ("2.3+empty", ["__init__"]),
 }
@@ -41,7 +53,8 @@ def write_stand_ins(folder: Path) -> None:
     """Write a wheel for each stand-in into `folder`, which is created if necessary."""
     folder.mkdir(parents=True, exist_ok=True)
     for name, (version, modules) in STAND_INS.items():
-        info = f"{name}-{version}.dist-info"
+        stem = f"{name.replace('-', '_')}-{version}"
+        info = f"{stem}.dist-info"
         files = {
             **{f"{name}/{Path(module).with_name('__init__.py').as_posix()}": "" for module in modules},
             **{f"{name}/{module}.py": _MODULE for module in modules},
@@ -50,7 +63,7 @@ def write_stand_ins(folder: Path) -> None:
         }
         record = [f"{path},sha256={_hash_text(text)},{len(text)}\n" for path, text in files.items()]
         files[f"{info}/RECORD"] = "".join([*record, f"{info}/RECORD,,\n"])
-        with zipfile.ZipFile(folder / f"{name}-{version}-py3-none-any.whl", "w") as wheel:
+        with zipfile.ZipFile(folder / f"{stem}-py3-none-any.whl", "w") as wheel:
             for path, text in files.items():
                 wheel.writestr(path, text)
 

@@ -132,6 +132,25 @@ def decide_at_a_terminal(machine: Computer) -> None:
     moot("node", "stop")
 
 
+def check_change_of_python(machine: Computer) -> None:
+    """Check that the package restarts the node only with a Python for which it has libraries."""
+
+    def run_postinst(arguments: str) -> str:
+        return machine.run(
+            "sh", "-ec", f": >/run/told; /var/lib/dpkg/info/folkmoot.postinst {arguments}; cat /run/told"
+        )
+
+    python = machine.run("readlink", "--canonicalize", "/usr/bin/python3").strip()
+    machine.run("cp", python, "/usr/bin/python3.16")
+    machine.run("ln", "-sf", "python3.16", "/usr/bin/python3")
+    for arguments in ("triggered /usr/bin/python3", "configure 0.1.0"):
+        output = run_postinst(arguments)
+        assert "Python 3.16 is too new" in output
+        assert not re.search("(restart|stop) folkmoot", output)
+    machine.run("ln", "-sf", python, "/usr/bin/python3")
+    assert "try-restart folkmoot.service" in run_postinst("triggered /usr/bin/python3")
+
+
 def test_package_works_on_the_system_that_built_it(package: Path, trixie: Path, tmp_path: Path) -> None:
     with create_computer(tmp_path, trixie) as machine:
         machine.run("adduser", "--disabled-password", "--gecos", "", "ana")
@@ -166,6 +185,7 @@ def test_council_survives_upgrade_purge_and_restore_from_backup(
         starting = [["start", "folkmoot.socket"], ["restart", "folkmoot.service"]]
         assert calls == [["stop", "folkmoot.service"], *starting]
         machine.run("test", "!", "-e", _LOCAL_UNIT)  # it would take precedence over the package's unit
+        check_change_of_python(machine)
         decide_at_a_terminal(machine)
         with run_node(machine):
             run_in_browser(machine, "decide")

@@ -5,24 +5,36 @@ import re
 import shutil
 import subprocess
 import sys
+import tomllib
 import zipfile
 from importlib.metadata import distributions, requires
 from pathlib import Path
 
 import pytest
+from hatchling.builders.wheel import WheelBuilder
+from packaging.markers import Marker
 from packaging.requirements import Requirement
 from packaging.utils import parse_wheel_filename
 
 import cli
 from node.engine.transport.libp2p_import import UNUSED_LIBRARIES
 from node.support.build import COMMIT_FILE, read_commit
-from scripts.libraries import CONSTRAINTS, PINNED, list_dependencies, list_development_libraries
+from scripts.libraries import (
+    CONSTRAINTS,
+    EXCLUDES,
+    LAST_PYTHONS,
+    PINNED,
+    PYTHONS,
+    list_dependencies,
+    list_development_libraries,
+)
 from scripts.man_pages import build_man_pages
-from scripts.stand_ins import STAND_INS, write_stand_ins
+from scripts.stand_ins import EXCLUDED, STAND_INS, write_stand_ins
 from tests.package.repositories import git
 
 ROOT = Path(__file__).parents[2]
 UV = Path(sys.executable).with_name("uv")
+NEEDS_PYTHON = f"Folkmoot needs Python 3.{min(PYTHONS)} to 3.{max(PYTHONS)}."
 
 
 @pytest.mark.slow
@@ -42,6 +54,69 @@ def test_every_documented_installation_takes_the_pins() -> None:
     lines = re.findall(r"(?:uv tool|pipx?) install [^`\n]*(?:excludes\.txt|stand-ins)[^`\n]*", text)
     assert {line.split()[0] for line in lines} == {"uv", "pip", "pipx"}
     assert [line for line in lines if not re.search(r"-c \S*scripts/constraints\.txt", line)] == []
+
+
+def test_uv_leaves_out_what_would_need_a_compiler() -> None:
+    assert EXCLUDES.read_text().splitlines()[1:] == list(EXCLUDED), "run: python -m scripts.libraries"
+    required = {Requirement(text).name for text in requires("libp2p")}
+    assert {"coincurve", "fastecdsa", "lru-dict"} <= EXCLUDED.keys() <= required
+    sources = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["uv"]["sources"]
+    for name, last in LAST_PYTHONS.items():
+        project = tomllib.loads((ROOT / sources[name]["path"] / "pyproject.toml").read_text())["project"]
+        assert (project["name"], project["version"]) == (name, STAND_INS[name][0])
+        for minor in PYTHONS:
+            assert Marker(sources[name]["marker"]).evaluate({"python_version": f"3.{minor}"}) == (minor > last)
+
+
+def run_setup(folder: Path, minor: int | None, **environment: str) -> str:
+    """Return what `scripts/setup` says on a Debian whose `python3` claims to be 3.`minor`, and creates no environment.
+
+    minor: None if there is no Python.
+    """
+    for name in ("bash", "dirname", "paste"):
+        (folder / name).symlink_to(shutil.which(name))
+    (folder / "apt-get").symlink_to(shutil.which("false"))
+    if minor is not None:
+        (folder / "python3").write_text(
+            f"""#!/bin/sh
+            [ "$1" != --version ] || echo Python 3.{minor}.1
+            [ "$1" = -c ] && exec '{sys.executable}' -S -c "import sys; sys.version_info = (3, {minor}, 1)\n$2"
+            """
+        )
+        (folder / "python3").chmod(0o755)
+    env = {"PATH": str(folder), "NO_SYSTEM_PACKAGES": "1", **environment}
+    command = [ROOT / "scripts/setup", folder / "venv", "."]
+    done = subprocess.run(command, env=env, capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    return done.stderr
+
+
+@pytest.mark.parametrize(
+    ("minor", "python", "expected"),
+    [
+        (10, "", f"Python 3.10.1 is too old: {NEEDS_PYTHON}"),
+        (16, "", f"Python 3.16.1 is too new: {NEEDS_PYTHON}"),
+        (16, "python3", f"Python 3.16.1 is too new: {NEEDS_PYTHON}"),
+        (15, "", "with Python 3.15.1"),
+        (15, "pyton", f"pyton is missing or does not run: {NEEDS_PYTHON}"),
+        (None, "", "apt-get install -y python3 python3-venv"),
+    ],
+)
+def test_setup_says_what_is_wrong_with_python(minor: int | None, python: str, expected: str, tmp_path: Path) -> None:
+    output = run_setup(tmp_path, minor, PYTHON=python)
+    assert expected in output
+    assert ("apt-get" in output) == (minor is None)
+
+
+def test_a_build_refuses_a_python_that_is_too_new(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    builder = WheelBuilder(str(ROOT))
+    allowed = builder.metadata.core.python_constraint
+    assert tuple(minor for minor in range(30) if f"3.{minor}" in allowed) == PYTHONS
+    hook = builder.get_build_hooks(str(tmp_path))["custom"]
+    with monkeypatch.context() as patch:
+        patch.setattr(sys, "version_info", (3, 16, 1, "final", 0))
+        with pytest.raises(SystemExit, match=f"Python 3.16 is too new: {NEEDS_PYTHON}"):
+            hook.initialize("standard", {})
 
 
 def test_commit_is_read_from_every_kind_of_checkout(tmp_path: Path) -> None:
@@ -67,7 +142,7 @@ def test_stand_ins_satisfy_libp2p(tmp_path: Path) -> None:
     versions = dict(parse_wheel_filename(file.name)[:2] for file in tmp_path.iterdir())
     wanted = {wish.name: wish.specifier for wish in map(Requirement, requires("libp2p"))}
     assert {name for name, version in versions.items() if version in wanted[name]} == set(STAND_INS)
-    assert set(STAND_INS) <= UNUSED_LIBRARIES
+    assert {name for name, (_, modules) in STAND_INS.items() if modules} <= UNUSED_LIBRARIES
     # Other programs, such as earlier releases, import all of libp2p.
     program = (
         "import libp2p; from libp2p.crypto import secp256k1; from node.engine.transport import upnp_router as router\n"
@@ -107,7 +182,7 @@ def test_the_documented_lines_install_the_pins_without_fastecdsa(tmp_path: Path)
     write_empty_wheels(tmp_path)
     clone = tmp_path / "folkmoot"
     (clone / "scripts").mkdir(parents=True)
-    shutil.copy(ROOT / "scripts" / "excludes.txt", clone / "scripts")
+    shutil.copy(EXCLUDES, clone / "scripts")
     shutil.copy(CONSTRAINTS, clone / "scripts")
     with zipfile.ZipFile(tmp_path / "structlog-999-py3-none-any.whl", "w") as newer:
         newer.writestr("structlog-999.dist-info/METADATA", "Metadata-Version: 2.1\nName: structlog\nVersion: 999\n")
@@ -128,6 +203,7 @@ def test_the_documented_lines_install_the_pins_without_fastecdsa(tmp_path: Path)
     for line, folder in ((command, ".local"), (f"uv venv --python 3.13 && {library}", "folkmoot/.venv")):
         output = run(line)
         assert "+ libp2p==" in output
+        assert [name for name in EXCLUDED if f"+ {name}==" in output] == []
         assert f"+ structlog=={list_dependencies()['structlog']}" in output
         assert (tmp_path / folder / "bin" / "moot").exists()
     assert "+ structlog==999" in run(re.sub(r"-c \S+", "--upgrade", library)), "only the pins keep it out"

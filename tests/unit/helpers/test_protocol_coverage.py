@@ -5,6 +5,8 @@ from pathlib import Path
 
 import pytest
 
+pytest.importorskip("slipcover", reason="SlipCover does not support this Python")
+
 from tests.support.harness.protocol_coverage import CoverageTracker, summarize_coverage
 
 CODE = """

@@ -153,7 +153,7 @@ def test_package_reports_an_unsupported_python_version() -> None:
     version = ".".join(map(str, sys.version_info[:2]))
     assert (done.returncode, done.stderr) == (
         1,
-        f"moot: This package of Folkmoot has no parts for Python {version}: install a newer one.\n",
+        f"moot: Python {version} is too new for this package of Folkmoot. Install a newer package.\n",
     )
 
 
