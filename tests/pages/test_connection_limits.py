@@ -114,7 +114,7 @@ def test_a_wrong_signature_is_refused_as_a_stranger(hall: RunningHall) -> None:
         assert (response.status, response.json["rule"]) == (403, "stranger")
 
 
-def test_waiting_applicants_page_polls_with_backoff(phones: Phones, hall: RunningHall) -> None:
+def test_strangers_page_polls_with_backoff(phones: Phones, hall: RunningHall) -> None:
     phone = phones.new()
     # This script makes timers fire at once, and records how long the page would have waited.
     phone.add_init_script("""

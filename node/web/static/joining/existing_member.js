@@ -9,7 +9,7 @@ import { lasting } from "../keys/new_member_keys.js";
 import { person as personOf, prepareEnd } from "../keys/person_key.js";
 import { proofs } from "../keys/proofs.js";
 import { Away, call } from "../sending/submit_operation.js";
-import { pause } from "./admission_pending.js";
+import { pauseForAnswer } from "./admission_pending.js";
 
 // The rule of a refusal -> the form's sentence about it.
 const SENTENCES = new Map([["hall-address", "address"], ["hall-away", "silent"]]);
@@ -60,7 +60,7 @@ async function waitForPass(origin, device, report) {
       if (!(error instanceof Away || error.message === "silent")) throw error;
       report("silent");
     }
-    await pause(delayMs);
+    await pauseForAnswer(delayMs);
   }
 }
 

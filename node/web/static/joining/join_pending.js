@@ -2,7 +2,7 @@
 import { kept } from "../base/browser_storage.js";
 import { onSubmit } from "../frame/form_submit.js";
 import { call, inWords } from "../sending/submit_operation.js";
-import { pause } from "./admission_pending.js";
+import { pauseForAnswer } from "./admission_pending.js";
 import "../frame/page_loaded.js";
 
 const SILENCE_MS = 60000;
@@ -24,5 +24,5 @@ for (let delayMs = 2000; ; delayMs = Math.min(1.5 * delayMs, 60000)) {
   }
   const late = state === "waiting" && Date.now() - since > SILENCE_MS;
   progress.textContent = state instanceof Error ? inWords(progress, state) : progress.dataset[late ? "silent" : state];
-  await pause(delayMs);
+  await pauseForAnswer(delayMs);
 }
