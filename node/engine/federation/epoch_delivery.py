@@ -20,6 +20,7 @@ import trio
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.event_feed import EventSubject, MissedEvents
 from node.engine.councils.submission_result import Accepted
+from node.engine.federation.teller_messages import compute_turn
 from node.engine.federation.unreported_replacements import find_replacement_carriage
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from protocol.council.council import Council
@@ -212,12 +213,18 @@ class EpochCarrier:
     def _compute_delay(self, parent: Council, link: EpochLink, errand_key: bytes) -> float:
         """Return how many seconds to wait before writing into a parent's log, since another node may write the same.
 
-        link: a signed state of the member council concerned. That council's own nodes wait less than others.
+        link: a signed state of the member council concerned. One of its tellers does not wait at all, and its other
+            nodes wait less than those of other councils.
         errand_key: identifies what is to be written, so that it is not always the same node that writes first.
         """
-        own_nodes = {*link.nodes, *(node for _, node in link.tellers)}
+        tellers = {node for _, node in link.tellers}
+        own_nodes = {*link.nodes, *tellers}
         jitter = int.from_bytes(sha256(self._service.node + errand_key).digest()[:4], "big") / (1 << 32)
-        if self._service.node in own_nodes:
+        turns: float
+        if self._service.node in tellers:
+            turns = compute_turn(self._service.node, list(tellers), errand_key)
+        elif self._service.node in own_nodes:
+            # These do not queue behind all tellers, which may be off or unwilling.
             turns = 1 + jitter * (len(own_nodes) - 1)
         else:
             turns = 1 + len(own_nodes) + jitter * len(parent.head.tellers)

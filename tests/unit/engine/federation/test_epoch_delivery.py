@@ -1,4 +1,4 @@
-"""Tests: when a node checks again whether it has to deliver a council's signed states to another council."""
+"""Tests: when a node delivers a council's signed states to another council."""
 
 from pathlib import Path
 
@@ -40,3 +40,28 @@ async def test_extended_ballot_receives_instructions_decided_after_its_first_dea
         await trio.testing.wait_all_tasks_blocked()
         nursery.cancel_scope.cancel()
     assert ballot.standpoints.told
+
+
+@pytest.mark.parametrize("is_teller", [True, False])
+async def test_a_communes_teller_delivers_at_once_and_a_member_does_without_it(
+    tmp_path: Path, mock_clock: trio.testing.MockClock, is_teller: bool
+) -> None:
+    scene = FederationBallot()
+    parent = scene.parent
+    effect = {"kind": "instruct", "parent": parent.council.id, "ballot": scene.ballot, "split": YES}
+    decide(scene.child, scene.people, effect)
+    scene.bring()
+    owner = scene.child.teller if is_teller else scene.cyd
+    service = CouncilService(Store(tmp_path / "node.db"), lambda: parent.clock, owner.node)
+    await service.submit([wire(envelope) for envelope in parent.said])
+    ballot = service.get_council(parent.council.id).box.ballots[scene.ballot]
+    carrier = EpochCarrier(service, seed("node", owner.name), seed("unused"), patience=1.0)
+    carrier.handle_synced(parent.council.id)
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(carrier.run)
+        await trio.testing.wait_all_tasks_blocked()
+        assert bool(ballot.standpoints.told) is is_teller
+        mock_clock.jump(len(scene.child.council.head.listed()))
+        await trio.testing.wait_all_tasks_blocked()
+        nursery.cancel_scope.cancel()
+    assert len(ballot.standpoints.told) == 1
