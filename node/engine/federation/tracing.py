@@ -144,15 +144,19 @@ def read_delivered_trace(service: CouncilSource, council: Council, operation: by
     return DeliveredTrace(top.ballot, trace, verified, leg) if isinstance(leg, TraceLeg) else None
 
 
-def list_parent_decisions(service: CouncilSource) -> dict[bytes, tuple[Trace, VerifiedTrace]]:
+def list_parent_decisions(
+    service: CouncilSource, only: bytes | None = None
+) -> dict[bytes, tuple[Trace, VerifiedTrace]]:
     """Return the decisions of parent councils that were delivered to this node's councils.
 
     They are given as ballot -> (the longest trace, what it proves). A trace is the chain of decisions that leads from a
     result down to a person's vote.
+
+    only: the id of a ballot, to verify just its traces.
     """
     decisions: dict[bytes, tuple[Trace, VerifiedTrace]] = {}
     for _, council in sorted(service.councils.items()):
-        for ballot, trace, verified, _ in list_delivered_traces(service, council):
+        for ballot, trace, verified, _ in list_delivered_traces(service, council, only):
             if ballot not in decisions or len(decisions[ballot][1].steps) < len(verified.steps):
                 decisions[ballot] = trace, verified
     return decisions

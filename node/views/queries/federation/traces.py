@@ -44,7 +44,7 @@ def get_parent_decision(service: CouncilSource, ballot: bytes, person: bytes | N
     ballot: the id of the ballot that made the decision.
     person: the voter's key; None to stop before individual votes.
     """
-    decision = tracing.list_parent_decisions(service).get(ballot)
+    decision = tracing.list_parent_decisions(service, only=ballot).get(ballot)
     if decision is None:
         raise Refused("unknown-decision", "None of this node's councils has such a decision.")
     return tracing.extend_trace(service, decision[0], person)

@@ -1,10 +1,13 @@
 """Tests: whatever others have brought, a teller delivers each result from above once, and members see the true one."""
 
+from unittest.mock import patch
+
 import pytest
 from msgspec.structs import replace
 
+from node.engine.federation import tracing
 from node.engine.federation.decision_delivery import DecisionCarrier
-from node.views.queries.federation.traces import list_parent_decisions
+from node.views.queries.federation.traces import get_parent_decision, list_parent_decisions
 from protocol.codec import decode
 from protocol.ids import digest
 from protocol.log.operation import MAX_PARTS
@@ -97,3 +100,20 @@ def count_steps(folder, count):
 
 def test_work_grows_linearly_with_empty_traces_in_the_parent(tmp_path):
     assert count_steps(tmp_path / "many", 40) < 2.2 * count_steps(tmp_path / "few", 20)
+
+
+def test_tracing_or_passing_on_a_decision_verifies_no_other_trace(tmp_path):
+    chain = CouncilChain(ChainLevel("valley"), ChainLevel("town"))
+    town = chain.floors[1]
+    for _ in range(2):
+        ballot = chain.decide()[0]
+        bring(town.world, TELLER, ballot, pack(chain.legs(ballot)[0]))
+
+    async def ask(service):
+        council = service.councils[town.id]
+        with patch.object(tracing, "read_delivered_trace", wraps=tracing.read_delivered_trace) as read:
+            assert len(get_parent_decision(service, ballot, None).legs) == 2
+            assert list(tracing.list_trace_paths(service, council, ballot))
+        return {council.fold.brought[call.args[2]] for call in read.call_args_list}
+
+    assert on_a_node(tmp_path, [town.world], ask) == {ballot}
