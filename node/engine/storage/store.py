@@ -445,11 +445,20 @@ class Store(NodeMetadata):
         )
         return self.load_signed_epoch(council, number, previous) or raw
 
-    def load_receipts(self) -> dict[bytes, int]:
-        """Return the recorded arrival times of operations on this node (ms since 1970), by operation id."""
-        return {
-            as_bytes(operation): as_int(at) for operation, at in self._fetch_all("select operation, at from receipts")
-        }
+    def load_receipts(self, after: int = -1) -> dict[bytes, int]:
+        """Return the recorded arrival times that are later than `after` (ms since 1970), by operation id."""
+        rows = self._fetch_all("select operation, at from receipts where at > ?", (after,))
+        return {as_bytes(operation): as_int(at) for operation, at in rows}
+
+    def find_receipt(self, operation: bytes) -> int | None:
+        """Return the recorded arrival time of an operation (ms since 1970), or None."""
+        rows = self._fetch_all("select at from receipts where operation = ?", (operation,))
+        return as_int(rows[0][0]) if rows else None
+
+    def find_latest_receipt(self) -> int:
+        """Return the latest recorded arrival time (ms since 1970), or 0."""
+        with self._translate_errors():
+            return self._fetch_number("select coalesce(max(at), 0) from receipts")
 
 
 def _has_prefix(data: bytes, prefix: str) -> bool:

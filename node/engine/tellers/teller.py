@@ -95,8 +95,8 @@ class Teller(OperationObserver):
         self._feed: Subscription | None = None
         self._is_working = True
         self._started_at = service.clock()
-        self._receipts = store.load_receipts()
-        self._latest = max(self._receipts.values(), default=0)  # The latest time that the clock has shown, in ms.
+        self._receipts: dict[bytes, int] = {}  # The arrival times that were read from the database, or corrected.
+        self._latest = store.find_latest_receipt()  # The latest time that the clock has shown, in ms.
         self._untimed: set[bytes] = set(self.list_councils())  # Councils that may lack some arrival times.
         service.set_receipt_timer(self._time_operations)
         service.earliest_clock = self._get_earliest_time
@@ -334,7 +334,7 @@ class Teller(OperationObserver):
             return []
         # Every operation except plain comments may be the reason for an epoch, a vote or a close.
         now = self._service.clock()
-        return [(operation, self._receipts.setdefault(operation, now)) for operation in operations]
+        return [(operation, now) for operation in operations]
 
     def _is_clock_trusted(self, council: Council) -> bool:
         return self._find_clock_offset(council) is None and (self._clock is None or self._clock.find_doubt() is None)
@@ -346,7 +346,9 @@ class Teller(OperationObserver):
         """
         now = self._service.clock()
         if now < self._latest - MAX_OFFSET_MS:
-            self._receipts.update({operation: now for operation, at in self._receipts.items() if at > now})
+            # The database keeps the original times, since it may be the new time that is wrong.
+            for operation in self._store.load_receipts(after=now):
+                self._receipts[operation] = min(now, self._receipts.get(operation, now))
             self._tellerships.clear()
             self._contacts.clear()
         self._latest = now
@@ -365,10 +367,9 @@ class Teller(OperationObserver):
                 ballot.standpoints.told,
                 *(instance.closes for instance in ballot.instances),
             )
-        receipts = [(operation, now) for operation in sorted(operations) if operation not in self._receipts]
+        receipts = [(operation, now) for operation in sorted(operations) if self.received(operation) is None]
         if receipts:
             self._store.save(StoreBatch(receipts=receipts))
-            self._receipts.update(receipts)
         self._untimed.discard(council.id)
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
@@ -574,6 +575,8 @@ class Teller(OperationObserver):
 
     def received(self, operation: bytes) -> int | None:
         """Return when an operation first arrived on this node, in ms since 1970, or None if that was not recorded."""
+        if operation not in self._receipts and (at := self._store.find_receipt(operation)) is not None:
+            self._receipts[operation] = at
         return self._receipts.get(operation)
 
     def is_among_others(self, council: Council) -> bool:

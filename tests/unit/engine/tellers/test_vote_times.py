@@ -1,6 +1,7 @@
 """Tests: a teller stores when votes arrived, and does not trust a clock that is far from the others'."""
 
 import logging
+import tracemalloc
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -9,7 +10,7 @@ import trio
 from trio.testing import MockClock
 
 from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
+from node.engine.storage.store import Store, StoreBatch
 from node.engine.tellers.clock import Clock
 from node.engine.tellers.restored_teller import RecoveryTimeouts
 from node.engine.tellers.teller import Teller as NodeTeller
@@ -79,6 +80,19 @@ async def test_arrival_time_is_saved_with_the_operation(tmp_path: Path) -> None:
     # After a restart the first time is kept.
     again = Node(tmp_path / "hall.db", at=NOON + 5 * MINUTE)
     assert again.teller.received(cast) == NOON + MINUTE
+
+
+async def test_a_starting_teller_does_not_load_all_arrival_times(tmp_path: Path) -> None:
+    node = Node(tmp_path / "hall.db")
+    node.store.save(StoreBatch(receipts=[(number.to_bytes(32), NOON - number) for number in range(10_000)]))
+    tracemalloc.start()
+    try:
+        teller = NodeTeller(node.service, node.store, HALL.seed)
+        _, peak_bytes = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert peak_bytes < 200_000
+    assert teller.received(bytes(32)) == NOON
 
 
 async def test_an_unsaved_vote_has_no_time_of_arrival(tmp_path: Path) -> None:
@@ -232,15 +246,22 @@ async def test_sync_after_a_restore_does_not_clear_a_clock_doubt(tmp_path: Path)
     assert teller.find_silence_reason(council) is None
 
 
-async def test_a_vote_received_before_the_clock_was_set_back_is_confirmed_at_once(tmp_path: Path) -> None:
+@pytest.mark.parametrize("restarts", [False, True])
+async def test_a_vote_received_before_the_clock_was_set_back_is_confirmed_at_once(
+    tmp_path: Path, restarts: bool
+) -> None:
     mill = CouncilWithBallot(HALL)
     node = Node(tmp_path / "hall.db", at=NOON + 30 * MINUTE)
     await node.hear(*mill.world.said)
     await node.teller.sign_due_operations(mill.world.council.id)
-    mill.cast()
+    cast = mill.cast()
     await node.hear(mill.world.said[-1])
+    if restarts:
+        node = Node(tmp_path / "hall.db")
+        node.teller.resume_signing(mill.world.council.id)
     for node.now in (NOON, NOON + MINUTE):
         await node.teller.sign_due_operations(mill.world.council.id)
+    assert node.teller.received(cast) == NOON
     assert [envelope.operation.kind for envelope in _list_signed(node, mill.world.council.id)] == [
         "teller.accept",
         "teller.seen",
