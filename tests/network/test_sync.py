@@ -8,6 +8,7 @@ import msgspec
 import pytest
 import trio
 
+from node.engine.councils.council_service import CouncilService
 from node.engine.councils.submission_result import Accepted, Rejected
 from node.engine.home.keystore import NodeKeys
 from node.engine.p2p.join_requests import JOIN_PROTOCOL
@@ -15,8 +16,10 @@ from node.engine.p2p.retry_interval import RetryIntervals
 from node.engine.p2p.sync import CROWDED
 from node.engine.p2p.sync_initiator import SyncInitiator
 from node.engine.p2p.sync_messages import MAX_FRAME, MAX_JOIN, Acknowledgement, Hello, Operations, encode_frame
+from node.engine.p2p.sync_responder import SyncResponder
 from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.transport import Stream
+from node.engine.storage.store import Store
+from node.engine.transport import HostSettings, Stream, open_host
 from node.runtime.run import Node
 from node.testing import LOOPBACK, QUICK, connected, node_at, settled
 from protocol.council.charter import KNOWN_RULES, Charter
@@ -70,6 +73,39 @@ async def test_a_fresh_node_gets_everything(tmp_path: Path) -> None:
             assert [e.encode() for e in ben.service.list_envelopes(world.council.id)] == [
                 e.encode() for e in ada.service.list_envelopes(world.council.id)
             ]
+
+
+async def test_a_fresh_node_does_not_fetch_a_log_while_it_greets_a_peer_that_brings_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    world = council_of(ADA, BEN)
+    id = world.council.id
+    service = CouncilService(Store(tmp_path / "ben.db"), lambda: world.clock, BEN.node)
+    await service.fetch_council(id, [(ADA.node, ())])
+    fetching: set[bytes] = set()
+    received: list[int] = []
+    answered = trio.Event()
+
+    async def answer(stream: Stream) -> None:
+        send = stream.send
+
+        async def ask_before_greeting(frame: bytes) -> None:
+            monkeypatch.setattr(stream, "send", send)
+            async with await ben.open(ADA.node, SYNC_PROTOCOL) as own:
+                received.append((await SyncInitiator(service, own, fetching).run(id)).received)
+            await send(frame)
+
+        monkeypatch.setattr(stream, "send", ask_before_greeting)
+        received.append((await SyncResponder(service, stream, fetching).run()).received)
+        answered.set()
+
+    with trio.fail_after(GUARD):
+        async with run_node_of(tmp_path, ADA) as ada, open_host(HostSettings(BEN.node_seed)) as ben:
+            await submit(ada, all_envelopes(world))
+            ben.handle(SYNC_PROTOCOL, answer)
+            await ben.dial(ada.host.addresses[0])
+            await answered.wait()
+    assert sum(received) == len(service.councils[id]) == len(world.said)
 
 
 async def test_a_second_core_verifies_from_the_first_frame_of_a_long_log(tmp_path: Path) -> None:

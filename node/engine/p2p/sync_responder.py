@@ -77,10 +77,15 @@ class SyncResponder(SyncSession):
         return self.report
 
     async def _run_exchange(self) -> None:
-        if await self._exchange_greetings():
+        if (hello := await self._receive_greeting()) is None:
+            return
+        # This comes before the reply, during which this node could begin to fetch the same log itself.
+        with self._fetch_exclusively():
             self._on_greeting(self._council)
-            with self._fetch_exclusively():
-                await self._serve_requests()
+            await self._send(self._build_hello(self._find_shared_epoch(hello)))
+            self._compare_greetings(hello)
+            self._peer_count = hello.operations
+            await self._serve_requests()
 
     async def _serve_requests(self) -> None:
         council = self._known_council
@@ -116,32 +121,29 @@ class SyncResponder(SyncSession):
                     raise Malformed("sync-question", "the peer sent an invalid question.")
         raise Malformed("sync-questions", f"the peer asked more than {_MAX_REQUESTS} times.")
 
-    async def _exchange_greetings(self) -> bool:
-        """Receive the peer's `Hello`, which names the council to sync, and reply. Return whether the sync can go on.
+    async def _receive_greeting(self) -> Hello | None:
+        """Receive and return the peer's `Hello`, which names the council to sync.
 
-        False if the peer closed the stream, or if this node refused, for example because the peer may not read the log.
+        None if the peer closed the stream, or if this node refused, for example because the peer may not read the log.
         """
         has_asked_for_epochs = False
         while True:
             frame = await self._receive()
             if frame is None:
-                return False
+                return None
             if not isinstance(frame, Hello):
                 raise Malformed("sync-hello", "the peer did not say hello first.")
             if frame.version != PROTOCOL_VERSION:
                 await self._send(build_version_refusal(self._service.node, self._peer, frame.version))
-                return False
+                return None
             if self._council and frame.council != self._council:
                 raise Malformed("sync-hello", "the peer said hello for another council the second time.")
             self._council = frame.council
             if self._council in self._fetching and self._is_allowed():
                 await self._send(LATER_REFUSAL)
-                return False
+                return None
             if self._is_allowed():
-                await self._send(self._build_hello(self._find_shared_epoch(frame)))
-                self._compare_greetings(frame)
-                self._peer_count = frame.operations
-                return True
+                return frame
             after = None if has_asked_for_epochs else self._find_latest_known_epoch(frame)
             # A council that applies for a seat may not read this log yet. Record the rules that its node supports, so
             # that they are known before it gets the seat.
@@ -149,7 +151,7 @@ class SyncResponder(SyncSession):
             if after is None:
                 await self._send_removal(frame)
                 await self._send(CLOSED_REFUSAL)
-                return False
+                return None
             has_asked_for_epochs = True
             await self._send(EpochsRequest(after))
             # Send nothing more until the peer has sent the epochs that may put it on the roll.
