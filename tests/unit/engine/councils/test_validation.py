@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted, AlreadyStored, Rejected
+from node.engine.councils.submission_result import Accepted, AlreadyStored, Rejected, WaitingForDependencies
 from node.engine.storage.metadata import PendingJoin
 from node.engine.storage.store import Store
 from node.errors import Refused
@@ -56,6 +56,21 @@ async def test_a_forgery_that_arrives_with_the_founding_is_rejected(service: Cou
     forged = forge(world.draft(ADA.device_seed(), "newer.kind", {}))
     _, outcome = await service.submit([wire(world.said[0]), forged], PEER)
     assert broken_rule(outcome) == "signature"
+
+
+@pytest.mark.parametrize("followers", [1, 200])  # The larger number is verified in batches.
+async def test_an_authors_later_operations_do_not_excuse_a_bad_signature(
+    service: CouncilService, followers: int
+) -> None:
+    world = World()
+    for _ in range(1 + followers):
+        world.say(ADA, "newer.kind", {})
+    founding, first, *later = world.said
+    await service.submit([wire(founding)])
+    spoiled, *outcomes = await service.submit([forge(first), *map(wire, later)], ADA.node)
+    assert broken_rule(spoiled) == "signature"
+    assert spoiled.id == first.operation.id, "an id does not cover the signature"
+    assert [type(outcome) for outcome in outcomes] == [WaitingForDependencies] * followers
 
 
 async def test_a_stranger_cannot_appoint_this_node_without_its_consent(service: CouncilService) -> None:
