@@ -24,7 +24,7 @@ from tests.support.federations.federations import (
     seat_council,
     submit_application,
 )
-from tests.support.harness.clocks import Clock
+from tests.support.harness.clocks import use_clock
 
 from .councils import (
     GUARD,
@@ -40,7 +40,7 @@ from .councils import (
 pytestmark = pytest.mark.trio
 
 OPEN_FOR = 60_000
-"""The time in ms that people have to vote: long enough for a commune's decision to arrive, and shorter than `GUARD`."""
+"""The time in ms that people have to vote: long enough for a commune's decision to arrive."""
 
 
 def build_valley() -> tuple[World, World, list[Person], bytes]:
@@ -107,10 +107,11 @@ async def run_three_nodes(folder: Path, people: list[Person]) -> AsyncIterator[l
 
 
 @pytest.mark.slow
-async def test_instruction_counts_without_a_delegate(tmp_path: Path, clock: Clock) -> None:
+async def test_instruction_counts_without_a_delegate(tmp_path: Path) -> None:
     parent, child, people, seat_id = build_valley()
     id = parent.council.id
-    with trio.fail_after(GUARD):
+    # The fixture `clock` would move trio's clock too, which breaks connections that are in use.
+    with use_clock() as clock, trio.fail_after(GUARD):
         async with (
             run_node_of(tmp_path, Teller("valley 0")) as above,
             run_node_of(tmp_path, Teller("mill 0")) as below,
@@ -133,6 +134,7 @@ async def test_instruction_counts_without_a_delegate(tmp_path: Path, clock: Cloc
             box = council_at(above, id).box
             await settled(above, lambda: bool(box.ballots[ballot].standpoints.told))
             clock.reach(deadline)
+            above.teller.wake()
             await settled(above, lambda: bool(box.ballots[ballot].certificates))
             closed = box.ballots[ballot]
             (counted,) = closed.counted(closed.instances[0], next(iter(closed.instances[0].values)))
