@@ -1,10 +1,10 @@
 """The import hook that leads from the former module paths and names of this library to the present ones."""
 
 import sys  # noqa: TID251  # the import system is part of this module's job; it reads nothing else of the process
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from importlib import import_module  # noqa: TID251  # as above
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader  # noqa: TID251  # as above
-from types import ModuleType
+from types import CodeType, ModuleType
 
 from ._former_names import MOVED, RENAMED
 
@@ -32,39 +32,66 @@ class OldPaths:
             return None
         relative = fullname.removeprefix(self._prefix)
         if relative in MOVED:
-            return ModuleSpec(fullname, self)  # type: ignore[arg-type]  # `importlib.abc` is slow to import
+            return find_alias_spec(fullname, self._prefix + MOVED[relative], RENAMED.get(relative, {}))
         if relative in RENAMED:
             spec = PathFinder.find_spec(fullname, path)
             assert spec is not None
             assert isinstance(spec.loader, SourceFileLoader)
-            spec.loader = _AliasLoader(fullname, spec.loader.path)
+            spec.loader = _RenamingLoader(spec.loader)
             return spec
         return None
 
-    def create_module(self, spec: ModuleSpec) -> None:
-        """Let Python create the empty module."""
 
-    def exec_module(self, module: ModuleType) -> None:
-        """Import a moved module from its new path, and register it in `sys.modules` under its old path.
+def find_alias_spec(alias: str, name: str, renamed: Mapping[str, str]) -> ModuleSpec | None:
+    """Return an import spec by which the path `alias` leads to the module `name`, or None if there is no such module.
 
-        module: the empty module that Python has created for the old path.
-        """
-        old_path = module.__name__.removeprefix(self._prefix)
-        moved = import_module(self._prefix + MOVED[old_path])
-        _add_aliases(moved, old_path)
-        sys.modules[module.__name__] = moved
+    renamed: the former names of its contents, each with its present one.
+    """
+    from importlib.util import find_spec  # noqa: TID251  # as above
+
+    real = find_spec(name)
+    if real is None:
+        return None
+    spec = ModuleSpec(alias, _AliasLoader(real, renamed), origin=real.origin)
+    spec.submodule_search_locations = real.submodule_search_locations
+    return spec
 
 
 class _AliasLoader(SourceFileLoader):
-    """A loader for a module that never moved, but whose contents were renamed. It adds the former names as aliases."""
+    """A loader that gives the one module of the spec `real` under another path, instead of a second copy."""
+
+    def __init__(self, real: ModuleSpec, renamed: Mapping[str, str]) -> None:
+        super().__init__(real.name, str(real.origin))
+        self._renamed = renamed
 
     def exec_module(self, module: ModuleType) -> None:
-        super().exec_module(module)
-        _add_aliases(module, module.__name__.partition(".")[2])
+        real = import_module(self.name)
+        _add_former_names(real, self._renamed)
+        # Whoever has made the empty module with `module_from_spec` goes on using it.
+        vars(module)["__getattr__"] = lambda name: getattr(real, name)
+        assert module.__spec__ is not None
+        if module.__spec__.loader_state is None:  # `LazyLoader` sets this, and forbids replacing its module.
+            sys.modules[module.__name__] = real
+
+    def get_code(self, fullname: str) -> CodeType | None:
+        """Return the code for `python -m`, which installed systemd units call with an old path."""
+        return super().get_code(self.name)
 
 
-def _add_aliases(module: ModuleType, path: str) -> None:
-    for old_name, new_name in RENAMED.get(path, {}).items():
+class _RenamingLoader(SourceFileLoader):
+    """A loader for a module that never moved, but whose contents were renamed. It adds the former names."""
+
+    def __init__(self, usual: SourceFileLoader) -> None:
+        super().__init__(usual.name, usual.path)
+        self._usual = usual
+
+    def exec_module(self, module: ModuleType) -> None:
+        self._usual.exec_module(module)
+        _add_former_names(module, RENAMED[self.name.partition(".")[2]])
+
+
+def _add_former_names(module: ModuleType, renamed: Mapping[str, str]) -> None:
+    for old_name, new_name in renamed.items():
         setattr(module, old_name, getattr(module, new_name))
 
 

@@ -6,25 +6,24 @@ This is a single file, so that it shares no path with the separate library of th
 import sys
 from collections.abc import Sequence
 from importlib import import_module
-from importlib.abc import Loader, MetaPathFinder
+from importlib.abc import MetaPathFinder
 from importlib.machinery import ModuleSpec
-from importlib.util import find_spec
 from types import ModuleType
 
 from _folkmoot_names import check_names
 
 
-class _Aliases(MetaPathFinder, Loader):
+class _Aliases(MetaPathFinder):
     """An import hook that answers `folkmoot_protocol.NAME` with the module `protocol.NAME` itself, not with a copy."""
 
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        is_ours = fullname.startswith("folkmoot_protocol.") and find_spec(fullname.removeprefix("folkmoot_"))
-        return ModuleSpec(fullname, self) if is_ours else None
+        if not fullname.startswith("folkmoot_protocol."):
+            return None
+        from protocol._moved import find_alias_spec
 
-    def exec_module(self, module: ModuleType) -> None:
-        sys.modules[module.__name__] = import_module(module.__name__.removeprefix("folkmoot_"))
+        return find_alias_spec(fullname, fullname.removeprefix("folkmoot_"), {})
 
 
 check_names("protocol")

@@ -1,8 +1,10 @@
 """Tests: the old module paths of `protocol/` and `node/` still import."""
 
+import pkgutil
 import subprocess
 import sys
 from importlib import import_module
+from importlib.util import LazyLoader, find_spec, module_from_spec
 
 import pytest
 
@@ -42,6 +44,34 @@ def test_installed_systemd_units_can_still_run_their_module(tmp_path) -> None:
     command = [sys.executable, "-m", "node.gateway.renewal_info", tmp_path, "https://127.0.0.1:1/directory"]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (1, "")
+
+
+@pytest.mark.parametrize(
+    ("old", "file"),
+    [("node.i18n", "catalogues/de.po"), ("protocol.federation", "__init__.py"), ("folkmoot_protocol.log", "dag.py")],
+)
+def test_an_old_package_is_one_before_its_import(old: str, file: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    real = import_module(old)
+    monkeypatch.delitem(sys.modules, old)
+    assert find_spec(old).submodule_search_locations == real.__path__
+    assert pkgutil.get_data(old, file) == pkgutil.get_data(real.__name__, file)
+
+
+@pytest.mark.parametrize("is_lazy", [False, True])
+@pytest.mark.parametrize(("old", "name"), [("node.home.config", "Config"), ("protocol.council.in_turn", "Course")])
+def test_an_old_path_works_with_importlibs_recipes(
+    old: str, name: str, is_lazy: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    real = import_module(old)
+    monkeypatch.delitem(sys.modules, old)
+    spec = find_spec(old)
+    assert spec.loader.get_code(old).co_filename == real.__file__
+    if is_lazy:
+        spec.loader = LazyLoader(spec.loader)
+    module = module_from_spec(spec)
+    sys.modules[old] = module
+    spec.loader.exec_module(module)
+    assert getattr(module, name) is getattr(real, name)
 
 
 def test_unknown_path_is_still_an_error() -> None:
