@@ -56,6 +56,7 @@ from node.runtime.startup.stored_state import open_snapshot_state, open_stored_s
 from node.support import private_files
 from node.support.gc_pause import paused_gc
 from node.support.isolated_tasks import IsolatedNursery, flatten_exceptions
+from node.support.program_copy import begin_copy
 from node.support.system import accept_stop_requests, list_stop_signals, raise_open_file_limit, read_wall_clock
 from node.support.systemd_notify import READ_PROGRESS, is_system_service, notify_systemd
 
@@ -69,6 +70,8 @@ __all__ = ["Node", "lock_home", "open_node", "read_clock", "run", "serve"]
 log = logging.getLogger("folkmoot")
 
 _STOP_DELAY: Final = 0.5  # Seconds to wait before stopping, so that clients still get a response.
+
+_COPY_PAUSE: Final = 0.004  # Seconds between the steps of copying the program, in which a short request can finish.
 
 _OVERWRITE_INTERVAL: Final = 10.0  # Seconds between attempts to overwrite erased data.
 
@@ -438,6 +441,12 @@ def _run(config: Config, ready: Callable[[Node, int], None] | None, serve_node: 
             raise
 
 
+async def _copy_program() -> None:
+    """Make the node independent of the program's files, which an update replaces. It keeps answering meanwhile."""
+    for _ in begin_copy():
+        await trio.sleep(_COPY_PAUSE)
+
+
 async def _serve_until_signal(
     config: Config, ready: Callable[[Node, int], None] | None, serve_node: Callable[..., Awaitable[None]]
 ) -> None:
@@ -448,6 +457,7 @@ async def _serve_until_signal(
             notify_systemd(b"READY=1")
             if ready is not None:
                 ready(node, port)
+            nursery.start_soon(_copy_program)
             async for number in signals:
                 log.info("Stopping: %s", signal.Signals(number).name)
                 notify_systemd(b"STOPPING=1")

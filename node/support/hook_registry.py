@@ -25,6 +25,8 @@ from pathlib import Path
 from types import FunctionType, ModuleType
 from typing import TYPE_CHECKING, Any, Final, Generic, ParamSpec, TypeVar
 
+from node.support.own_files import list_own_files
+
 if TYPE_CHECKING:
     from node.support.isolated_tasks import FaultCounter
 
@@ -42,12 +44,13 @@ class HookError(Exception):
 @cache
 def find_feature_packages() -> Mapping[str, Path]:
     """Map the package name of each feature to its folder, in the order in which hooks call them."""
-    return {f"node.features.{file.parent.name}": file.parent for file in sorted(_FEATURES_DIR.glob("*/__init__.py"))}
+    folders = (file.parent for file in list_own_files(_FEATURES_DIR, "*/__init__.py"))
+    return {f"node.features.{folder.name}": folder for folder in folders}
 
 
 def feature_files(pattern: str) -> list[Path]:
     """List the files in the features' folders whose names match a pattern, sorted."""
-    return [file for folder in find_feature_packages().values() for file in sorted(folder.glob(pattern))]
+    return [file for folder in find_feature_packages().values() for file in list_own_files(folder, pattern)]
 
 
 @cache
@@ -59,7 +62,7 @@ def feature_modules(part: str) -> tuple[ModuleType, ...]:
     modules = tuple(
         import_module(f"{package}.{file.stem}")
         for package, folder in find_feature_packages().items()
-        for file in sorted(folder.glob(f"*{part}.py"))
+        for file in list_own_files(folder, f"*{part}.py")
         if _is_of_part(file.stem, part)
     )
     for hook in (hook for hook in _DECLARED if hook.part == part):

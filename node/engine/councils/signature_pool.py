@@ -18,9 +18,12 @@ from typing import TYPE_CHECKING, Final
 
 import trio
 
+from node.engine.councils import signature_worker
 from node.engine.councils.signature_worker import encode_job
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
+from node.support.own_files import has_changed
 from node.support.system import enlarge_pipe
+from protocol import ed25519
 from protocol.keys import OPERATION_DOMAIN
 from protocol.log.operation import Operation, verify_signatures
 
@@ -42,6 +45,8 @@ _LOST_MESSAGE: Final = "An examiner %s; what it had is verified again."
 _WORKER_PROGRAM: Final = (
     "import sys; sys.path[:] = sys.argv[1:]; from node.engine.councils.signature_worker import main; main()"
 )
+_WORKER_FILES: Final = (signature_worker.__file__, ed25519.__file__)
+"""A worker loads these from the disk. After an update, it might fail, or judge signatures differently."""
 _VALID_ANSWERS: Final = frozenset({0, 1})
 
 
@@ -149,6 +154,7 @@ class SignaturePool:
             self._nursery is not None
             and count >= self._min_operations
             and len(self.worker_pids) + self._starting < self._max_workers
+            and not any(map(has_changed, _WORKER_FILES))
         ):
             self._starting += 1
             self._nursery.start_isolated(self._run_worker)
@@ -266,8 +272,8 @@ class SignaturePool:
                 continue
             received += data
             if not data or not self._store_results(received, unanswered_jobs):
-                reason = "stalled" if timeout.cancelled_caught else "failed" if data else "ended"
-                log.warning(_LOST_MESSAGE, reason)
+                reason = "failed" if data else "ended"
+                log.warning(_LOST_MESSAGE, "stalled" if timeout.cancelled_caught else reason)
                 scope.cancel()
                 return
             self._jobs_changed.unpark_all()

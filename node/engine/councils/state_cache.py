@@ -23,6 +23,7 @@ from node.engine.storage.snapshot_store import SnapshotStore
 from node.engine.storage.store import Store
 from node.errors import Refused
 from node.support import private_files
+from node.support.own_files import list_own_files, read_own_bytes
 from protocol.council.council import Council
 from protocol.council.operations.kinds import OPERATION_KINDS
 
@@ -203,6 +204,7 @@ def _hash_rules() -> bytes:
     # Python. So a security update or another build of it does not cost a check of the whole log.
     python = sys.implementation.name, sys.version_info[:2]
     hasher = sha256(repr((python, sys.byteorder, *map(version, _LIBRARIES))).encode())
-    for path in sorted(folder.rglob("*.py")):
-        hasher.update(f"{path.relative_to(folder)}\0{path.stat().st_size}\0".encode() + path.read_bytes())
+    for path in list_own_files(folder, "**/*.py"):
+        source = read_own_bytes(path)
+        hasher.update(f"{path.relative_to(folder)}\0{len(source)}\0".encode() + source)
     return hasher.digest()

@@ -15,6 +15,7 @@ from litestar.params import FromPath, FromQuery
 from node.features.app.app_html import build_app_headers, decode_app_html, insert_first_script
 from node.features.app.changes_queries import get_app_changes
 from node.features.app.proposal_apps_queries import App, find_app, list_used_apps, load_app_html
+from node.support.own_files import list_own_files, read_own_bytes
 from node.views.pending.feature import PendingItem
 from node.views.pending.registry import list_pending_items, load_item_kinds
 from node.views.queries.councils import list_members
@@ -29,7 +30,9 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 _BASE: Final = "/c/{council:str}/a/{proposal:str}"
 _SANDBOX_PATH: Final = Path(__file__).parent / "sandbox"
-_FILES: Final = {one.name: one.read_bytes() for one in sorted(_SANDBOX_PATH.iterdir()) if one.suffix in (".js", ".css")}
+_FILES: Final = {
+    one.name: read_own_bytes(one) for one in list_own_files(_SANDBOX_PATH, "*") if one.suffix in (".js", ".css")
+}
 _CROSS_ORIGIN_HEADERS: Final = {"access-control-allow-origin": "*", "cross-origin-resource-policy": "cross-origin"}
 """Headers with which an app can load `moot.js` and `moot.css`.
 

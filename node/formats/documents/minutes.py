@@ -16,6 +16,7 @@ from node.errors import Refused
 from node.formats.documents.result_explanation import ResultBar
 from node.formats.parsing.durations import format_local_time
 from node.support import text_width
+from node.support.own_files import read_own_text
 from node.support.text_width import measure_width, pad_text
 
 if TYPE_CHECKING:
@@ -298,7 +299,7 @@ def render_sheet(template: str, sheet: object) -> str:
 @cache
 def _get_environment() -> "Environment":
     """Return the Jinja environment that renders the templates of the minutes."""
-    from jinja2 import Environment, FileSystemLoader, StrictUndefined
+    from jinja2 import Environment, FunctionLoader, StrictUndefined
     from markupsafe import Markup, escape
 
     def isolate_rtl_text(value: object) -> object:
@@ -308,7 +309,7 @@ def _get_environment() -> "Environment":
         return Markup(_RIGHT_TO_LEFT_WORDS.sub(r"&#8296;\g<0>&#8297;", str(escape(value))))
 
     environment = Environment(
-        loader=FileSystemLoader(_TEMPLATE_FOLDER),
+        loader=FunctionLoader(lambda name: read_own_text(_TEMPLATE_FOLDER / name)),
         autoescape=True,
         finalize=isolate_rtl_text,
         undefined=StrictUndefined,

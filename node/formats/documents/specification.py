@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import Final
 
 from node.support.manual import MANUAL
+from node.support.own_files import read_own_text
 
 _PART: Final = re.compile(r"^\| \[[^]]+\]\((spec/[\w-]+\.md)\)", re.MULTILINE)
 _LINK: Final = re.compile(r"!?\[([^][]+)\]\(([\w./-]+)(#[^)]+)?\)")
@@ -14,12 +15,12 @@ _LINK: Final = re.compile(r"!?\[([^][]+)\]\(([\w./-]+)(#[^)]+)?\)")
 def list_specification_pages() -> list[Path]:
     """Return the overview, and then the parts in the order of its table."""
     overview = MANUAL / "protocol.md"
-    return [overview, *(MANUAL / name for name in _PART.findall(overview.read_text("utf-8")))]
+    return [overview, *(MANUAL / name for name in _PART.findall(read_own_text(overview)))]
 
 
 def read_specification() -> str:
     """Return the whole specification. Pictures, and links to the rest of the manual, are replaced by their words."""
-    pages = {path.resolve(): path.read_text("utf-8") for path in list_specification_pages()}
+    pages = {path.resolve(): read_own_text(path) for path in list_specification_pages()}
     return "\n".join(_rewrite_links(path, pages) for path in pages)
 
 

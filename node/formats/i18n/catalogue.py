@@ -11,6 +11,8 @@ from os import getpid
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from node.support.own_files import read_own_bytes
+
 if TYPE_CHECKING:
     from babel.support import Translations
 
@@ -22,7 +24,8 @@ def load_catalogue(file: Path) -> tuple["Translations", str]:
     from babel import __version__
     from babel.support import Translations
 
-    source, cache_path = file.read_bytes(), file.parent / "__pycache__" / f"{file.stem}.mo"
+    source = read_own_bytes(file)
+    cache_path = file.parent / "__pycache__" / f"{file.stem}.mo"
     cache_key, compiled = __version__.encode() + source, b""
     with suppress(OSError):
         cached = cache_path.read_bytes()

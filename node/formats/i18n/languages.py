@@ -15,6 +15,7 @@ from node.formats.i18n.catalogue import load_catalogue
 from node.formats.i18n.currencies import to_decimal
 from node.formats.i18n.english import MONTHS, SOURCE_LANGUAGE, TERMINAL_LANGUAGE, Language, gettext_noop
 from node.formats.i18n.french import elide_vowels, fix_spaces
+from node.support.own_files import list_own_files, read_own_bytes
 
 if TYPE_CHECKING:
     from babel import Locale
@@ -150,7 +151,7 @@ def _load_locale(code: str) -> "Locale":
 @cache
 def list_languages() -> list[str]:
     """Return the codes of the available languages, English first. Read once at the start. Do not change the list."""
-    return [SOURCE_LANGUAGE, *sorted(file.stem for file in CATALOGUES.glob("*.po"))]
+    return [SOURCE_LANGUAGE, *(file.stem for file in list_own_files(CATALOGUES, "*.po"))]
 
 
 @cache
@@ -186,7 +187,7 @@ def load_language(code: str = SOURCE_LANGUAGE, zone: tzinfo | None = None) -> La
 def list_translations(message: str) -> list[str]:
     """Return a short text in all languages, without loading any. Its entries must be single lines without escapes."""
     entry = f'\nmsgid "{message}"\nmsgstr "'.encode()
-    sources = ((CATALOGUES / f"{code}.po").read_bytes().replace(b"\r", b"") for code in list_languages()[1:])
+    sources = (read_own_bytes(CATALOGUES / f"{code}.po").replace(b"\r", b"") for code in list_languages()[1:])
     rests = (source.partition(entry)[2] for source in sources)
     return [message, *filter(None, (rest.partition(b'"\n')[0].decode() for rest in rests))]
 

@@ -38,6 +38,7 @@ from node.runtime.hosting.privileges import become_user
 from node.runtime.hosting.room_certificate import RoomCertificate
 from node.runtime.hosting.room_homes import RoomHomes
 from node.runtime.hosting.wake_record import load_wake_record
+from node.support.program_copy import copy_program
 
 log: Final = logging.getLogger("folkmoot.hosting")
 _END_SECONDS: Final = 20.0
@@ -218,6 +219,7 @@ def start_launcher(homes: RoomHomes, certificate: RoomCertificate) -> socket.soc
         os.setsid()  # Ctrl-C must reach only the gateway, which then ends the hosted councils.
         # systemd sends SIGTERM to all processes, but this one has to end last.
         signal.signal(signal.SIGTERM, signal.SIG_IGN)
+        copy_program()  # All hosted councils share this copy.
         with contextlib.suppress(OSError):  # If this fails, hosted councils only start more slowly.
             rehearse_room(certificate.context)
         RoomLauncher(theirs, homes, certificate).serve()

@@ -29,6 +29,7 @@ from node.errors import Refused
 from node.formats.i18n.languages import Language
 from node.support.build import COMMIT, format_build, get_version
 from node.support.home_network import can_identify_router
+from node.support.own_files import has_program_changed
 from node.support.peer_addresses import find_local_ip
 from node.views.messages.people import PeopleNames
 from node.views.messages.reach import SIMILAR_NETWORKS, describe_reach, has_failed_check
@@ -139,6 +140,12 @@ async def _run_python(*args: str, home: Path, stdin: bytes = b"") -> "subprocess
     )
 
 
+def _refuse_if_updated() -> None:
+    """Raise `Refused` if an update may be why `_run_python` has failed: it runs the program that is on the disk."""
+    if has_program_changed():
+        raise Refused("updated", "Folkmoot was updated, but the old version is still running. Restart the node.")
+
+
 async def _run_moot(hall: Hall, *args: str) -> "subprocess.CompletedProcess[bytes]":
     return await _run_python("-c", "import cli; cli.main()", *args, home=hall.local.config.home)
 
@@ -179,22 +186,23 @@ async def check_node(hall: HallDependency, request: BrowserRequest) -> NodeRepor
     """Run the checks of `moot doctor` on this computer, and return what they find."""
     _check_administrator(hall, request)
     process = await _run_moot(hall, "doctor", "--json")
+    if not process.stdout:
+        _refuse_if_updated()
     findings = msgspec.json.decode(process.stdout, type=dict[str, Any])["findings"]
     language, now = hall.get_language(request), hall.local.clock()
     councils = [" ".join(council.charter.name.split()) for council in hall.service.councils.values()]
     reach = build_reach(hall.local)
+    doubted_time = now if hall.local.list_doubted_councils() else None
+    lines = build_doctor_messages(msgspec.convert(findings, list[Finding]), language, doubted_time)
+    origin = hall.public_address.origin if hall.public_address.secure else ""
+    is_indoors = hall.public_address.secure and hall.sign_in_links.indoors
+    local_ip = find_local_ip(hall.local.network.list_own_addresses()) if is_indoors else ""
     return NodeReport(
-        build_doctor_messages(
-            [msgspec.convert(finding, Finding) for finding in findings],
-            language,
-            now if hall.local.list_doubted_councils() else None,
-        ),
+        lines,
         councils,
         format_build(get_version(), COMMIT),
-        hall.public_address.origin if hall.public_address.secure else "",
-        find_local_ip(hall.local.network.list_own_addresses())
-        if hall.public_address.secure and hall.sign_in_links.indoors
-        else "",
+        origin,
+        local_ip,
         _format_backup_date(hall, language),
         now,
         "" if reach is None else _describe_reach(reach, language),
@@ -289,6 +297,7 @@ async def create_backup(hall: HallDependency, request: BrowserRequest) -> Create
     hall.storage.backup_file = folder / "folkmoot.backup"
     if (await _run_moot(hall, "backup", str(hall.storage.backup_file))).returncode:
         _delete_backup(hall)
+        _refuse_if_updated()
         raise Refused("backup", "No backup could be made.")
     return CreatedBackup(f"/keeper/backup/{folder.name}")
 
@@ -363,6 +372,8 @@ async def restore_backup(hall: HallDependency, request: BrowserRequest) -> Respo
     result = msgspec.json.decode(process.stdout, type=dict[str, Any]) if process.returncode == 0 else {}
     if "made" not in result:
         shutil.rmtree(new_home, ignore_errors=True)
+        if not result:
+            _refuse_if_updated()
         rule = str(result.get("rule"))
         raise Refused(
             rule if rule in _RESTORE_RULES else "backup-damaged", "This is not a backup that can be restored."

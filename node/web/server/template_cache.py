@@ -9,6 +9,8 @@ from pathlib import Path
 from jinja2 import BytecodeCache, __version__
 from jinja2.bccache import Bucket
 
+from node.support.own_files import read_own_bytes
+
 _DIGEST_SIZE = sha256().digest_size
 
 
@@ -20,7 +22,7 @@ class TemplateCache(BytecodeCache):
 
     def __init__(self, folder: Path, config_file: Path) -> None:
         self._folder = folder / "__pycache__"
-        self._fingerprint = __version__.encode() + config_file.read_bytes()
+        self._fingerprint = __version__.encode() + read_own_bytes(config_file)
 
     def load_bytecode(self, bucket: Bucket) -> None:
         """Load a compiled template if it is intact and up to date.

@@ -9,14 +9,15 @@ that need no sentence, and `with classes` the sentences that differ in a charter
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping
-from importlib.resources import files
+from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 from node.formats.documents.assembly_notice import add_clock_change
 from node.formats.i18n.english import Language, gettext_noop
+from node.support.own_files import read_own_text
 from protocol.council.charter import VERSIONS, Charter
 
-TABLE: Final = json.loads(files(__package__).joinpath("charter_sentences.json").read_text("utf-8"))
+TABLE: Final = json.loads(read_own_text(Path(__file__).with_name("charter_sentences.json")))
 SECTIONS: Final = {
     "communes": gettext_noop("Communes"),
     "agreeing": gettext_noop("Agreeing"),

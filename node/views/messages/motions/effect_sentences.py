@@ -14,13 +14,14 @@ the first text whose key is `*`, or names only values that are not empty. A text
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from importlib.resources import files
+from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 from node.formats.i18n.english import Language
+from node.support.own_files import read_own_text
 from node.views.schemas.effects import EffectRow
 
-TABLE: Final = json.loads(files(__package__).joinpath("effect_sentences.json").read_text("utf-8"))
+TABLE: Final = json.loads(read_own_text(Path(__file__).with_name("effect_sentences.json")))
 _PLACEHOLDER: Final = re.compile(r"%\((\w+)\)s")
 
 Lookup = Callable[[str], Any]
