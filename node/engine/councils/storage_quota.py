@@ -13,7 +13,7 @@ from typing import Final
 
 from protocol.council.council import Council
 from protocol.ids import Membership
-from protocol.log.operation import Operation
+from protocol.log.operation import ATTACHMENT, Operation
 
 _REDUCED_SPEED: Final = 16 * 1024  # Bytes per second for a member who has reached the limit.
 _CHECK_INTERVAL: Final = 64 * 1024  # A member's limit is checked again after this many new bytes.
@@ -64,9 +64,16 @@ class StorageQuota:
         return all(self._get_owner_room(self._get_owner(standing)) >= size for standing in authors)
 
     def is_exceeded_by(self, operation: Operation) -> bool:
-        """Return whether the attachments of a new operation would take its author over their storage limit."""
+        """Return whether the attachments of a new operation would take its author over their storage limit.
+
+        A teller's parts always fit. Without them, the council could decide nothing, not even to raise the limit.
+        """
         size = sum([reference.size for reference in operation.contents])
-        return size > 0 and size > self.get_guaranteed_room() and size > self.get_author_room(operation.author)
+        if size == 0 or size <= self.get_guaranteed_room() or size <= self.get_author_room(operation.author):
+            return False
+        standing = self._council.standings.at(operation.author, self._council.head.number)
+        is_teller = standing is not None and standing.role == "teller"
+        return not is_teller or any(reference.sort == ATTACHMENT for reference in operation.contents)
 
     def get_guaranteed_room(self) -> int:
         """Return how many more bytes can certainly be stored without any author exceeding the storage limit.

@@ -71,6 +71,20 @@ async def test_local_operation_over_the_quota_is_rejected(tmp_path: Path) -> Non
         assert isinstance(outcome, Accepted)
 
 
+@pytest.mark.parametrize("source", [None, PEER])
+async def test_a_teller_over_the_limit_still_signs_epochs(tmp_path: Path, source: bytes | None) -> None:
+    service = start_service(tmp_path / "store.db")
+    world = found_council()
+    parts = (Content(b"", bytes(LIMIT // 8)),)
+    for _ in range(9):
+        world.insert(world.draft(HALL.seed, "teller.seen", {"ballot": world.council.id, "casts": 0}, contents=parts))
+    world.admit(Person("Cleo"), ADA, BEN)
+    await service.submit([wire(world.said[0])])
+    await service.submit([wire(envelope) for envelope in world.said[1:]], source)
+    assert service._stored[world.council.id].quota.get_author_room(HALL.key) < 0
+    assert len(service.get_council(world.council.id).head.members) == 3
+
+
 async def test_a_file_that_is_sent_again_takes_no_more_space(tmp_path: Path) -> None:
     service, world = start_service(tmp_path / "store.db"), found_council()
     begun = [wire(one) for one in world.said]
