@@ -510,10 +510,12 @@ def endorsement_vector() -> dict[str, Any]:
 
 # When a teller confirms votes is its own choice. In the published vectors, it always collects them for ten seconds.
 _fixed_receipt_time = mock.patch.object(BallotTasks, "_get_receipt_time", lambda self, ballot, oldest: oldest + 10_000)
+_fixed_receipt_interval = mock.patch("protocol.council.teller_tasks.ballots.RECEIPT_INTERVAL", 10_000)
 
 
 @default_rules("folkmoot/1")  # so that a new version of the rules changes no file
 @_fixed_receipt_time
+@_fixed_receipt_interval
 def build_files() -> dict[str, str]:
     """Return the text of each file with test vectors, by file name."""
     builders = {
@@ -537,6 +539,7 @@ def _to_json(vector: dict[str, Any]) -> str:
 
 @default_rules("folkmoot/1")
 @_fixed_receipt_time
+@_fixed_receipt_interval
 def _build_selected_files(prefixes: tuple[str, ...]) -> dict[str, str]:
     builders = {
         "frames": frames_vector,
