@@ -4,7 +4,7 @@ import http.client
 import socket
 import threading
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from typing import NamedTuple
 
@@ -30,6 +30,7 @@ class Follower(threading.Thread):
         self._hall, self._cookie, self._page = hall, cookie, page
         self._connection = open_connection(hall)
         self._connection.request("GET", events, headers={"host": hall.url.partition("://")[2], "cookie": cookie})
+        self._connection.sock.settimeout(None)  # The stream is silent while the page waits for its turn.
         self._socket = self._connection.sock.dup()
         self._stream = self._connection.getresponse()
         assert self._stream.readline().startswith(b"event: ready"), self._stream.status
@@ -60,9 +61,16 @@ class Follower(threading.Thread):
 
     def wait_for(self, text: bytes) -> View:
         """Return the first view that contains `text`, once there is one."""
+        return self._wait_for_view(lambda view: text in view.html)
+
+    def wait_until_after(self, moment: float) -> View:
+        """Return the first view that was served after a time of `time.perf_counter`, once there is one."""
+        return self._wait_for_view(lambda view: view.ended > moment)
+
+    def _wait_for_view(self, is_wanted: Callable[[View], bool]) -> View:
         with self._loaded:
-            view = self._loaded.wait_for(lambda: next((one for one in self.views if text in one.html), None), 300)
-        assert view is not None, (text, self.fault)
+            view = self._loaded.wait_for(lambda: next(filter(is_wanted, self.views), None), 300)
+        assert view is not None, self.fault
         return view
 
     def close(self) -> None:

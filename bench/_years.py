@@ -4,7 +4,7 @@ follow from a seed. Its clock ends now.
 Each year has 300 proposals, 10,000 comments, 150 votes (10 secret), 3,000 accounting entries, 500 photographs, 400
 shifts, 6 orders, 50 quick questions, 24 meetings, 500 entries in an app, and 12 people who join and 12 who leave. It
 ends with a report that closes the year's accounts. In the last year, the commune also revises its house rules. The node
-under test is the commune's only teller.
+under test is the commune's only teller. It confirms each vote with a receipt of its own, which is the most that it can.
 """
 
 import time
@@ -340,6 +340,7 @@ class Commune:
                 parts = (Content(b"", seal_vote(vote, ballot.votes.sums, ballot.id + self._memberships[n], randbelow)),)
                 cast |= {"choice": None, "sealed": 0}
             self._say(device_seed(n), "ballot.cast", cast, (ballot.id,), contents=parts)
+            self._settle()
         self._now = deadline
         while not ballot.certified:
             self._settle()
@@ -531,7 +532,7 @@ def _format_day(now: int) -> str:
 
 
 def store_commune(home: Path, commune: Commune) -> None:
-    """Write the commune's operations to the database of a new data folder, as if a node had received them."""
+    """Write the commune's operations to the database of a new data folder, with a teller's arrival times."""
     home.mkdir(parents=True, mode=0o700)
     config = load_config(home)
     give_keys(config, HALL)
@@ -540,6 +541,8 @@ def store_commune(home: Path, commune: Commune) -> None:
     )
     store = Store(config.database_path)
     service = CouncilService(store, lambda: 0, derive_public_key(HALL.host_seed), derive_public_key(HALL.teller_seed))
+    times = {bytes(envelope.operation.id): envelope.operation.time for envelope in commune.said}
+    service.set_receipt_timer(lambda _, operations: [(id, times[id]) for id in operations])
     for start in range(0, len(commune.said), _BATCH_SIZE):
         envelopes = commune.said[start : start + _BATCH_SIZE]
         raws = [

@@ -28,6 +28,7 @@ from bench._years import HALL, Commune, device_seed, store_commune
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.submission_result import Accepted
 from node.engine.storage.store import Store
+from node.engine.tellers.teller import Teller
 from node.features.accounts.common_fund import make_entry_lines
 from node.views.messages.discussion.attachments import attachment_text
 from node.web.notifications.email_delivery import Mailbox
@@ -190,12 +191,13 @@ def _time_raw_read(home: Path) -> float:
 
 
 def _time_start(home: Path) -> tuple[float, float, int]:
-    """Read all operations from the data folder, as a starting node does. Return the CPU seconds, the additional memory
-    in megabytes, and the number of operations.
+    """Read all operations from the data folder, as a starting teller does. Return the CPU seconds, the additional
+    memory in megabytes, and the number of operations.
     """
     before, start, store = _read_megabytes(), process_time(), Store(home / "folkmoot.db")
     service = CouncilService(store, lambda: 0, derive_public_key(HALL.host_seed), derive_public_key(HALL.teller_seed))
     operations = service.load()
+    Teller(service, store, HALL.teller_seed)
     elapsed = process_time() - start
     store.close()
     return elapsed, _read_megabytes() - before, operations
