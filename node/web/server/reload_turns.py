@@ -12,6 +12,8 @@ _TURN_FACTOR: Final = 2.5
 _FREE_TURNS: Final = 2
 """How many pages may follow the first one at once after a quiet period."""
 _MAX_COST: Final = 0.25  # seconds; a rare page that takes longer, such as the very first, says little about the next
+_MAX_YIELDED_TURNS: Final = 4
+"""For how many turns' length a page gives way to other requests. Without a limit, one visitor could stop all updates."""
 
 
 class ReloadTurns:
@@ -19,6 +21,7 @@ class ReloadTurns:
 
     The pace follows what pages have recently cost on this computer, and not when their requests arrive, which depends
     on each phone's connection. A page that someone opens, or that fetches the result of a press, never waits here.
+    The queue gives way to such requests, so it also slows down if pages take longer than expected.
     """
 
     def __init__(self) -> None:
@@ -27,17 +30,26 @@ class ReloadTurns:
         """The moving average of the time that a page takes, in seconds."""
         self._busy_until = float("-inf")
         """When the turns that were given so far end, on Trio's clock."""
+        self._resting_until = float("-inf")
+        """Until when the node is kept free after the latest page or press, on Trio's clock."""
 
     async def wait(self) -> None:
         """Return when it is this page's turn to reload. Pages get their turns in the order in which they ask."""
         async with self._queue:
             length = _TURN_FACTOR * self._cost
             await trio.sleep_until(self._busy_until - _FREE_TURNS * length)
+            with trio.move_on_after(_MAX_YIELDED_TURNS * length):
+                while trio.current_time() < self._resting_until:  # noqa: ASYNC110  # The end can move.
+                    await trio.sleep_until(self._resting_until)
             self._busy_until = max(self._busy_until, trio.current_time()) + length
 
     def record_cost(self, seconds: float) -> None:
         """Take into account that a page took this long."""
         self._cost += (min(seconds, _MAX_COST) - self._cost) / 8
+
+    def give_way(self) -> None:
+        """Hold the queue for the time of one page. A press takes several requests, and the next may be on its way."""
+        self._resting_until = trio.current_time() + self._cost
 
     def measure(self, send: Send) -> Send:
         """Wrap the `send` of a GET request that begins now, so that its cost is recorded if it returns a page."""
@@ -46,6 +58,7 @@ class ReloadTurns:
         async def send_measured(message: Any) -> None:
             if message["type"] == "http.response.start" and _is_page(message):
                 self.record_cost(perf_counter() - started)
+                self.give_way()
             await send(message)
 
         return send_measured

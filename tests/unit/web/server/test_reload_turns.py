@@ -45,6 +45,20 @@ async def test_three_pages_reload_at_once_and_the_others_in_turns(autojump_clock
     assert await take_turns(turns, 6) == expected, "a long pause earns no further turns"
 
 
+@pytest.mark.parametrize(("requests", "delay"), [(1, 0.02), (5, 0.06), (1000, 0.2)])
+async def test_the_queue_gives_way_to_presses_but_not_for_ever(autojump_clock, requests, delay):
+    turns = ReloadTurns()
+
+    async def press():
+        for _ in range(requests):
+            turns.give_way()
+            await trio.sleep(0.01)
+
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(press)
+        assert await take_turns(turns, 1) == [delay]
+
+
 async def test_only_pages_set_the_pace(tmp_path):
     world, _ = make_council()
     async with open_pages(tmp_path, world) as pages:
@@ -57,7 +71,8 @@ async def test_only_pages_set_the_pace(tmp_path):
         assert turns._cost != before
 
 
-async def test_all_pages_share_one_queue_which_the_wall_and_the_chair_skip(tmp_path):
+@pytest.mark.parametrize("behind", [False, True], ids=["after a change", "after a restart"])
+async def test_all_pages_share_one_queue_which_the_wall_and_the_chair_skip(tmp_path, behind):
     world, _ = make_council()
     meeting = world.say(ADA, "meet.call", {"at": world.clock})
     async with open_pages(tmp_path, world) as pages, AsyncExitStack() as stack:
@@ -67,10 +82,10 @@ async def test_all_pages_share_one_queue_which_the_wall_and_the_chair_skip(tmp_p
         for visit in ada, ben, cyd:
             vars(visit)["service"] = hall.service
         responses = {
-            "Now": operations.serve_events.fn(ada),
-            "wall": room_pages.events.fn(ada, id, wall=True),
-            "Ben": room_pages.events.fn(ben, id),
-            "Cyd": room_pages.events.fn(cyd, id),
+            "Now": operations.serve_events.fn(ada, behind=behind),
+            "wall": room_pages.events.fn(ada, id, wall=True, behind=behind),
+            "Ben": room_pages.events.fn(ben, id, behind=behind),
+            "Cyd": room_pages.events.fn(cyd, id, behind=behind),
         }
         for response in responses.values():
             stack.push_async_callback(response.background)
@@ -82,8 +97,9 @@ async def test_all_pages_share_one_queue_which_the_wall_and_the_chair_skip(tmp_p
         async with trio.open_nursery() as nursery, hall.storage.reload_turns._queue:
             for name in responses:
                 nursery.start_soon(listen, name)
-            world.proposal(BEN, "A bench")
-            await pages.hears()
+            if not behind:
+                world.proposal(BEN, "A bench")
+                await pages.hears()
             await wait_all_tasks_blocked()
             assert set(told) == {"wall"}
             get_rooms(hall.local.service).get_room(council.id, meeting).perform_gesture(
@@ -91,7 +107,8 @@ async def test_all_pages_share_one_queue_which_the_wall_and_the_chair_skip(tmp_p
             )
             await wait_all_tasks_blocked()
             assert set(told) == {"wall", "Ben"}
-            world.proposal(BEN, "A stove")
-            await pages.hears()
+            if not behind:
+                world.proposal(BEN, "A stove")
+                await pages.hears()
         for name in "Now", "Cyd":
             assert hall.service.state_id.encode() in told[name], "one reload covers what happened while it waited"
