@@ -204,3 +204,11 @@ def test_page_is_fetched_again_only_for_changes_that_it_does_not_show(phones: Ph
     phone.evaluate("import(STATIC + '/submit_operation.js').then(({ call }) => call('/done', {}))")
     with phone.expect_response(lambda one: one.request.resource_type == "xhr" and one.ok):
         phone.evaluate("tell('another')")
+
+    # A restart ends all sessions and streams. The page is then only fetched once its new stream gives it a turn.
+    phone.evaluate("import(STATIC + '/live_update.js').then(({ renew }) => renew())")
+    phone.evaluate("import(STATIC + '/submit_operation.js').then(({ call }) => call('/done', {}))")
+    with phone.expect_response(lambda one: one.request.resource_type == "xhr" and one.ok):
+        with phone.expect_request(lambda one: one.resource_type in ("xhr", "eventsource")) as first:
+            phone.evaluate("stream.then((old) => { old.dispatchEvent(new Event('error')); EventSource = Stream; })")
+        assert first.value.url.endswith("/events?behind=true")
