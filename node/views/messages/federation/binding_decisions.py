@@ -61,7 +61,7 @@ def describe_parent_result(name: str, result: ResultLine, language: Language, ma
         )
     if result.waits:
         return language.gettext(
-            "%(name)s decided this. If enough councils agree, it comes into force everywhere, including here.",
+            "%(name)s decided this. If enough councils agree, it can come into force everywhere, including here.",
             name=name,
         )
     return None

@@ -458,7 +458,7 @@ TURNS: list[tuple[TurnAnswer, str, tuple[str, ...]]] = [
     (make_pending_item("folded"), "Ben asks for their hidden comment to be shown again. Should it be?", ("show", "keep-folded")),
     (make_pending_item("changed"), "Ben changed the text after you agreed. Do you still agree?", ("see-new", "agree")),
     (make_pending_item("instruct", words="The Valley"), "The Valley is voting on this until 8 this evening. What should we say there?", ("answer",)),
-    (make_pending_item("endorse", words="The Valley"), "The Valley decided this. Do we agree? We can answer until 8 this evening. If enough councils agree, it comes into force here too.", ("answer",)),
+    (make_pending_item("endorse", words="The Valley"), "The Valley decided this. Do we agree? We can answer until 8 this evening. If enough councils agree, it can come into force here too.", ("answer",)),
     (make_pending_item("unseen", words="The Valley"), "The Valley is voting on this until 8 this evening, and no one sees the votes before the end. So we cannot say how to vote: our delegate decides alone.", ("look",)),
     (make_pending_item("speaker", words="The Valley"), "No one represents us in The Valley.", ("look",)),
     (make_pending_item("joining", words="The Valley"), "No one represents us in The Valley.", ("look",)),

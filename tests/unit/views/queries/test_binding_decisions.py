@@ -163,7 +163,9 @@ def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
 
     above, below = describe_results()
     assert above == "This is decided here, and comes into force once enough of our communes agree."
-    assert below == "The valley decided this. If enough councils agree, it comes into force everywhere, including here."
+    assert (
+        below == "The valley decided this. If enough councils agree, it can come into force everywhere, including here."
+    )
     asked = top.ask(proposal)
     top.answer(0, asked, "no")
     top.count(asked)
