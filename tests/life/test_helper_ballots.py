@@ -80,6 +80,11 @@ async def test_members_who_insist_find_one_question_in_every_list(region):
     assert row.endswith("Riverland")
     record, *_ = await run(region, reader, "mandate", "check", "-c", region.barn.id)
     assert re.findall(r"Barn 0 (?:answered:|voted) (\w+)", record) == ["Yes"]
+    check = ("mandate", "check", "-c", region.barn.id)
+    piped = await read_commands(region.hall, reader, "Barn in North", [check], is_piped=True)
+    votes = [vote for row in piped for vote in re.findall(r"voted (yes|no)", row.words)]
+    assert sorted(votes) == ["no", "yes"], "a script gets a row for each ballot"
+    assert not any("advice: Yes" in row.words for row in piped)
     output = await insist(region, reader)
     assert "insist on our answer, no. 1 of 5 members agrees; 2 more are needed." in output
     assert "Decided" not in output

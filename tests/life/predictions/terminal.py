@@ -39,7 +39,14 @@ def build_listing(member: bytes, node: str) -> dict[str, Any]:
 
 
 async def read_commands(
-    node: PageClient, who: Person, title: str, commands: Sequence[Sequence[str]], device: int = 0, last_look: int = 1
+    node: PageClient,
+    who: Person,
+    title: str,
+    commands: Sequence[Sequence[str]],
+    device: int = 0,
+    last_look: int = 1,
+    *,
+    is_piped: bool = False,
 ) -> list[Claim]:
     """Type `moot` with each of these arguments. All output of a command that names the title is about the question.
 
@@ -65,7 +72,8 @@ async def read_commands(
                 patch.object(time, "time_ns", lambda: local.clock() * 10**6),
             ):
                 for words in commands:
-                    output = await trio.to_thread.run_sync(_run, ["--as", name, *words], title in words)
+                    screen = io.BytesIO() if is_piped else _Screen()
+                    output = await trio.to_thread.run_sync(_run, ["--as", name, *words], screen, title in words)
                     page = " ".join(["moot", *(one for one in words if re.fullmatch("[a-z]+|--[a-z]+", one))])
                     parts = [output] if title in words else _split_entries(output)
                     claims += [Claim(page, " ".join(part.split())) for part in parts if title in part]
@@ -73,9 +81,8 @@ async def read_commands(
     return claims
 
 
-def _run(words: list[str], may_refuse: bool) -> str:
+def _run(words: list[str], screen: io.BytesIO, may_refuse: bool) -> str:
     """Return what a command shows, or nothing if it refuses, as it does if it finds no title."""
-    screen = _Screen()
     stream = io.TextIOWrapper(screen, "utf-8", write_through=True)
     with redirect_stdout(stream), redirect_stderr(stream), pytest.raises(SystemExit) as end:
         cli.main(words)

@@ -3,6 +3,7 @@
 A mandate is the right to vote for one council in another, its parent council, for a limited time.
 """
 
+import sys
 from collections.abc import Sequence
 from typing import Any
 
@@ -235,13 +236,15 @@ def _format_phase(ballot: BallotLine) -> str:
 def show_delegate_votes(client: Client, lines: Sequence[StandAnswer]) -> None:
     """Print, for each ballot of a parent council, whether a member council's delegate votes as that council decided.
 
-    The ballots are grouped under headings such as `Mill in Valley:`.
+    The ballots are grouped under headings such as `Mill in Valley:`. At a terminal, the helper ballots of one vote
+    share an entry. Scripts rely on one for each ballot.
     """
     for group in separate_groups(lines, lambda line: (line.council, line.parent)):
         prefix = start_group(f"{clean_text(group[0].council_name)} in {clean_text(group[0].parent_name)}:")
         questions = dict[str, list[StandAnswer]]()
         for line in group:
-            questions.setdefault(line.ballot.question_id, []).append(line)
+            id = line.ballot.question_id if sys.stdout.isatty() else line.ballot.ballot
+            questions.setdefault(id, []).append(line)
         for parts in questions.values():
             _show_delegate_vote(client, parts, prefix)
 
@@ -249,8 +252,10 @@ def show_delegate_votes(client: Client, lines: Sequence[StandAnswer]) -> None:
 def _show_delegate_vote(client: Client, parts: Sequence[StandAnswer], prefix: str) -> None:
     """Print a council's vote on one question. parts: its ballot, or all of its helper ballots."""
     first = parts[0]
-    print_lines(f"{prefix}{one_line(first.ballot.question_title or '(no title)')}, {_format_phase(first.ballot)}")
-    remarks = describe_tier_vote(parts) if first.ballot.part_of else first.seat.words
+    is_merged = first.ballot.part_of is not None and sys.stdout.isatty()
+    title = first.ballot.question_title if is_merged else first.ballot.title
+    print_lines(f"{prefix}{one_line(title or '(no title)')}, {_format_phase(first.ballot)}")
+    remarks = describe_tier_vote(parts) if is_merged else first.seat.words
     print_lines(f"    {clean_text(remark)}" for remark in remarks)
     if all(line.seat.says is None for line in parts):
         print_lines(format_totals(fetch_totals(client, first.council, first.ballot.question_id), "    "))
