@@ -117,3 +117,14 @@ async def test_a_second_reading_in_the_region_is_the_same_question_in_the_distri
             for path in ("/decided", f"/federation/{north.id}"):
                 assert (await read(region, node, path)).count(TEXT) == 1
             assert "did not come into force" in await read(region, node, f"/question/{format_operation_id(first)}")
+
+
+async def test_a_report_completes_an_old_log_that_ends_between_the_count_and_its_epoch(tmp_path):
+    async with open_region(tmp_path) as region:
+        await ask(region, TEXT, region.communes)
+        (asking,) = region.top.council.box.running.values()
+        await region.wait(4 * DAY)
+        said = region.top.world.said
+        count = [one.operation.id for one in said].index(asking.final.operation)
+        await submit(region.laptop.node, all_envelopes(region.top.world)[: count + 1])
+        assert f"{TEXT} Riverland: This has been in force" in await read(region, region.laptop, "/decided")

@@ -116,7 +116,9 @@ def describe_text_outcome(outcome: TextOutcome, council: str, reader: Reader) ->
     language = reader.language
     if outcome.sent_back and outcome.state == "lapsed":
         return language.gettext("The reviewer sent this back for a second reading. Earlier answers do not count.")
-    if outcome.has_left and outcome.state in ("holds", "soon"):
+    # Leaving does not undo an act, such as the removal of the reader's council.
+    is_done = outcome.state == "holds" and not outcome.is_text
+    if outcome.has_left and outcome.state in ("holds", "soon") and not is_done:
         return language.gettext("This does not apply here: we are no longer part of %(council)s.", council=council)
     if outcome.taken_back is not None and outcome.state in ("holds", "soon"):
         return language.gettext(

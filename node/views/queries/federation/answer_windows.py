@@ -75,8 +75,10 @@ def find_voting_seat(home: Council, ballot: Ballot) -> Membership | None:
 
 def _find_direct_window(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerWindow | None:
     parent = service.councils[ballot.council]
-    if ballot.drawn or ballot.body.hidden or find_voting_seat(home, ballot) is None:
+    if ballot.drawn or ballot.body.hidden:
         return None
+    if find_voting_seat(home, ballot) not in parent.head.members:
+        return None  # Before `folkmoot/4`, a council that was removed stays on the ballot's roll.
     if ballot.endorsing and home.head.refers:
         return None  # Its member councils answer instead.
     if is_helper_ballot(service, parent, ballot):

@@ -9,7 +9,7 @@ A report beats the logs only where they cannot know, and its row always says tha
     are current, and the members can still answer          nothing
     are current, up to the council that decides            nothing
     end below that council, or are old and have no count   any result of the right kind
-    are old, and have a result                             only what can follow it (`_LATER_STATES`)
+    are old, and have a count or a result                  only what can follow it (`_LATER_STATES`)
 
 A log is old if it no longer gets news (`has_current_log`). `held_reports.py` combines the tellers' reports by majority.
 Neither source gives anything from after the time at which the members' council left.
@@ -39,7 +39,7 @@ from node.views.queries.federation.councils_above import has_current_log
 from node.views.queries.federation.departures import FollowedTier, is_before_departure, list_followed_tiers
 from node.views.queries.federation.endorsement_outcomes import leads_up, list_legs
 from node.views.queries.federation.held_reports import list_held_reports
-from node.views.queries.federation.recorded_outcomes import read_outcome_time
+from node.views.queries.federation.recorded_outcomes import read_answers, read_outcome_time
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
@@ -118,6 +118,8 @@ class OutcomesAbove:
             return False
         if not read_outcome_time(last.council, last.ballot):
             return is_news
+        if read_answers(last.council, last.ballot) == "unrecorded":
+            return reported.outcome.state in ("soon", *_LATER_STATES["soon"])
         if logged is None or logged.above is None:
             return False
         return reported.outcome.state in _LATER_STATES.get(logged.above.state, ())
@@ -265,7 +267,9 @@ def _list_dated_ballots(service: CouncilSource, parent: Council) -> list[tuple[i
     """Return `(the latest time that its outcome can have in ms, id)` for the ballots that may have one, newest first."""
     councils = dict(service.councils)
 
-    def find_latest(council: Council, ballot: Ballot) -> int:
+    def find_latest(council: Council, ballot: Ballot, below: tuple[Council, ...] = ()) -> int:
+        if council in below:
+            return 0  # A lying teller can chain any number of relays that lead back to its council.
         if ballot.body.endorses is None:
             return 0 if ballot.final is None else ballot.final.time
         time = read_outcome_time(council, ballot)
@@ -274,7 +278,7 @@ def _list_dated_ballots(service: CouncilSource, parent: Council) -> list[tuple[i
         if effect is None or (top := councils.get(effect.get("parent", b""))) is None:
             return time
         above = top.box.ballots.get(effect.get("ballot", b""))
-        return time if above is None else max(time, find_latest(top, above))
+        return time if above is None else max(time, find_latest(top, above, (*below, council)))
 
     def list_times() -> list[tuple[int, bytes]]:
         times = [(find_latest(parent, ballot), id) for id, ballot in parent.box.ballots.items()]

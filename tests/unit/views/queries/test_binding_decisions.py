@@ -1,5 +1,6 @@
 """Tests of texts that a federation adopts for its communes: when they are in force, and who supported them."""
 
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -12,11 +13,12 @@ from node.views.messages.federation.binding_decisions import describe_parent_res
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballot_results import build_result_line
+from node.views.queries.federation.answer_windows import find_answer_window
 from node.views.queries.federation.endorsements import build_ballot_endorsement
 from node.views.queries.motions.decisions import list_decisions
 from node.views.schemas.news import DecidedAnswer
 from protocol.ids import format_operation_id
-from tests.support.councils.small_councils import World, wire
+from tests.support.councils.small_councils import World, attachment, wire
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation, found_named_commune
 from tests.support.federations.federations import VALLEY
 from tests.support.federations.reviewed_federations import SPAN, ReviewedFederation
@@ -298,3 +300,47 @@ def test_a_commune_that_left_does_not_learn_that_a_text_came_into_force(tmp_path
     for place, states in enumerate((("soon", "endorsed"), ("holds", "in force"))):
         (decision,), _ = list_decisions_below(tmp_path, top, place=place)
         assert (decision.above.state, decision.above.endorsement.state) == states
+
+
+@pytest.mark.slow
+def test_an_expelled_commune_reads_that_its_removal_took_effect_and_that_texts_do_not_apply(tmp_path: Path) -> None:
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3))
+    top.endorse(top.adopt()[1])
+    top.enact({"kind": "remove", "membership": top.seats[1]}, top.seats[1])
+    _, (removal, text) = list_decisions_below(tmp_path, top, place=1)
+    assert "This took effect" in removal
+    assert "we are no longer part of The valley" in text
+
+
+def test_an_expelled_commune_cannot_answer_although_old_rules_keep_it_on_the_roll(tmp_path: Path) -> None:
+    mill = found_named_commune("Mill", 3)
+    barn = found_named_commune("Barn", 3)
+    top = found_federation(mill, barn, rules=["folkmoot/3"])
+    id = top.ask(top.adopt()[1])
+    top.enact({"kind": "remove", "membership": top.seats[0]}, top.seats[0])
+    with open_service(tmp_path, top.world, mill.world, barn.world) as service:
+        service.clock = lambda: top.world.clock
+        ballot = service.councils[top.id].box.ballots[id]
+        assert top.seats[0] in ballot.roll
+        assert find_answer_window(service, service.councils[barn.id], ballot) is not None
+        assert find_answer_window(service, service.councils[mill.id], ballot) is None
+
+
+@pytest.mark.slow
+def test_a_tellers_chain_of_false_relays_hides_no_outcome(tmp_path: Path) -> None:
+    top = found_federation(found_named_commune("Mill", 3))
+    world = top.world
+    _, version = top.adopt()
+    last = genuine = top.ask(version)
+    top.hear(genuine)
+    question = {"rule": "majority-qualified/1", "settings": dict(top.question().settings)}
+    terms = {"title": 0, "epoch": world.council.head.digest, "question": question, "endorses": version}
+    for _ in range(sys.getrecursionlimit()):
+        effect = {"kind": "instruct", "parent": top.id, "ballot": last}
+        body = {**terms, "deadline": world.clock + 600_000, "effect": effect}
+        relay = world.draft(world.teller.seed, "ballot.open", body, contents=(attachment("Again?"),))
+        world.insert(relay)
+        last = relay.operation.id
+    assert last in world.council.box.ballots
+    decisions, _ = list_decisions_below(tmp_path, top)
+    assert [one.id for one in decisions] == [format_operation_id(genuine)]
