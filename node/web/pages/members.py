@@ -11,6 +11,7 @@ from node.views.messages.federation.parent_council import describe_delegate
 from node.views.messages.phrases import format_task
 from node.views.messages.reader_context import capitalize
 from node.views.queries import councils
+from node.views.queries.federation.departures import has_lost_seat
 from node.views.queries.federation.mandates import list_mandates
 from node.views.queries.federation.reviews import list_reviews, only_reviews
 from node.views.queries.federation.seats import is_common_council, list_parents
@@ -51,6 +52,7 @@ class _Parent(NamedTuple):
     name: str
     delegate: str
     is_seated: bool
+    has_lost_seat: bool
     is_unbelieving: bool
     is_delegate: bool
     parting: Parting
@@ -225,6 +227,7 @@ def _list_parents(visit: Visit) -> list[_Parent]:
             mandate.parent_name,
             describe_delegate(mandate, format_did_key(visit.person), get_reader(visit)),
             is_seated=mandate.parent in seated,
+            has_lost_seat=has_lost_seat(service, council, parse_operation_id(mandate.parent)),
             is_unbelieving=mandate.parent in unbelieving,
             is_delegate=mandate.parent in entered,
             parting=build_parting(visit, parse_operation_id(mandate.parent)),

@@ -30,15 +30,22 @@ def has_had_seat(parent: Council, child: Council) -> bool:
     return child.id in _index_last_seats(parent)
 
 
+def has_lost_seat(service: CouncilSource, child: Council, parent_id: bytes) -> bool:
+    """Return whether the parent's log is here, and shows that `child` had a seat and has none now."""
+    parent = service.councils.get(parent_id)
+    if parent is None or not has_had_seat(parent, child):
+        return False
+    return _index_last_seats(parent)[child.id] < parent.head.number
+
+
 def find_departure(service: CouncilSource, child: Council, parent_id: bytes) -> int | None:
     """Return when a council decided to leave a parent or lost its seat there, whichever came first (ms), or None."""
     times = list[int]()
     if parent_id not in child.head.parents and parent_id in _index_partings(child):
         times.append(_date_epoch(child, _index_partings(child)[parent_id]))
-    if (parent := service.councils.get(parent_id)) is not None:
-        last_seated = _index_last_seats(parent).get(child.id)
-        if last_seated is not None and last_seated < parent.head.number:
-            times.append(_date_epoch(parent, last_seated + 1))
+    if has_lost_seat(service, child, parent_id):
+        parent = service.councils[parent_id]
+        times.append(_date_epoch(parent, _index_last_seats(parent)[child.id] + 1))
     return min(times, default=None)
 
 

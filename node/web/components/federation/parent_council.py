@@ -2,6 +2,7 @@
 
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.councils_above import list_questions
+from node.views.queries.federation.departures import has_lost_seat
 from node.views.queries.federation.mandates import list_mandates
 from node.views.queries.federation.seats import find_seat, is_reviewer, is_suspended, list_applications
 from node.views.queries.federation.unheard_seats import list_unbelieving_parents
@@ -37,6 +38,8 @@ def describe_missing_vote(visit: Visit, id: bytes, parent: Council | None, name:
         return language.gettext("We can ask questions about what they decide, but have no vote there.")
     if seat is not None:
         return None
+    if has_lost_seat(visit.service, visit.council, id):
+        return language.gettext("Our seat in %(name)s has ended. To return, we have to be let in again.", name=name)
     applications = list_applications(visit.service, parent, PeopleNames(visit.service, parent))
     if any(application.council == format_operation_id(visit.council.id) for application in applications):
         return language.gettext("%(council)s has our application, but has not let us in yet.", council=name)

@@ -123,6 +123,19 @@ async def test_one_question_covers_joining_a_parent_council_and_the_delegate(tmp
         assert "has not let us in yet" in await hall.page(people[2], "/us")
 
 
+async def test_an_expelled_commune_is_not_told_to_wait_for_its_admission(tmp_path: Path) -> None:
+    mill = found_commune("mill")
+    valley = found_federation(mill, found_commune("barn"))
+    valley.enact({"kind": "remove", "membership": valley.seats[0]}, valley.seats[0])
+    parent = format_operation_id(valley.id)
+    async with open_pages(tmp_path / "hall", mill.world) as hall:
+        await hall.node.service.submit([wire(one) for one in valley.world.said])
+        for path in ("/us", f"/together/{parent}", f"/federation/{parent}"):
+            page = await hall.page(mill.people[1], path)
+            assert "Our seat in The valley has ended." in page, path
+            assert "has not let us in yet" not in page, path
+
+
 async def test_one_press_asks_the_communes_if_the_rules_set_no_period(tmp_path: Path) -> None:
     valley = found_federation(found_commune("mill"), found_commune("barn"))
     _, version = valley.adopt()
