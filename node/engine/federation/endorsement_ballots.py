@@ -93,7 +93,21 @@ def list_running_endorsements(council: Council) -> list[Ballot]:
         for ballot in _list_uncounted(council)
         if (ballot.body.effect is not None or ballot.body.endorses in council.head.waiting())
         and not is_dead_duplicate(council, ballot)
+        and find_restart_reason(council, ballot) is None
     ]
+
+
+def find_restart_reason(council: Council, ballot: Ballot) -> str | None:
+    """Return why an uncounted endorsement will lapse because its subject needs a new ballot, or None."""
+    head = council.head
+    subject = ballot.body.endorses
+    if subject is None or ballot.body.effect is not None:
+        return None
+    if is_sent_back_since(head, subject, ballot.epoch):
+        return lapse_reasons.TEXT_SENT_BACK
+    if any(one.subject == subject and one.epoch > ballot.epoch for one in _list_own_questions(council)):
+        return lapse_reasons.TEXT_ADOPTED_AGAIN
+    return None
 
 
 def list_answer_chain(councils: Mapping[bytes, Council], ballot: Ballot) -> list[Ballot]:

@@ -5,7 +5,7 @@ from typing import NamedTuple
 from node.engine.councils.history_index import fold_epochs
 from node.engine.councils.relayed_words import list_relayed_ballots, read_relayed_words
 from node.engine.councils.visitor_view import CouncilSource
-from node.engine.federation.endorsement_ballots import find_endorsement_ballot
+from node.engine.federation.endorsement_ballots import find_endorsement_ballot, find_restart_reason
 from node.views.messages.audience_language import audience_language
 from node.views.messages.discussion.attachments import format_version_label
 from node.views.messages.federation.referrals import Referral, find_entry_referral, find_referral
@@ -105,15 +105,16 @@ def find_idle_endorsement_reason(service: CouncilSource, council: Council, ballo
     """Say why a ballot asking member councils to endorse a text is pointless, or None if it is not.
 
     It is pointless if the text no longer waits for endorsement, if another ballot asks the same, or if it passes on the
-    question of a parent council that has already counted its votes.
+    question of a parent council that has already counted its votes, or that has to ask again.
     """
     effect = read_effect(ballot.body.effect)
     if isinstance(effect, Instruct):
         parent = service.councils.get(effect.parent)
         parent_ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
-        return (
-            "the council above has counted already" if parent_ballot is not None and parent_ballot.certified else None
-        )
+        if parent_ballot is not None and parent_ballot.certified:
+            return "the council above has counted already"
+        top = list_relayed_ballots(service.councils, ballot)[-1]
+        return find_restart_reason(service.councils[top.council], top)
     if ballot.body.endorses not in council.head.waiting():
         return "what it asks about waits no more"
     if find_asking_ballot(council, get_ballot_subject(service, council, ballot)) is not ballot:
