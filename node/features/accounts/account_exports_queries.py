@@ -1,6 +1,7 @@
 """Export a council's accounts of money or hours as files to download, with all entries that affect the balances."""
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from functools import cache, partial
 from typing import Final
 
@@ -8,6 +9,7 @@ import trio
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
+from node.features.accounts.corrected_entries_queries import map_undone_payments
 from node.features.accounts.derived_values import cached_by_entry
 from node.features.accounts.entry_lines import NamedAccount, NamedEntry, NamedLine
 from node.features.accounts.exports import export_entries, get_export_format
@@ -77,12 +79,13 @@ def build_export_items(
     whole: whether to include all lines of unconfirmed entries too, and not only the lines that affect balances.
     """
     book, get_account = council.book, cache(partial(_build_account, names))
+    undone = {} if whole else map_undone_payments(council)
     items = []
     for entry in entries:
         body = entry.body
         if (body.unit == MINUTES) != hours:
             continue
-        lines = body.lines if whole else _list_effective_lines(book, entry)
+        lines = body.lines if whole or entry.id in undone else _list_effective_lines(book, entry)
         if not lines:
             continue
         bill = book.bill(body.on or b"")  # A bill holds the description once, for all who share it.
@@ -104,8 +107,22 @@ def build_export_items(
     return items
 
 
+def list_anonymous_items(council: Council) -> list[NamedEntry]:
+    """List the entries that affect the council's own money, without members' names and without texts."""
+    undone = {
+        format_operation_id(id): _build_anonymous_lines(entry.body.lines)
+        for id, entry in map_undone_payments(council).items()
+    }
+    items = _build_anonymous_item(council)
+    return [replace(item, lines=undone[item.id]) if item.id in undone else item for item in items]
+
+
+def _build_anonymous_lines(lines: Sequence[BookLine]) -> tuple[NamedLine, ...]:
+    return tuple(NamedLine(_build_account(None, kind, name), amount) for kind, name, amount in lines)
+
+
 @cached_by_entry
-def build_anonymous_item(book: Book, entry: SignedEntry[Entry]) -> NamedEntry | None:
+def _build_anonymous_item(book: Book, entry: SignedEntry[Entry]) -> NamedEntry | None:
     """Convert an accounting entry for an anonymous export, which leaves out members' names and the entry's text.
 
     Returns None unless the entry affects the council's own money: not for hours, or for payments between members.
@@ -113,9 +130,7 @@ def build_anonymous_item(book: Book, entry: SignedEntry[Entry]) -> NamedEntry | 
     body = entry.body
     if body.unit == MINUTES or all(kind == MEMBER_ACCOUNT for kind, _, _ in body.lines):
         return None
-    lines = tuple(
-        NamedLine(_build_account(None, kind, name), amount) for kind, name, amount in _list_effective_lines(book, entry)
-    )
+    lines = _build_anonymous_lines(_list_effective_lines(book, entry))
     corrected_id = None if body.on is None else format_operation_id(body.on)
     return (
         NamedEntry(

@@ -5,7 +5,7 @@ from typing import TypeVar
 
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.period_totals import reverse_lines
-from protocol.council.accounting.accounts import MEMBER_ACCOUNT
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT, TRANSIT_ACCOUNT, Account
 from protocol.council.accounting.book import Book, SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
@@ -17,6 +17,11 @@ T = TypeVar("T")
 def is_entry_active(book: Book, entry: SignedEntry[Entry]) -> bool:
     """Return whether an accounting entry counts, or can still be confirmed since its author has not withdrawn it."""
     return book.counts(entry.id) or entry.author not in book.said(entry.id, no=True)
+
+
+def is_in_transit(book: Book, entry: SignedEntry[Entry]) -> bool:
+    """Return whether an entry has moved the fund's money, although it does not count yet."""
+    return Account(TRANSIT_ACCOUNT, entry.id) in book.balances(entry.body.unit)
 
 
 def list_cancelled_entries(corrected: Mapping[bytes, bytes], ids: set[bytes]) -> set[bytes]:
@@ -60,6 +65,16 @@ def list_corrected_entries(pairs: list[tuple[bytes, bytes]]) -> dict[bytes, byte
             corrected[original] = reversal
             reversals.add(reversal)
     return corrected
+
+
+def map_undone_payments(council: Council) -> dict[bytes, SignedEntry[Entry]]:
+    """Return, by id, the entries that are in transit although their reversal counts.
+
+    Sums take all their lines, so that each pair cancels out even if the recipient never confirms the mistake.
+    """
+    book = council.book
+    undone = (book.entry(id) for id, reversal in list_corrected_entries(council).items() if book.counts(reversal))
+    return {entry.id: entry for entry in undone if entry is not None and is_in_transit(book, entry)}
 
 
 @cached_by_entry

@@ -7,11 +7,11 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Final
 
-from node.features.accounts.corrected_entries_queries import find_reversed_entry
+from node.features.accounts.corrected_entries_queries import find_reversed_entry, is_in_transit
 from node.features.accounts.derived_values import cached_by_entry
 from node.features.accounts.period_totals import SHARES_HEADING
 from node.views.queries.cache import cached_by_epochs
-from protocol.council.accounting.accounts import MEMBER_ACCOUNT, PLACE_ACCOUNT, TRANSIT_ACCOUNT, Account
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.accounting.book import Book, SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
@@ -30,11 +30,6 @@ def is_share_entry(book: Book, entry: SignedEntry[Entry]) -> bool:
             break
         entry = original
     return entry.body.heading == SHARES_HEADING
-
-
-def is_in_transit(book: Book, entry: SignedEntry[Entry]) -> bool:
-    """Return whether an entry has moved the fund's money, although it does not count yet."""
-    return Account(TRANSIT_ACCOUNT, entry.id) in book.balances(entry.body.unit)
 
 
 @cached_by_entry

@@ -15,7 +15,7 @@ from node.features.year.queries import get_period_sums
 from node.formats.i18n.languages import load_language
 from node.views.messages.people import PeopleNames
 from protocol.ids import format_operation_id
-from tests.life.account_entries import _entry, yes
+from tests.life.account_entries import _entry, no, yes
 from tests.life.bank_payments import put_right, undo
 from tests.life.commune import Commune
 from tests.life.consistent_sums import find_unequal_sums
@@ -133,3 +133,35 @@ async def test_a_repayment_above_the_stake_is_refused_by_the_form_and_flagged_by
         assert "Correction to the shares of Ben: €200.00." in page
         assert "got back" not in page
     assert list_stakes(c) == [("Ben", 500, "CHF"), ("Ben", 5000, "EUR")]
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("payment", ["give_back 3", "repay_shares Ben"])
+@pytest.mark.parametrize("is_disputed", [False, True])
+async def test_undoing_an_unconfirmed_payment_restores_all_sums(
+    tmp_path: Path, payment: str, is_disputed: bool
+) -> None:
+    c = commune_after(f"{BOUGHT}; Ben buy; Ada yes 3; Ada {payment}")
+    (mistake,) = c.council.book.waiting()
+    if is_disputed:
+        no(c, "Ben", mistake.id, 0)
+    async with open_pages(tmp_path, c.world) as hall:
+        page = await hall.page(c.people["Ada"].person, "/till")
+    id = format_operation_id(mistake.id)
+    assert [button.act for button in find_buttons(page, "/till") if id in button.about] == ["putRight"]
+    assert f'data-mine="{id}"' in page
+    no(c, "Ada", mistake.id, 0)
+    put_right(c, "Ada", mistake.id, 0)
+
+    def check_sums() -> None:
+        assert list_stakes(c) == [("Ben", 25000, "EUR")]
+        assert len(read(c, build_common_fund, c.member("Ada")).owed) == 1
+        report = read(c, get_period_sums, "EUR", None)
+        assert (report.end, report.way, report.owed, report.owing) == (25000, 0, 900, 0)
+        names = PeopleNames(c.shelf, c.council)
+        items = build_export_items(c.shelf, c.council, names, c.council.book.entries(), hours=False)
+        assert "way" not in {line.account.sort for item in items for line in item.lines}
+
+    check_sums()
+    yes(c, "Ben", mistake.id, 0)
+    check_sums()
