@@ -25,7 +25,10 @@ def count_instructions() -> Iterator[InstructionCount]:
     counter = InstructionCount()
 
     def trace(frame: FrameType, event: str, _: Any) -> Any:
-        frame.f_trace_lines, frame.f_trace_opcodes = False, True
+        if event == "call":
+            frame.f_trace = trace  # Otherwise newer Pythons miss instructions in a function's first call.
+            frame.f_trace_lines = False
+            frame.f_trace_opcodes = True
         counter.steps += event == "opcode"
         return trace
 
