@@ -68,7 +68,8 @@ def _needs_vote(helper: TierBallot, me: Membership, choice: Any) -> bool:
 
     The two differ once her commune has overruled her, and the record has to show that she then gave in.
     """
-    signed = [cast.choice for cast in helper.ballot.latest(me)]
+    ballot = helper.ballot
+    signed = [cast.choice for cast in ballot.latest(me)]
     return any(vote != helper.get_vote(choice) for vote in (helper.votes.get(me), *signed))
 
 
