@@ -61,7 +61,7 @@ async def test_one_card_has_the_origin_the_words_and_our_deadline_whichever_logs
                 assert (page.count("Union asks us"), YES in page, words in read_part(page)) == (1, True, True)
                 assert (COPY in page, "do we endorse" in page) == (tier is not tower.tiers[-1], False)
             assert "In District Needs a yes from enough communes" in read_part(await hall.page(member))
-            assert "Proposed by Union" in read_part(page)
+            assert "Proposed by" not in read_part(page), "the stages come after her answer"
         home = tower.tiers[0]
         box = Mailbox(home.id, "a@example.org", "en")
         mail = build_digest(hall.hall, "hall@example.org", membership(home.world, member), box)[0].get_content()
@@ -116,7 +116,8 @@ async def test_card_goes_when_the_text_above_is_replaced(tmp_path):
         await hear(hall, region)
         assert "Region asks us" not in await hall.page(member)
         page, service = await hall.page(member, address(tower.ballots[1])), hall.node.service
-        assert ("needs no more answers" in page, YES in page) == (True, False)
+        assert ("These answers had no effect" in page, YES in page) == (True, False)
+        assert "Proposed by" in read_part(page)
         assert not build_endorsements(service, service.councils[home.id]).asked
 
 
