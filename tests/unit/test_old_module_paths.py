@@ -5,6 +5,7 @@ import subprocess
 import sys
 from importlib import import_module
 from importlib.util import LazyLoader, find_spec, module_from_spec
+from pathlib import Path
 
 import pytest
 
@@ -54,7 +55,7 @@ def test_an_old_package_is_one_before_its_import(old: str, file: str, monkeypatc
     real = import_module(old)
     monkeypatch.delitem(sys.modules, old)
     assert find_spec(old).submodule_search_locations == real.__path__
-    assert pkgutil.get_data(old, file) == pkgutil.get_data(real.__name__, file)
+    assert pkgutil.get_data(old, file) == Path(real.__path__[0], file).read_bytes()
 
 
 @pytest.mark.parametrize("is_lazy", [False, True])
