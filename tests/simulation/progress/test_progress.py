@@ -73,18 +73,26 @@ def test_each_law_finds_a_planted_fault(fault, scene, profile, first, finding):
     assert any(str(violation).startswith(finding) for violation in violations)
 
 
-@pytest.mark.long
-def test_the_law_of_secrecy_finds_that_two_halves_each_decrypt_their_votes():
-    """Random stories seldom divide the tellers in half at a secret ballot's deadline, so this script is fixed."""
+def play_two_halves(seed):
+    """Divide the tellers at a secret ballot's deadline, which random stories seldom do. Return the first violation."""
     setting = build_setup("4", NEWEST_RULES, secret=True)
     length = 10 * MINUTE
     plan = FaultPlan("any", cuts=[Partition(MINUTE, 2 * length, frozenset({"t0", "t1"}))])
     openings = [(seconds * SECOND, "open") for seconds in range(0, 20, 5)]
     script = Script(length, SECOND, ["secret"], (), plan, timed=openings, triggers=[])
     with cache_signature_checks(), FAULTS["half a quorum"]():
-        story = Story(setting, script, Random(0), lambda _: None)
-        with pytest.raises(Violation, match="secrecy: honest tellers decrypt two sets of votes"):
+        story = Story(setting, script, Random(seed), lambda _: None)
+        try:
             play(story)
+        except Violation as violation:
+            return str(violation)
+    return None
+
+
+@pytest.mark.long
+def test_the_law_of_secrecy_finds_that_two_halves_each_decrypt_their_votes():
+    """With some seeds, the halves first break another law."""
+    assert "secrecy: honest tellers decrypt two sets of votes" in map(play_two_halves, range(SEARCH_LENGTH))
 
 
 @pytest.mark.long
