@@ -107,11 +107,7 @@ def _build_rule(
 
 
 class _RememberedDraws(Draws):
-    """Breaks ties between projects with a `Decider`, for example by lot, and remembers each choice.
-
-    The Method of Equal Shares is run repeatedly, with more money for each voter every time. A tie that occurs in
-    several of these runs is decided only once.
-    """
+    """Decides a tie only once, even if it occurs in several runs with raised shares."""
 
     __slots__ = ("_answers",)
 
@@ -122,13 +118,7 @@ class _RememberedDraws(Draws):
     def pick(
         self, among: Iterable[int], *, round: int, purpose: str, favours: bool, state: Callable[[], Hashable]
     ) -> int:
-        """Return one of the tied projects in `among`, and always the same one for the same tie.
-
-        round: the round of the count in which the tie occurs.
-        purpose: what the choice is for, such as `elect`.
-        favours: whether being chosen is good for the project.
-        state: returns everything on which the rest of the count depends.
-        """
+        """Like `Draws.pick`, but always return the same project for the same tie."""
         tied = tuple(sorted(among))
         key = (round, purpose, tied)
         if key not in self._answers:
@@ -145,10 +135,7 @@ class _RememberedDraws(Draws):
 
 @dataclass(frozen=True, slots=True)
 class _Run:
-    """The result of one run of the Method of Equal Shares: the projects bought, and the money that voters have left.
-
-    ``raised``: the money that each voter of weight 1 got in addition to her share of the budget.
-    """
+    """One run of the method, in which each voter of weight 1 got ``raised`` in addition to her share."""
 
     raised: int
     bought: tuple[Purchase, ...]
@@ -198,8 +185,6 @@ def _find_best_projects(voters: VoterBudgets, elected: Collection[int]) -> tuple
     """Return the affordable projects that are worth most for their money.
 
     If there is enough money for all of them, return only the first, since the others can still be added after it.
-
-    elected: the projects that are bought already.
     """
     affordable = _list_affordable(voters, elected)
     values = {p: voters.value(p) for p in affordable}

@@ -4,6 +4,7 @@
 ``majority-absolute/1``    yes from more than half of the whole roll
 ``majority-qualified/1``   yes from a stated share of yes and no, of all votes cast, or of the roll
 
+The quorum is the share of the roll that has to take part.
 A tie fails, unless the threshold of ``majority-qualified/1`` is low enough, such as at least half of yes and no.
 """
 
@@ -58,38 +59,24 @@ class MajorityRound:
 
 
 def simple_majority(election: QuestionElection, *, quorum: Threshold | None = None) -> Result[MajorityRound]:
-    """Count by ``majority-simple/1``: adopted if yes outweighs no.
-
-    quorum: the share of the eligible voters that has to take part.
-    """
+    """Count by ``majority-simple/1``: adopted if yes outweighs no."""
     return _count_majority("majority-simple/1", election, HALF, "decided", quorum)
 
 
 def absolute_majority(election: QuestionElection, *, quorum: Threshold | None = None) -> Result[MajorityRound]:
-    """Count by ``majority-absolute/1``: adopted if more than half of all eligible voters (the roll) vote yes.
-
-    quorum: the share of the eligible voters that has to take part.
-    """
+    """Count by ``majority-absolute/1``: adopted if more than half of the roll votes yes."""
     return _count_majority("majority-absolute/1", election, HALF, "roll", quorum)
 
 
 def qualified_majority(
     election: QuestionElection, *, threshold: Threshold, base: Base = "decided", quorum: Threshold | None = None
 ) -> Result[MajorityRound]:
-    """Count by ``majority-qualified/1``: adopted if the share of yes meets ``threshold``.
-
-    base: the total to which the share refers: yes and no (``decided``), all votes cast (``cast``), or all eligible
-        voters (``roll``).
-    quorum: the share of the eligible voters that has to take part.
-    """
+    """Count by ``majority-qualified/1``: adopted if the share of yes in ``base`` meets ``threshold``."""
     return _count_majority("majority-qualified/1", election, threshold, base, quorum)
 
 
 def tally_answers(election: QuestionElection, answers: tuple[Answer, ...]) -> dict[Answer, Weight]:
-    """Add up the votes for each answer, such as yes or no, counting each vote with its weight.
-
-    The result is in the order of ``answers``. Raises `Malformed` if a vote has any other answer.
-    """
+    """Add up the weight for each of ``answers``, in their order. Raise `Malformed` if a vote has another answer."""
     sums: dict[Answer, Weight] = dict.fromkeys(answers, 0)
     for weight, answer in election.ballots:
         if answer not in sums:

@@ -158,20 +158,14 @@ class SyncInitiator(SyncSession):
                     raise Malformed("sync-hello", "the peer did not answer a greeting with one.")
 
     async def _send_epochs(self, after: int) -> None:
-        """Send the council's latest signed state (epoch), after the operations that the peer needs to verify it.
-
-        after: the number of the latest epoch that the peer has.
-        """
+        """Send the latest epoch, and the operations that a peer with the epoch `after` needs to verify it."""
         council = self._known_council
         if council is None or not 0 <= after < len(council.branch.links) - 1:
             raise Malformed("sync-bring", "the peer asked for epochs that cannot follow its own.")
         await self._send_between(after, len(council.branch.links) - 1)
 
     async def _send_request(self, frame: Frame) -> Frame:
-        """Send one request of the sync to the peer, such as for an attachment, and return the first frame of its reply.
-
-        Return `CLOSED_REFUSAL` if the two nodes may no longer exchange data about the council.
-        """
+        """Send a request. Return the first frame of the reply, or `CLOSED_REFUSAL` once access has ended."""
         if not self._may_receive():
             return CLOSED_REFUSAL
         await self._send(frame)
@@ -275,12 +269,9 @@ class SyncInitiator(SyncSession):
                 return
 
     async def _fetch_content(self, wanted: MissingAttachment, prefix: bytes) -> bool:
-        """Fetch one attachment.
+        """Fetch one attachment. Return False if `prefix` turns out to be wrong, so that all of it has to be fetched.
 
-        Return False if the bytes in `prefix` turn out to be wrong, so that the whole attachment has to be fetched.
-
-        wanted: the attachment, with its signed hash and size.
-        prefix: its first bytes, if they have already arrived in an earlier sync, so that only the rest is fetched.
+        prefix: its first bytes, if they have arrived in an earlier sync.
         """
         key, data = (self._council, wanted.operation, wanted.index), bytearray(prefix)
         answer = await self._send_request(AttachmentRequest(wanted.operation, wanted.index, len(prefix)))

@@ -110,13 +110,7 @@ def describe_missing_protocol(peer: bytes, protocol: str) -> str:
 
 
 def build_version_refusal(node: bytes, peer: bytes, peer_version: int) -> RefusalFrame:
-    """Return the refusal to send to a peer that speaks another version of the sync protocol.
-
-    Its text names both nodes, so that either side can show it.
-
-    node, peer: the keys of this node and of the peer.
-    peer_version: the peer's version.
-    """
+    """Return the refusal for a peer with another version. It names both nodes, so that either side can show it."""
     (low, older), (high, newer) = sorted(
         [(PROTOCOL_VERSION, format_node_key(node)), (peer_version, format_node_key(peer))]
     )
@@ -240,7 +234,7 @@ class SyncSession:
         )
 
     def _find_shared_epoch(self, peer_hello: Hello) -> int:
-        """Return the number of the council's last signed state (epoch) that both sides are known to have, or 0."""
+        """Return the number of the last epoch that both sides are known to have, or 0."""
         council = self._known_council
         links = [] if council is None else council.branch.links
         last = min(len(links), peer_hello.first + len(peer_hello.epochs)) - 1
@@ -249,11 +243,7 @@ class SyncSession:
         return last if is_shared else 0
 
     def _compare_greetings(self, peer_hello: Hello) -> None:
-        """Compare the peer's `Hello` with this node's state, and record the differences.
-
-        The clock offset, the peer's protocol rules and the last signed state (epoch) that both have go into
-        `self.report`. If the peer has a conflicting history of the council, record where it forks.
-        """
+        """Note in `self.report` what the peer's `Hello` shows, and in `_fork` where its branch leaves ours."""
         if peer_hello.clock is not None:
             # The peer read its clock after the stream was opened, and before its greeting arrived.
             self.report.clock_offset = min(0, peer_hello.clock - self._started_at) or max(
@@ -283,8 +273,7 @@ class SyncSession:
     def _list_sendable(self, operations: Sequence[bytes]) -> list[bytes]:
         """Return those of `operations` that are stored here and may be sent to the peer, in `(depth, id)` order.
 
-        If the two nodes follow conflicting histories of the council, these are only the operations from before the
-        fork, and the signed state (epoch) that proves the fork.
+        After a fork, these are only the operations from before it, and the epoch that proves it.
         """
         council = self._known_council
         if council is None:
@@ -358,12 +347,7 @@ class SyncSession:
                 raise build_wrong_council_error()
 
     async def _take_to_end(self, frame: Frame) -> None:
-        """Receive and store operations until the peer sends `EndOfOperations`.
-
-        Raise `Malformed` if their total size exceeds the limit.
-
-        frame: the first frame, which was already received.
-        """
+        """Store operations, from `frame` up to `EndOfOperations`. Raise `Malformed` beyond `_MAX_EPOCH_BYTES`."""
         bytes_left = _MAX_EPOCH_BYTES
         while not isinstance(frame, EndOfOperations):
             if not isinstance(frame, Operations):
@@ -375,10 +359,7 @@ class SyncSession:
             frame = await self._expect()
 
     async def _send_between(self, old: int, new: int) -> None:
-        """Send the operations that lead from the council's signed state (epoch) `old` to the epoch `new`.
-
-        The last operation is the epoch `new` itself, and `EndOfOperations` follows. Epochs are given by their numbers.
-        """
+        """Send the operations after the epoch number `old`, up to and including `new`, and then `EndOfOperations`."""
         council = self._known_council
         assert council is not None
         dag, links = council.dag, council.branch.links

@@ -24,10 +24,7 @@ if TYPE_CHECKING:
 
 TICKET_VERSION: Final = 1
 NEWER_RULES_VERSION: Final = 2
-"""The lowest ticket version for a council whose rules the first versions of this program do not know.
-
-These versions reject such a ticket at once, with the reason. A ticket is an invitation to join a council.
-"""
+"""The lowest ticket version for rules that the first releases do not know, so that they refuse the ticket at once."""
 _NEWEST_VERSION: Final = RULES_BY_VERSION[NEWEST_RULES].ticket_version
 MAX_NODES: Final = 8
 MAX_ADDRESSES: Final = 8
@@ -40,10 +37,7 @@ _CHECKSUM_BYTES: Final = 5  # One mistyped ticket in 2^40 passes the check.
 _MAX_TICKET_BYTES: Final = 4096
 _LENGTH_LETTERS: Final = 4
 _MAX_ADDRESS_LETTERS: Final = 224
-"""The highest total length of one node's addresses in a ticket, in characters.
-
-A ticket with eight nodes then still fits into a QR code.
-"""
+"""The highest total length of one node's addresses. A ticket with eight nodes then still fits into a QR code."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,23 +60,15 @@ class Ticket:
 
     council: bytes
     name: str
-    """The council's name when the ticket (an invitation to join) was made, for people to read."""
+    """The council's name when the ticket was made, for people to read."""
     invitation: bytes
     seed: bytes = field(repr=False)
     depth: int
-    """The invitation's depth in the log: one more than that of the deepest operation on which it builds."""
     epoch: int
-    """The number of the latest epoch that was known when the ticket was made.
-
-    An epoch is a numbered, signed state of a council.
-    """
+    """The number of the latest epoch that was known when the ticket was made."""
     nodes: tuple[TicketNode, ...]
     version: int = TICKET_VERSION
-    """The version of the ticket's format.
-
-    It is at least `NEWER_RULES_VERSION` if the council uses rules that not every program knows. A ticket is an
-    invitation to join a council.
-    """
+    """The version of the format: see `get_ticket_version`."""
 
     @property
     def author(self) -> bytes:
@@ -111,21 +97,15 @@ class Ticket:
 
 
 def get_ticket_version(rules: Iterable[str]) -> int:
-    """Return the version of the ticket format to use for invitations to a council.
-
-    rules: the names of the protocol rules that the council uses. A name that is not a version
-        requires at least `NEWER_RULES_VERSION`.
-    """
+    """Return the ticket version for a council with these rules. Unknown names need `NEWER_RULES_VERSION`."""
     return max(_RULES_VERSIONS.get(rule, NEWER_RULES_VERSION) for rule in rules)
 
 
 def select_addresses(key: bytes, addresses: Iterable[str]) -> tuple[str, ...]:
-    """Return as many of a node's valid addresses as fit into an invitation ticket, in their order.
+    """Return as many valid addresses of the node `key` as fit into a ticket, in their order.
 
     Members can enter any text as an address, and a computer can have dozens of them. The first two that work from
     other networks are chosen before all others.
-
-    key: the node's key.
     """
     candidates = list(dict.fromkeys(addresses))
     preferred = [address for address in candidates if not is_local_only([address])][:2]

@@ -32,10 +32,7 @@ def act_in_demo_group(phones: Sequence[HostedPhone]) -> str:
 
 @hooks.answer_as_demo_guest.implement
 def answer_as_demo_guest(phone: HostedPhone, answered: set[str]) -> None:
-    """Give a random answer to each open quick question (informal poll) of the council, as the phone's owner.
-
-    answered: the ids of the questions to skip. The ids of all others are added to this set.
-    """
+    """Give a random answer to each open question whose id is not in `answered`, and add the id there."""
     question_ids = set(re.findall(r'/quick/([a-z0-9]+)"', phone.open_page(f"{phone.path}/quick")))
     for id in question_ids - answered:
         page = phone.open_page(f"{phone.path}/quick/{id}")

@@ -1,4 +1,4 @@
-"""Short sentences about the result of a quick question, a poll that decides nothing."""
+"""Short sentences about the result of a quick question."""
 
 from datetime import datetime
 from typing import Final
@@ -51,10 +51,7 @@ def list_best_answers(question: QuickAnswer) -> list[ChoiceAnswer]:
 
 
 def sort_answers(question: QuickAnswer) -> list[ChoiceAnswer]:
-    """Return a poll's options, starting with the one that suits the most people.
-
-    If the poll is about members, its options keep their original order, so that people are not ranked.
-    """
+    """Return the answers, the one that suits most people first. Members keep their order, so as not to be ranked."""
     return question.choices if question.of_people else sorted(question.choices, key=_get_rank, reverse=True)
 
 
@@ -69,7 +66,7 @@ def describe_own_answers(question: QuickAnswer, reader: Reader) -> str:
 
 
 def describe_result(question: QuickAnswer, reader: Reader) -> str:
-    """Describe which answer leads in a quick question (a poll), such as `Soup: 5 of 6`, or why none does.
+    """Describe which answer leads, such as `Soup: 5 of 6`, or why none does.
 
     If the possible answers are members, only say how many people have answered.
     """

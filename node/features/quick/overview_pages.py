@@ -27,10 +27,9 @@ _MAX_DAYS: Final = 3
 
 @hooks.build_answer_form.implement
 def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
-    """Return the form with which members answer a quick question, which decides nothing, on the home page.
+    """Return a question's form for the home page. None if it has ended, or if the id belongs to something else.
 
-    If it has many or long answers, the form only has a link to the question's own page. None if the question has ended,
-    or if the id belongs to something else.
+    If it has many or long answers, the form only has a link to the question's own page.
     """
     if parse_operation_id(id) not in visit.council.quick.said:
         return None
@@ -52,7 +51,7 @@ def _fits_on_card(question: QuickAnswer) -> bool:
 
 @hooks.list_answered_questions.implement
 def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
-    """Yield the open quick questions (polls that decide nothing) that the reader has answered."""
+    """Yield the open questions that the reader has answered."""
     reader = get_reader(visit)
     for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=reader.now):
         if question.over or question.said is None or any(one.membership == reader.me for one in question.missing):
@@ -67,10 +66,7 @@ def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
 
 @hooks.list_question_results.implement
 def list_question_results(visit: Visit, since: int, only: QuestionFilter | None = None) -> Iterator[PastEvent]:
-    """Yield the end time, title, result in words and page path of each finished quick question (informal poll).
-
-    since: questions that ended before this time are left out (ms).
-    """
+    """Yield the result of each question that has ended at or after `since` (ms)."""
     reader = get_reader(visit)
     for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=since, only=only):
         if question.over and question.title is not None:
@@ -84,10 +80,9 @@ def list_question_results(visit: Visit, since: int, only: QuestionFilter | None 
 
 @hooks.prefill_form.implement
 def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
-    """Return the initial values of a ballot or proposal that is based on a quick question (an informal poll).
+    """Return the initial values of a ballot or proposal that is based on a question. None if `id` is not one.
 
-    None if `id` is not a quick question. A ballot asks the same question with the same answers. A proposal contains the
-    best answer, and describes the result.
+    A ballot asks the same question with the same answers. A proposal contains the best answer, and the result.
 
     what: `vote` for the form of a ballot; anything else for the form of a proposal.
     """

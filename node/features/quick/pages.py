@@ -1,4 +1,4 @@
-"""The pages of quick questions: informal polls that members answer with one press, and that decide nothing."""
+"""The pages of quick questions."""
 
 from datetime import UTC, date, datetime, timedelta, tzinfo
 from functools import partial
@@ -42,18 +42,13 @@ def build_text_functions(reader: Reader) -> dict[str, Any]:
 
 
 def _join_unanswered_indexes(question: QuickAnswer) -> str:
-    """Return the indexes of a poll's options that the reader has not answered yet, as a string such as `"0 2"`."""
+    """Return the indexes of the options that the reader has not answered yet, such as `"0 2"`."""
     return " ".join(str(index) for index, choice in enumerate(question.choices) if choice.mine is None)
 
 
 @get("/c/{council:str}/quick", sync_to_thread=False)
 def ask(visit: VisitDependency, title: FromQuery[str] = "", sort: FromQuery[str] = "yes") -> Response[str]:
-    """Show the form for a new quick question (an informal poll), and the earlier questions.
-
-    title: the initial text of the question.
-    sort: the preselected type of answer: `yes` (yes or no), `words` (options that the asker types), `days` (dates) or
-        `ideas` (members' own suggestions).
-    """
+    """Show the form for a new question, filled in as for `build_question_form`, and the earlier questions."""
     reader = get_reader(visit)
     earlier = queries.list_questions(visit.service, visit.council, visit.me, reader.now, most=_MAX_EARLIER)
     context = {**build_question_form(visit, title, sort), **build_text_functions(reader)}
@@ -61,7 +56,7 @@ def ask(visit: VisitDependency, title: FromQuery[str] = "", sort: FromQuery[str]
 
 
 def build_question_form(visit: Visit, title: str = "", kind: str = "yes") -> dict[str, Any]:
-    """Return the template variables of `quick_form.html`, the form for asking a quick question (an informal poll).
+    """Return the variables of `quick_form.html`.
 
     title: the initial text of the question.
     kind: the preselected type of answer: `yes` (yes or no), `words` (options that the asker types), `days` (dates) or
@@ -94,7 +89,7 @@ def _describe_day(day: date, reader: Reader) -> tuple[str, str, str]:
 
 @get("/c/{council:str}/quick/{ask:str}", sync_to_thread=False)
 def show_quick_question(visit: VisitDependency, ask: FromPath[str]) -> Response[str]:
-    """Show the page of the quick question (an informal poll) with the id `ask`, with its responses and comments."""
+    """Show a question with its responses and comments."""
     reader, id = get_reader(visit), parse_operation_id(ask)
     question = queries.build_question(visit.service, visit.council, id, visit.me, reader.now)
     return render_page(
@@ -141,7 +136,7 @@ class _QuestionState(Struct, frozen=True):
 
 @get("/c/{council:str}/quick/{ask:str}/stands", sync_to_thread=False)
 def get_question_state(visit: VisitDependency, ask: FromPath[str]) -> _QuestionState:
-    """Return the deadline of the quick question with the id `ask`, and when the signed-in member answered it."""
+    """Return a question's deadline, and when the reader answered it."""
     now = get_reader(visit).now
     question = queries.get_question(visit.council, parse_operation_id(ask))
     answer_times = question.times.get(visit.me, {})

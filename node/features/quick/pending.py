@@ -1,7 +1,4 @@
-"""Ask members to answer open quick questions, which are polls that decide nothing.
-
-A question is shown to those who have not answered it.
-"""
+"""Show each open quick question to the members who have not answered it."""
 
 from collections.abc import Iterator
 from typing import Final

@@ -10,12 +10,8 @@ from typing import Final
 from protocol.errors import Malformed
 
 ACME_PROTOCOL: Final = "acme-tls/1"
-"""The TLS protocol name with which an authority checks whether a host name belongs to this hall (RFC 8737).
-
-A hall is the web server with a group's pages.
-"""
+"""The TLS protocol name with which an authority checks whether a host name belongs to this hall (RFC 8737)."""
 MAX_HELLO_BYTES: Final = 16 * 1024
-"""The largest accepted ClientHello, in bytes."""
 _RECORD_HEADER_BYTES: Final = 5
 """Length of a TLS record header in bytes: type, version and length."""
 _HANDSHAKE: Final = 22
@@ -116,10 +112,7 @@ class _ByteReader:
         return int.from_bytes(self.take(size))
 
     def vector(self, size: int) -> "_ByteReader":
-        """Return a reader for the next length-prefixed field (a TLS vector).
-
-        size: the size of the length prefix, in bytes.
-        """
+        """Return a reader for the next field, whose length is in a prefix of `size` bytes."""
         return _ByteReader(self.take(self.number(size)))
 
 

@@ -29,7 +29,7 @@ class RoomCertificate:
         self.refresh()
 
     def refresh(self) -> None:
-        """Load the server's TLS certificate into `context` if its files have changed. Log an error if it is invalid."""
+        """Load the certificate into `context` if its files have changed. Log an error if it is invalid."""
         file_times = find_certificate_times(self._folder)
         if file_times in (None, self._file_times):
             return

@@ -1,4 +1,4 @@
-"""The data folders of hosted councils, each owned by a Unix user of its own."""
+"""The data folders of hosted councils, each owned by a Unix user of its own. A council's label is its subdomain."""
 
 import os
 import shutil
@@ -68,19 +68,16 @@ class RoomHomes:
                         os.chmod(entry.path, mode & 0o7700)
 
     def get_path(self, label: str) -> Path:
-        """Return the data folder of the hosted council with this label (the part of its name before the domain)."""
+        """Return the data folder of a hosted council."""
         assert is_room_label(label)
         return self._folder / label
 
     def list_labels(self) -> Iterator[str]:
-        """Yield the labels (subdomains) of all hosted councils."""
+        """Yield the labels of all hosted councils."""
         yield from (path.name for path in self._folder.iterdir() if is_room_label(path.name))
 
     def create(self, label: str) -> int:
-        """Create the data folder of a hosted council. Return the id of its Unix user, or 0 if it has none of its own.
-
-        label: the council's subdomain.
-        """
+        """Create the data folder of a hosted council. Return what `assign_user` returns."""
         path = self.get_path(label)
         path.mkdir(mode=0o700)
         return self.assign_user(label)
@@ -88,10 +85,7 @@ class RoomHomes:
     def assign_user(self, label: str) -> int:
         """Return the id of a hosted council's Unix user, or 0 if it has none of its own.
 
-        A data folder that belongs to any other user, such as one that was restored from a backup, is given to a new
-        one.
-
-        label: the part of the council's host name before the server's domain.
+        A data folder that belongs to any other user, such as one restored from a backup, is given to a new one.
         """
         path = self.get_path(label)
         owner = path.stat().st_uid
@@ -105,9 +99,6 @@ class RoomHomes:
         return user
 
     def remove(self, label: str) -> None:
-        """Delete the data folder of a hosted council with everything in it.
-
-        label: the council's subdomain.
-        """
+        """Delete the data folder of a hosted council with everything in it."""
         if (path := self.get_path(label)).exists():
             shutil.rmtree(path)

@@ -21,11 +21,9 @@ _COPIED_TABLES: Final = ("petnames", "peers", "signed_epochs", "receipts")
 
 
 class MergeResult(NamedTuple):
-    """The result of restoring lost data from an older database of a node to its newer one.
+    """What the older database contains, and how much of it was missing in the newer one.
 
-    councils, operations: how many the older database contains.
-    restored_operations: how many of these operations were missing in the newer one.
-    restored_notes: how many names, addresses and signatures of the teller were missing.
+    restored_notes: names, addresses and signatures of the teller.
     """
 
     councils: int

@@ -1,7 +1,4 @@
-"""Sign proofs that this node has the private keys of both its node key and its teller key (for counting votes).
-
-An operation that registers the node or its teller in a council has to include such a proof.
-"""
+"""Sign the proofs of possession that an operation needs to register this node or its teller in a council."""
 
 from node.engine.context import NodeContext
 from node.engine.federation.seat_applications import build_application

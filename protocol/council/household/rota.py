@@ -25,9 +25,7 @@ _LAST_DAY: Final = date.max.toordinal()
 
 @dataclass(frozen=True, slots=True)
 class RotaOperation:
-    """A signed operation about the rota, such as a new task, a list of shifts or a swap. `time` is by its author's
-    clock, ms.
-    """
+    """A signed operation about the rota. `time` is by its author's clock, ms."""
 
     id: bytes
     depth: int
@@ -63,7 +61,7 @@ class Shift:
 
 @dataclass(slots=True)
 class RotaPreferences:
-    """A member's availability and preferences for the rota, the plan of who does which task when.
+    """A member's availability and preferences.
 
     quarters: how much work the member takes on, from 0 (none) to 4 (a full share).
     away: `(first day, last day)` of each absence.
@@ -106,10 +104,9 @@ class Rota(Subject[RotaBody]):
     def judge(
         self, body: RotaBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None
     ) -> Refusal | None:
-        """Return why an operation about the rota would have no effect, such as an invalid date, or None if it is valid.
+        """Return why an operation would have no effect, or None if it is valid.
 
-        deps: the ids of the operations on which it directly builds.
-        owner: only used for a shift list, which takes effect when a text is adopted: the author of that text's version.
+        owner: for a shift list, the author of the version of the text with which it takes effect.
         """
         match body:
             case Say(was=None, can=None) | Part(quarters=None, away=None):
@@ -146,15 +143,12 @@ class Rota(Subject[RotaBody]):
         return None
 
     def add(self, said: RotaOperation) -> None:
-        """Record a change to the chore schedule (rota), such as a new task or a swap, that `judge` found valid."""
+        """Record an operation that `judge` found valid."""
         self.said[said.id] = said
         self._note_change()
 
     def discard(self, operation: bytes) -> None:
-        """Undo an operation's effect on the rota, such as a swap of shifts, because the council's log has dropped it.
-
-        operation: its id. An unknown id is ignored.
-        """
+        """Forget an operation that the log has dropped. An unknown id is ignored."""
         if self.said.pop(operation, None) is not None:
             self._note_change()
 
@@ -163,10 +157,7 @@ class Rota(Subject[RotaBody]):
         self._ordered = None
 
     def _list_operations(self) -> list[RotaOperation]:
-        """Return all operations about the rota, such as new tasks and swaps of shifts, in the order of the log.
-
-        After a change, this also rebuilds `_swaps`, the index of swaps by shift list.
-        """
+        """Return all operations in the order of the log. After a change, this also rebuilds `_swaps`."""
         if self._ordered is None:
             self._ordered = sorted(self.said.values(), key=lambda operation: (operation.depth, operation.id))
             self._swaps = {}
@@ -177,7 +168,7 @@ class Rota(Subject[RotaBody]):
         return self._ordered
 
     def tasks(self) -> dict[str, Task]:
-        """Return the recurring chores, such as cooking, by name: the latest definition of each, without ended ones."""
+        """Return the latest definition of each task by name, without ended ones."""
         latest = {
             operation.body.task: operation.body
             for operation in self._list_operations()
@@ -186,12 +177,7 @@ class Rota(Subject[RotaBody]):
         return {task: body for task, body in sorted(latest.items()) if body.days}
 
     def was(self, task: str) -> dict[Membership, TaskType]:
-        """Return each member's latest rating of a task: `heavy`, `plain`, `pleasant` or `leading`.
-
-        A `leading` task lets a member decide, teach or speak for the others.
-
-        task: its name, such as `cooking`.
-        """
+        """Return each member's latest rating of the task with this name."""
         return {
             operation.author: operation.body.was
             for operation in self._list_operations()
@@ -199,19 +185,12 @@ class Rota(Subject[RotaBody]):
         }
 
     def sort_of(self, task: str) -> TaskType:
-        """Return the most common of the members' ratings of a task: `heavy`, `plain`, `pleasant` or `leading`.
-
-        A tie goes to the rating that comes first in this list. If no one has rated the task, it is `plain`. A `leading`
-        task lets a member decide, teach or speak for the others.
-        """
+        """Return the most common rating of a task, or `plain` if it has none. Ties go to the first in `TASK_TYPES`."""
         ratings = list(self.was(task).values())
         return max(TASK_TYPES, key=lambda kind: (ratings.count(kind), -TASK_TYPES.index(kind))) if ratings else "plain"
 
     def wishes(self) -> dict[Membership, RotaPreferences]:
-        """Return how much work each member takes on in the rota, when they are available, and which tasks they can do.
-
-        Members who have stated none of this are left out.
-        """
+        """Return the preferences of each member who has stated any."""
         preferences: dict[Membership, RotaPreferences] = {}
         for operation in self._list_operations():
             if isinstance(operation.body, Part):
@@ -229,10 +208,7 @@ class Rota(Subject[RotaBody]):
         return preferences
 
     def lists(self) -> list[tuple[RotaOperation, ShiftList]]:
-        """Return every proposed plan of who does which task on which day (shift list), in the order of the log.
-
-        Each is paired with the operation that contains it. Plans that the council has not adopted are included.
-        """
+        """Return every shift list with its operation, adopted or not, in the order of the log."""
         return [
             (operation, operation.body)
             for operation in self._list_operations()
@@ -240,11 +216,9 @@ class Rota(Subject[RotaBody]):
         ]
 
     def shifts(self, list_: bytes, roll: Container[Membership]) -> list[Shift]:
-        """Return the shifts (one task on one day) of a proposed rota, each with the person who does it after all swaps.
+        """Return the shifts of the list in the operation `list_`, each with the person who does it after all swaps.
 
-        list_: the id of the operation with that rota's list of shifts.
-        roll: the present members. Members can only offer their own shifts for others to take over, but anyone can
-            offer the shift of a person who is no longer a member.
+        roll: the present members. They can only offer their own shifts, and those of people who have left.
         """
         plan = self.said[list_].body
         assert isinstance(plan, ShiftList)
