@@ -51,6 +51,11 @@ def clean_text(text: str) -> str:
     return clean_lines(text).translate(_ONE_LINE)
 
 
+def join_clean(*parts: str) -> str:
+    """Join the parts that are not empty with spaces, each cleaned by `clean_text`."""
+    return " ".join(clean_text(part) for part in parts if part)
+
+
 def clean_lines(text: str) -> str:
     """Remove everything from `text` that could move the cursor, recolour the terminal or reverse the reading order.
 

@@ -7,13 +7,13 @@ from typing import Final
 import click
 
 from node.cli.actions.answer_hints import suggest_agreement
-from node.cli.actions.signing import Signer, connect_to_node, unlock_signer
+from node.cli.actions.signing import Signer, connect_as_member, unlock_signer
 from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council, signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, now_ms, one_line, pluralize, print_json, print_lines
 from node.cli.terminal.reader_language import terminal_reader
-from node.cli.terminal.selection import command_argument, own_membership, pick_council
+from node.cli.terminal.selection import command_argument
 from node.errors import Refused
 from node.features.rota.lists_command import propose_list
 from node.features.rota.messages import describe_fault, describe_next_turn, describe_schedule, format_span
@@ -39,8 +39,8 @@ def command() -> None:
     """
 
 
-def _build_rota_path(council: str, me: str) -> str:
-    return f"/v1/councils/{council}/rota/{me}"
+def _fetch_rota(signer: Signer) -> RotaAnswer:
+    return signer.client.get(f"{signer.path}/rota/{signer.me.membership}", RotaAnswer)
 
 
 @command.command("list", short_help="Show your next shift, and then the whole rota.")
@@ -52,10 +52,8 @@ def list_(caller: CommandContext) -> None:
 
     JSON: the RotaAnswer.
     """
-    client = connect_to_node(caller)
-    line = pick_council(client, caller.council)
-    me = own_membership(client, caller, line).membership
-    answer = client.get(_build_rota_path(line.council, me), RotaAnswer)
+    client, council, me = connect_as_member(caller)
+    answer = client.get(f"/v1/councils/{council}/rota/{me}", RotaAnswer)
     if caller.as_json:
         return print_json(answer)
     reader = terminal_reader(me)
@@ -64,7 +62,7 @@ def list_(caller: CommandContext) -> None:
     for shifts in groups[:_MAX_SHOWN]:
         _print_shifts(shifts)
     for proposed in answer.proposed:
-        label = command_argument(client, line.council, proposed.proposal, None, "proposal")
+        label = command_argument(client, council, proposed.proposal, None, "proposal")
         print_lines(
             f"{clean_text(proposed.by.name)} has proposed a rota for {format_span(proposed.first, proposed.last, reader)}. To see it: moot show {label}"
         )
@@ -174,7 +172,7 @@ def _parse_days(names: Sequence[str]) -> list[int]:
 def _match_task(signer: Signer, raw_name: str) -> str:
     """Return the name of the existing task that equals `raw_name` apart from case, or else the name as typed."""
     name = " ".join(raw_name.split())
-    answer = signer.client.get(_build_rota_path(signer.council.council, signer.me.membership), RotaAnswer)
+    answer = _fetch_rota(signer)
     return next((task.task for task in answer.tasks if task.task.casefold() == name.casefold()), name)
 
 
@@ -272,7 +270,7 @@ def away_(caller: CommandContext, first: str, last: str) -> None:
     if days[1] < days[0]:
         raise Refused("rota-away", "The last day is before the first. Name the first day first.")
     signer = unlock_signer(caller, members_only=True)
-    answer = signer.client.get(_build_rota_path(signer.council.council, signer.me.membership), RotaAnswer)
+    answer = _fetch_rota(signer)
     _print_recorded(caller, signer.sign("rota.part", away=[*answer.away, days]))
     for shift in [] if caller.as_json else _list_own_shifts(answer, signer.me.membership or ""):
         if days[0] <= shift.day <= days[1] and shift.offer is None:
@@ -309,11 +307,7 @@ def propose(caller: CommandContext, weeks: int, first: str | None) -> None:
         motion: The id of the motion to adopt the rota.
     """
     signer = unlock_signer(caller, members_only=True)
-    start_day = (
-        signer.client.get(_build_rota_path(signer.council.council, signer.me.membership), RotaAnswer).next
-        if first is None
-        else parse_future_day(first, now_ms())
-    )
+    start_day = _fetch_rota(signer).next if first is None else parse_future_day(first, now_ms())
     draft = signer.client.get(f"{signer.path}/next-rota?day={start_day}&weeks={weeks}", NextShiftsAnswer)
     if not draft.shifts or not draft.people:
         raise Refused(
@@ -389,7 +383,7 @@ def _pick_shift(signer: Signer, day: str | None, task: str | None, fits: Callabl
     fits: returns whether the command can act on a shift.
     """
     wanted_day = None if day is None else parse_future_day(day, now_ms())
-    answer = signer.client.get(_build_rota_path(signer.council.council, signer.me.membership), RotaAnswer)
+    answer = _fetch_rota(signer)
     matches = [shift for shift in answer.shifts if fits(shift) and wanted_day in (None, shift.day)]
     matches = [shift for shift in matches if task is None or shift.task.casefold().startswith(task.casefold())]
     if not matches:
