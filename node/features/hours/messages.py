@@ -18,7 +18,6 @@ MAX_ENTRY_MINUTES: Final = 780
 
 No one helps longer in a day, and someone who means 30m may type 30h.
 """
-_HOUR: Final = 60
 
 
 def describe_balance(answer: HoursAnswer, reader: Reader) -> str:

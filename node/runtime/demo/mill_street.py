@@ -34,7 +34,6 @@ COMMITTEE_MEMBERS: Final = ("Eva", "Grace", "Jan", "Nina", "Yusuf")
 TREASURER: Final = "Tom"
 _NODES: Final = ("Hall", "Ana")
 _STOVE: Final = "# Cost\nWe spend up to 900 euros.\n# Work\nOmar puts it in the hall."
-_PATIENCE: Final = 60.0  # seconds
 _EVENING_HOUR: Final = 20
 
 

@@ -5,7 +5,6 @@ Other nodes connect at that name too. A name that is only a meeting point for no
 """
 
 import contextlib
-import logging
 import shutil
 from collections import Counter
 from collections.abc import Iterator, Mapping
@@ -44,7 +43,6 @@ from protocol.ids import format_node_key
 if TYPE_CHECKING:
     from trio_typing import TaskStatus
 
-log: Final = logging.getLogger("folkmoot.gate")
 _MAX_FETCHES: Final = 64  # at a time, for a gateway that a peer has named; an honest one asks for 32
 _MAX_NAMES: Final = 2
 """The maximum number of host names that a hall can have at a time.
