@@ -44,7 +44,9 @@ async def run_node(home: str | os.PathLike[str]) -> AsyncIterator[EmbeddedNode]:
     home: the node's data folder, which is created if it does not exist.
     """
     config = load_config(Path(home))
-    node, own_error, owner = None, None, os.getpid()
+    node = None
+    own_error = None
+    owner = os.getpid()
     try:
         async with trio.open_nursery() as nursery:
             _, port = await nursery.start(serve, config)

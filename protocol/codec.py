@@ -187,14 +187,16 @@ def measure_canonical_size(value: Any, room: int = MAX_DEPTH) -> int:
 @lru_cache(maxsize=256)
 def _measure_map_keys(names: tuple[Any, ...]) -> int:
     """Return the encoded size of a map's keys, or -1 unless all of them are short ASCII texts in canonical order."""
-    longest, last = 0, ""
+    longest = 0
+    last = ""
     for name in names:
         if type(name) is not str or not name.isascii():
             return -1
         length = len(name)
         if length > 23 or length < longest or (length == longest and name < last):
             return -1
-        longest, last = length, name
+        longest = length
+        last = name
     return len(names) + sum(map(len, names))
 
 

@@ -173,7 +173,8 @@ def _decode_peer_cid(text: str) -> bytes:
 
     text: must begin with a letter in `_MULTIBASES`, which names its alphabet.
     """
-    alphabet, number = _MULTIBASES[text[0]], 0
+    alphabet = _MULTIBASES[text[0]]
+    number = 0
     for letter in text[1:]:
         if letter not in alphabet:
             return b""

@@ -116,7 +116,8 @@ def compose(text: str) -> str:
 
 def _compose_syllable(first: str, second: str) -> str | None:
     """Return the Korean syllable that two characters compose into, or None."""
-    start, end = ord(first), ord(second)
+    start = ord(first)
+    end = ord(second)
     if end in _VOWELS and start in _LEADING:
         return chr(_OPEN_SYLLABLES[_LEADING.index(start) * len(_VOWELS) + _VOWELS.index(end)])
     if end in _TRAILING and start in _OPEN_SYLLABLES:
@@ -147,7 +148,8 @@ def _unescape_printable(escape: re.Match[str]) -> str:
 
 def format_integer(number: int) -> str:
     """Return the decimal text of an integer of any size. `str` raises `ValueError` beyond a number of digits."""
-    rest, blocks = abs(number), list[str]()
+    rest = abs(number)
+    blocks = list[str]()
     while rest >= _BLOCK:
         rest, block = divmod(rest, _BLOCK)
         blocks.append(str(block).zfill(_BLOCK_DIGITS))

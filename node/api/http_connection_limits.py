@@ -21,8 +21,10 @@ class ConnectionSlot:
     """
 
     def __init__(self, limits: "ConnectionLimits", address: str, *, is_surplus: bool) -> None:
-        self._crowd, self._address = limits, address
-        self.is_surplus, self.is_member = is_surplus, False
+        self._crowd = limits
+        self._address = address
+        self.is_surplus = is_surplus
+        self.is_member = False
         self.cancel_scope = trio.CancelScope(
             deadline=trio.current_time() + _SURPLUS_TIMEOUT if is_surplus else math.inf
         )
@@ -33,7 +35,8 @@ class ConnectionSlot:
         Returns False if no such slot is free.
         """
         if not self.is_member and self._crowd.admit_member(self._address, is_surplus=self.is_surplus):
-            self.is_member, self.is_surplus = True, False
+            self.is_member = True
+            self.is_surplus = False
             self.cancel_scope.deadline = math.inf
         return self.is_member
 
@@ -51,8 +54,10 @@ class ConnectionLimits:
     """
 
     def __init__(self, max_total: int, max_per_address: int, members: int = 0, spare: int = 0) -> None:
-        self._max_total, self._max_per_address = max_total, max_per_address
-        self._member_slots, self._spare_slots = members, spare
+        self._max_total = max_total
+        self._max_per_address = max_per_address
+        self._member_slots = members
+        self._spare_slots = spare
         self._counts: Counter[str] = Counter()
 
     @contextlib.contextmanager

@@ -64,7 +64,8 @@ class _NodeCollector:
         yield _build_gauge(
             "folkmoot_clock_doubtful", "1 while the clock is wrong.", local.clock.find_doubt() is not None
         )
-        backup, copy = find_last_backup_time(local.config) or 0, find_last_copy_time(local.config) or 0
+        backup = find_last_backup_time(local.config) or 0
+        copy = find_last_copy_time(local.config) or 0
         yield _build_gauge("folkmoot_backup_time_seconds", "When the last backup was made, or 0.", backup / 1000)
         yield _build_gauge("folkmoot_backup_copy_time_seconds", "The same, for another disk.", copy / 1000)
         joining = sum(pending.state in OPEN_STATES for pending in local.service.list_pending_joins())

@@ -89,7 +89,8 @@ class _WatchedSocket(socket.socket):
     def recv_into(self, *args: Any, **options: Any) -> int:
         if self.process != os.getpid():
             raise ConnectionResetError
-        timeout, start = self.gettimeout(), time.monotonic()
+        timeout = self.gettimeout()
+        start = time.monotonic()
         self.settimeout(min(_LONGEST_PAUSE, timeout or inf))
         try:
             while True:

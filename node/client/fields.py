@@ -61,7 +61,9 @@ def read_body(kind: str, fields: Mapping[str, Any]) -> tuple[Body, AttachmentLis
 
     fields: by their names in Python. At any depth, bytes can be given as an id, a `did:key`, a PeerId or hex.
     """
-    body_class, named, values = OPERATION_KINDS[kind], list[str](), dict(fields)
+    body_class = OPERATION_KINDS[kind]
+    named = list[str]()
+    values = dict(fields)
     for field in msgspec.structs.fields(body_class):
         if field.name in values and field.name not in CONTENT_FIELDS[body_class]:
             # A ballot declares its effect as a plain map, so that older nodes can read ballots with newer effects.

@@ -174,7 +174,8 @@ def build_mandate(
         raise Refused(
             "delegates", f"You can name one delegate and up to {MAX_DELEGATES - 1} substitutes. Name fewer people."
         )
-    parent, delegates = parse_operation_id(mandate.parent), [offer.delegate for _, offer in candidates]
+    parent = parse_operation_id(mandate.parent)
+    delegates = [offer.delegate for _, offer in candidates]
     if end is None:
         offered = [one.effect for one, people in list_offered_delegates(signer, mandate) if people == delegates]
         if not all(is_same_effect(offered[0], effect) for effect in offered):
@@ -192,7 +193,8 @@ def read_mandate(signer: MemberSigner, texts: Sequence[str], seconds: int | None
     from node.engine.serialization.key_offers import DelegateOffer
 
     signer = dataclasses.replace(signer, cached_roll=())  # A program may have run since before a candidate joined.
-    offers, now = [DelegateOffer.parse(text) for text in texts], time.time_ns() // 1_000_000
+    offers = [DelegateOffer.parse(text) for text in texts]
+    now = time.time_ns() // 1_000_000
     mandate = fetch_mandate(signer, format_operation_id(offers[0].parent))
     devices = [format_did_key(offer.delegate.device) for offer in offers]
     if mandate.state == "running" and devices == [delegate.device for delegate in mandate.delegates]:

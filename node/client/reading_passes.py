@@ -23,7 +23,8 @@ def list_readings(client: Client, person: str) -> list[ReadingAnswer]:
 
 def derive_seat_key(secrets: "Secrets", row: ReadingAnswer) -> SigningKey:
     """Return the key with which a delegate signs there. Raise `Refused` if it was not derived from her own."""
-    child, parent = parse_operation_id(row.child), parse_operation_id(row.council)
+    child = parse_operation_id(row.child)
+    parent = parse_operation_id(row.council)
     for number in range(MAX_DELEGATE_DEVICES):
         if (key := SeedKey(secrets.delegate_seed(child, parent, number))).public == parse_did_key(row.device):
             return key
@@ -37,7 +38,8 @@ def sign_pass(client: Client, row: ReadingAnswer, key: SigningKey, *, withdraw: 
     """Let the node read a council until the mandate ends, or withdraw that."""
     from node.support.reading_pass import create_pass
 
-    council, node = parse_operation_id(row.council), parse_node_key(row.node)
+    council = parse_operation_id(row.council)
+    node = parse_node_key(row.node)
     signed = create_pass(council, key.public, node, row.issued, 0 if withdraw else row.until, key.sign)
     client.send(_PATH, signed.encode(), list[ReadingAnswer])
 

@@ -35,7 +35,8 @@ def limit_requests(patient_until: float, deadline: float) -> Iterator[None]:
     patient_until: until then they wait, unless their client never does.
     deadline: after that, they raise `TimeoutError` instead of waiting.
     """
-    patient, limited = _patient_until.set(max(patient_until, _patient_until.get())), _deadline.set(deadline)
+    patient = _patient_until.set(max(patient_until, _patient_until.get()))
+    limited = _deadline.set(deadline)
     try:
         yield
     finally:

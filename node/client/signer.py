@@ -109,7 +109,8 @@ def _build_own_body(fields: Mapping[str, Any]) -> "tuple[Body, AttachmentList, l
     """Do what `build_body` does, for a kind that a plug-in or a program defines."""
     from node.plugins.own_kinds import encode_fields
 
-    body, attached = encode_fields(fields), AttachmentList.empty()
+    body = encode_fields(fields)
+    attached = AttachmentList.empty()
     for text in body.texts:
         attached.add(text)
     return body, attached, body.needs
@@ -256,7 +257,8 @@ class MemberSigner:
         from protocol.log.operation import Draft
 
         (kind, body, needs), *rest = steps
-        chain, key = [self._build_signed(kind, body, (), map(format_operation_id, needs))], self.device_key
+        chain = [self._build_signed(kind, body, (), map(format_operation_id, needs))]
+        key = self.device_key
         for kind, body, needs in rest:
             last = chain[-1].operation
             deps = tuple(sorted([last.id, *needs]))

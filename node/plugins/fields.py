@@ -57,9 +57,11 @@ def create_body(body: type[Any], values: Mapping[str, object], *, strict: bool =
 def _describe_field(name: str, field: inspect.Field) -> Field:
     if field.name in _RESERVED_NAMES:
         raise TypeError(f"Rename {name}. A field cannot be called {', '.join(_RESERVED_NAMES)}.")
-    info, is_nullable = field.type, False
+    info = field.type
+    is_nullable = False
     if isinstance(info, inspect.UnionType) and info.includes_none and len(info.types) == 2:
-        info, is_nullable = next(one for one in info.types if not isinstance(one, inspect.NoneType)), True
+        info = next(one for one in info.types if not isinstance(one, inspect.NoneType))
+        is_nullable = True
     item = info.item_type if isinstance(info, inspect.ListType | inspect.VarTupleType) else info
     values = item.values if isinstance(item, inspect.LiteralType) else ()
     choices = tuple(value for value in values if isinstance(value, str))

@@ -166,7 +166,8 @@ class Plugin:
 
     def kind(self, name: str) -> Callable[[type[_T]], type[_T]]:
         """Return a decorator that makes a frozen dataclass the body of the kind of operation `DOMAIN.NAME`."""
-        full_name, kinds = f"{self.domain}.{name}", self.declarations.kinds
+        full_name = f"{self.domain}.{name}"
+        kinds = self.declarations.kinds
         if not isinstance(name, str) or "." in name or not is_own_kind(full_name):  # type: ignore[redundant-expr]  # Callers may forget the name.
             raise ValueError(
                 f"{name!r} cannot name a kind. Use a-z, 0-9 and '-', and at most 64 characters with the domain."

@@ -78,7 +78,8 @@ class InstalledPlugins(NamedTuple):
 @cache
 def load_plugins() -> InstalledPlugins:
     """Import the plug-ins, in the order of their packages' names, and log the outcome. This happens once in a process."""
-    loaded, failed = dict[str, LoadedPlugin](), list[FailedPlugin]()
+    loaded = dict[str, LoadedPlugin]()
+    failed = list[FailedPlugin]()
     try:
         points = sorted(entry_points(group=_GROUP), key=lambda point: (_get_package(point), point.name))
     except (OSError, TypeError, ValueError) as error:  # Any package's damaged list of entry points causes this.

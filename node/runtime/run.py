@@ -148,13 +148,17 @@ async def open_node(
     snapshot: whether a passive node leaves the folder unlocked and unchanged: see `open_snapshot_state`.
     report_progress: called once the folder is locked, and repeatedly while the logs are read.
     """
-    chance, intervals = chance or random.Random(), retry_intervals or RetryIntervals()
+    chance = chance or random.Random()
+    intervals = retry_intervals or RetryIntervals()
     with (
         open_snapshot_state(config, clock, report_progress)
         if snapshot
         else open_stored_state(config, clock, intervals, report_progress, rests=rests, passive=passive)
     ) as state:
-        keys, store, service, faults = state.keys, state.store, state.service, state.arrival_counts.faults
+        keys = state.keys
+        store = state.store
+        service = state.service
+        faults = state.arrival_counts.faults
         ports = Ports(config.settings, store)
         async with (
             open_host(HostSettings(keys.host_seed, announce=config.settings.announce, mdns=False), faults)
@@ -216,7 +220,9 @@ def _start_council_tasks(
     nursery: trio.Nursery, node: Node, carriers: Carriers, orphans: OrphanSubmitter, clock: Callable[[], int]
 ) -> None:
     """Subscribe the node's parts to new operations, and start the tasks that work on its councils."""
-    service, counts, faults = node.service, node.arrival_counts, node.arrival_counts.faults
+    service = node.service
+    counts = node.arrival_counts
+    faults = node.arrival_counts.faults
     for observer in (node.teller, node.gossip, node.syncer, node.peer_connections, carriers.follower, counts):
         service.observe(observer)
     IsolatedNursery(nursery, "arrivals", faults).keep_running(log_decisions, service)
@@ -282,7 +288,9 @@ async def serve(
         async with open_node(
             config, retry_intervals=retry_intervals, report_progress=partial(_publish_progress, config)
         ) as node:
-            ports, sign_in_links, home_arrived = Ports(config.settings, node.store), SignInLinks(), trio.Event()
+            ports = Ports(config.settings, node.store)
+            sign_in_links = SignInLinks()
+            home_arrived = trio.Event()
             # A certificate is for a name. Without one, the pages stay on this computer.
             tls = load_certificate(config.hall_path) if config.settings.hall else None
             listener = stack.enter_context(contextlib.closing(ports.open_api_socket()))

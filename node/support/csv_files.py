@@ -24,7 +24,8 @@ def write_csv(rows: Iterable[Sequence[Cell]], point: str = ".") -> bytes:
     point: the decimal separator. With `,` the cells are separated by semicolons, as spreadsheets in those countries
         expect; they would read 1.234 as more than a thousand.
     """
-    out, separator = io.StringIO(), "," if point == "." else ";"
+    out = io.StringIO()
+    separator = "," if point == "." else ";"
     table = csv.writer(out, delimiter=separator, lineterminator="\r\n")
     table.writerows([_format_cell(cell, point, separator) for cell in row] for row in rows)
     return out.getvalue().encode("utf-8-sig")

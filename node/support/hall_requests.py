@@ -85,7 +85,8 @@ def post_to_hall(origin: str, path: str, body: dict[str, Any]) -> Any:
 
 def _open_https_connection(host: str, timeout: float) -> http.client.HTTPSConnection:
     """Return a connection to `host`: a direct one if possible, otherwise through this computer's proxy."""
-    context, proxy = create_verifying_context(), _find_proxy(host)
+    context = create_verifying_context()
+    proxy = _find_proxy(host)
     if proxy is None:
         return http.client.HTTPSConnection(host, timeout=timeout, context=context)
     # A proxy usually cannot reach a hall in the local network.

@@ -79,7 +79,8 @@ class _Hook(Generic[_T]):
     """What the features have registered for one hook: at most one function or value from each module."""
 
     def __init__(self, part: str, name: str) -> None:
-        self.part, self.name = part, name
+        self.part = part
+        self.name = name
         self._registered: dict[str, _T] = {}
         _DECLARED.append(self)
 

@@ -55,7 +55,8 @@ def split_words(text: str) -> list[str]:
     """Return the words and numbers of a text, without the characters between them."""
     if text.isascii():
         return re.findall(r"[^\W_]+", text)
-    chars, is_in_word = list[str](), False
+    chars = list[str]()
+    is_in_word = False
     for letter in text:
         is_in_word = letter.isalnum() or (is_in_word and is_vowel_sign(letter))
         chars.append(letter if is_in_word else " ")

@@ -132,7 +132,9 @@ def parse_address(text: str) -> Address:
     parts = text.split("/")
     if len(text) > _MAX_LENGTH or len(parts) not in (5, 7) or parts[0] or parts[3] != "tcp":
         raise _build_error(text, "an address looks like /ip4/192.0.2.7/tcp/4001/p2p/12D3KooW...")
-    kind, host, port_text = parts[1], parts[2], parts[4]
+    kind = parts[1]
+    host = parts[2]
+    port_text = parts[4]
     if not (port_text.isascii() and port_text.isdigit() and len(port_text) <= 5 and int(port_text) <= 65535):
         raise _build_error(text, "a port is a number from 0 to 65535")
     try:

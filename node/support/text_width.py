@@ -58,7 +58,8 @@ def split_words(text: str) -> list[str]:
 
     A command is one part. Chinese and Japanese have no spaces, and are split between wide letters.
     """
-    text, end = text.rstrip(" "), 0
+    text = text.rstrip(" ")
+    end = 0
     words = []
     while word := _WORD.match(text, end):
         command_end = find_command_end(text, word.start(1))

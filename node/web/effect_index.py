@@ -63,7 +63,8 @@ def find_effects(
 
 
 def _update_index(service: CouncilSource, council: Council, names: PeopleNames) -> _Index:
-    indexes, code = _INDEXES.setdefault(council, {}), names.language.code
+    indexes = _INDEXES.setdefault(council, {})
+    code = names.language.code
     present: dict[bytes, str | None] = {id: names.own_name(id) for id in council.branch.people}
     index = indexes.get(code)
     if index is None or not index.names.items() <= present.items():  # A name has arrived late, or was erased.
@@ -74,7 +75,8 @@ def _update_index(service: CouncilSource, council: Council, names: PeopleNames) 
                 with service.faults.isolate("features", f"a decision in epoch {link.number}"):
                     if wording := word_entry(service, council, names, entry):
                         index.texts[link.number, position] = _normalize(wording)
-    index.epochs, index.names = len(council.branch.links), present
+    index.epochs = len(council.branch.links)
+    index.names = present
     return index
 
 

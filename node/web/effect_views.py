@@ -65,7 +65,8 @@ def _compare(row: EffectRow, language: Language) -> EffectLine:
     if not row.before:
         return EffectLine([("new", row.after)], "added") if row.sort == "rule" else EffectLine([("same", row.after)])
     comma = language.join_parts(["", ""])
-    old, new = row.before.split(comma), row.after.split(comma)
+    old = row.before.split(comma)
+    new = row.after.split(comma)
     if row.sort == "rule" or set(old).isdisjoint(new):
         return EffectLine(diff_texts(row.before, row.after))
     # In a list of names, a comparison of words would also mark those who stay between two changes.

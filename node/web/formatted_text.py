@@ -117,7 +117,8 @@ def render_marked(parts: Sequence[DiffPart], labels: tuple[str, str] = ("removed
 
     labels: what screen readers say before a removed and an added passage.
     """
-    tags, html = {"gone": ("del", labels[0]), "new": ("ins", labels[1])}, list[str]()
+    tags = {"gone": ("del", labels[0]), "new": ("ins", labels[1])}
+    html = list[str]()
     for index, (kind, text) in enumerate(parts):
         piece = _escape_lines(text)
         if kind != "same":
@@ -146,7 +147,8 @@ def _render_paragraph(text: str, paragraph: Paragraph, own_origins: Iterable[str
             continue
         offset = 0
         for match in _EMPHASIS.finditer(piece):
-            tag, stars = _TAGS[match[1]], f"<span hidden>{match[1]}</span>" if _is_around_words(match) else match[1]
+            tag = _TAGS[match[1]]
+            stars = f"<span hidden>{match[1]}</span>" if _is_around_words(match) else match[1]
             html += [write(piece[offset : match.start()]), f"<{tag}>{stars}{write(match[0].strip('*'))}{stars}</{tag}>"]
             offset = match.end()
         html.append(write(piece[offset:]))
@@ -156,7 +158,8 @@ def _render_paragraph(text: str, paragraph: Paragraph, own_origins: Iterable[str
 
 def _is_around_words(match: re.Match[str]) -> bool:
     """Return whether a pair of asterisks cannot be multiplication, as in "2 *3* 4" and "(a+b)*c*(d+e)"."""
-    before, after = match.string[max(match.start() - 3, 0) : match.start()], match.string[match.end() : match.end() + 3]
+    before = match.string[max(match.start() - 3, 0) : match.start()]
+    after = match.string[match.end() : match.end() + 3]
     is_formula = re.search(r"(?:[)\]%]|\d\s*)$", before) and re.match(r"\s*[\d(]", after)
     joins_digits = re.search(r"\d\W{0,2}$", before) and match[0].lstrip("*")[0].isdigit()
     return any(map(str.isalpha, match[0])) and not is_formula and not joins_digits
@@ -164,11 +167,13 @@ def _is_around_words(match: re.Match[str]) -> bool:
 
 def _wrap_paragraph(text: str, paragraph: Paragraph, html: str) -> Markup:
     """Put a paragraph's HTML into its element. The class `close` means that no blank line precedes it."""
-    style, start = find_style(paragraph.text)[0], paragraph.start
+    style = find_style(paragraph.text)[0]
+    start = paragraph.start
     is_close = start > 0 and bool(text[text.rfind("\n", 0, start - 1) + 1 : start].strip())
     names = " ".join([*[style] * (style != "prose"), *["close"] * is_close])
     names += " minor" if style == "heading" and paragraph.text.startswith("##") else ""
-    attributes, direction = f' class="{names}"' if names else "", find_direction(paragraph.text)
+    attributes = f' class="{names}"' if names else ""
+    direction = find_direction(paragraph.text)
     attributes += f' dir="{direction}"' if style != "prose" or direction != "auto" else ""
     return Markup(f"<p{attributes}>{html}</p>")  # Every character of the text in `html` was escaped.
 
@@ -190,7 +195,8 @@ def _split_links(text: str, *patterns: re.Pattern[str]) -> list[tuple[str, str |
     """
     if "@" not in text and "://" not in text and "www." not in text.lower():  # Much faster than the patterns.
         return [(text, None)]
-    pieces, offset = list[tuple[str, str | None]](), 0
+    pieces = list[tuple[str, str | None]]()
+    offset = 0
     for match in re.finditer("|".join(f"(?:{pattern.pattern})" for pattern in patterns), text, re.IGNORECASE):
         address = _strip_punctuation(match[0])
         target = (

@@ -33,7 +33,8 @@ class HostedSpace:
     """
 
     def __init__(self, home: Path, measure: Callable[[], int], rescue_megabytes: int = 0) -> None:
-        self._home, self._measure = home, measure
+        self._home = home
+        self._measure = measure
         self._rescued_bytes = _STORED_PER_LOG_BYTE * rescue_megabytes * 10**6
 
     def check_file(self) -> None:

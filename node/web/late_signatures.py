@@ -14,7 +14,8 @@ from protocol.keys import REPLACEMENT_DOMAIN, verify
 
 def add_late_signature(service: CouncilService, council: Council, device: bytes, signature: bytes) -> None:
     """Store a device's signature of the council's latest replacement. Any other signature is ignored."""
-    replacement, stored = _find_replacement(council), dict(list_late_signatures(service, council))
+    replacement = _find_replacement(council)
+    stored = dict(list_late_signatures(service, council))
     if replacement and device not in stored and verify(device, REPLACEMENT_DOMAIN, replacement, signature):
         service.save_fact(_name_fact(council), msgspec.json.encode([*stored.items(), (device, signature)]))
 

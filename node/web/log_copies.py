@@ -68,7 +68,8 @@ def build_copy_reply(reader: CouncilReader, council: Council, request: CopyReque
     more: whether there are more new operations. If not, `heads` has the newest.
     gap: whether operations were skipped, because this node does not know where the phone had stopped.
     """
-    links, dag = council.branch.links, council.dag
+    links = council.branch.links
+    dag = council.dag
     reply = _report_erasures(council, request.erasures)
     if request.epoch >= len(links) or (request.epoch >= 0 and links[request.epoch].digest.hex() != request.digest):
         compared = links[: request.epoch + 1][-_MAX_COMPARED_EPOCHS:]
@@ -105,7 +106,8 @@ def pack_epochs(
     with_texts: whether to include what members wrote, which is the texts that these epochs adopt.
     """
     packed: dict[str, list[Any]] = {"epochs": [], "rolls": [], "titles": [], "envelopes": []}
-    size, chain = 0, council.branch.links
+    size = 0
+    chain = council.branch.links
     for link in links:
         if size >= _MAX_EPOCH_BYTES:
             break
@@ -121,7 +123,8 @@ def pack_epochs(
                 packed["envelopes"].append(text)
                 size += len(text)
     if links:
-        before, last = links[0].number - 1, links[len(packed["epochs"]) - 1]
+        before = links[0].number - 1
+        last = links[len(packed["epochs"]) - 1]
         if before <= 0 or packed["rolls"] or list_roll(chain[before]) != list_roll(last):
             packed["rolls"].append(list_roll(last))
     return packed
@@ -187,7 +190,8 @@ def _pack_version(reader: CouncilReader, council: Council, id: bytes, *, has_tex
     """
     envelope = reader.find_envelope(council.id, id)
     assert envelope is not None, "an adopted version is kept"
-    operation, contents = envelope.operation, _list_small_contents(envelope)
+    operation = envelope.operation
+    contents = _list_small_contents(envelope)
     for index in (operation.body.get("title"), operation.body.get("text") if has_text else None):
         if not isinstance(index, int) or index not in range(len(contents)):
             continue
@@ -207,7 +211,9 @@ def _list_small_contents(envelope: Envelope) -> list[Content | None]:
 
 def _load_page(reader: CouncilReader, council: Council, rows: Iterable[int]) -> list[tuple[int, bytes]]:
     """Return `(row, envelope)` for as many of these operations as fit into a reply, without large attachments."""
-    page, size, remaining = list[tuple[int, bytes]](), 0, iter(rows)
+    page = list[tuple[int, bytes]]()
+    size = 0
+    remaining = iter(rows)
     while chunk := list(islice(remaining, _LOADED_AT_ONCE)):
         envelopes = reader.load_envelopes(council.id, [council.dag.ids[row] for row in chunk])
         for row, data in zip(chunk, envelopes, strict=True):

@@ -174,7 +174,8 @@ def find_page(council: Council, id: bytes) -> str:
         id = ballot.id
     while isinstance(body := find_body(council, id), EditComment | NameFiles | Hide):
         id = body.on
-    talk, name = council.talk, format_operation_id(id)
+    talk = council.talk
+    name = format_operation_id(id)
     if id in talk.proposal_of:
         proposal = talk.proposals[talk.proposal_of[id]]
         is_text = find_current_text(council, proposal).version.id == id

@@ -76,7 +76,8 @@ class OpenRescue:
     """The one rescue that a node can have, stored in `folder`. Hold `lock` from `load` until the last use of the log."""
 
     def __init__(self, folder: Path) -> None:
-        self._folder, self._log_file = folder, folder / "rescue.log"
+        self._folder = folder
+        self._log_file = folder / "rescue.log"
         self._saved = JsonFile(folder / "rescue.json", RescueState)
         self._log: StagedLog | None = None
         self.lock: Final = trio.Lock()
@@ -222,7 +223,8 @@ class OpenRescue:
     async def take_over(self, service: CouncilService) -> None:
         """Move the log into the node's database, and end the rescue. After a crash, calling this again finishes it."""
         self._change(is_decided=True)
-        state, envelopes = self.state, StagedLog(self._log_file).list_envelopes()
+        state = self.state
+        envelopes = StagedLog(self._log_file).list_envelopes()
         self._log = None  # The database builds the council again, and memory may be short.
         with trio.CancelScope(shield=True):
             await submit_history(service, [next(envelopes)], None)

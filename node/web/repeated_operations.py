@@ -64,7 +64,8 @@ async def repeat_operations(visit: VisitDependency, body: RawBody) -> list[Repea
 
 async def _repeat_operation(visit: Visit, data: bytes) -> RepeatedOperation:
     envelope = _decode_own(visit, data)
-    operation, replaced = envelope.operation, load_signed_again(visit.service, visit.council.id)
+    operation = envelope.operation
+    replaced = load_signed_again(visit.service, visit.council.id)
     if operation.id in visit.council.dag.rows or operation.id.hex() in replaced:
         return RepeatedOperation("here")
     has_lost_data = find_backup_time(visit.hall) or find_past_rescue(visit.hall.local.service, visit.council.id)

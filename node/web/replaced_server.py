@@ -42,11 +42,13 @@ async def receive_replacement(
     have signed it. While a restored teller waits, every one is postponed. Raises `Malformed` if the operation carries
     no epoch.
     """
-    service, operation = local.service, envelope.operation
+    service = local.service
+    operation = envelope.operation
     council = service.councils.get(operation.council)
     if council is None or not is_copied(council):
         return "unknown"
-    number, record = operation.body.get("number"), envelope.get_content("record")
+    number = operation.body.get("number")
+    record = envelope.get_content("record")
     if operation.kind != "council.epoch" or type(number) is not int:
         return "ignored"
     claim = read_epoch_claim(number, record, *unpack_signatures(envelope.get_content("signatures")))

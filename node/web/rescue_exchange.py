@@ -204,7 +204,8 @@ async def _take_first_upload(
 
 async def _add_upload(rescue: OpenRescue, request: RescueRequest) -> None:
     if request.envelopes:
-        known, began = (await rescue.load()).council, time.process_time()
+        known = (await rescue.load()).council
+        began = time.process_time()
         envelopes = read_upload(request.council, request.envelopes, known)
         rescue.charge(time.process_time() - began)
         if envelopes:
@@ -213,7 +214,8 @@ async def _add_upload(rescue: OpenRescue, request: RescueRequest) -> None:
 
 async def _answer_with_council(hall: Hall, request: RescueRequest) -> dict[str, Any]:
     """Answer for a council in the database. Unless it was restored or rescued, it takes only texts and erasures."""
-    service, rescue = hall.local.service, hall.storage.rescue
+    service = hall.local.service
+    rescue = hall.storage.rescue
     council = service.councils.get(request.council)
     is_restored = council is not None and is_waiting_for_copies(hall.local, council)
     if council is None or not is_copied(council) or not (is_restored or is_on_roll(council, request.key)):
@@ -317,7 +319,9 @@ def _list_newer_epochs(council: Council, request: RescueRequest, load: Callable[
     links = council.branch.links
     if not has_epoch(council, request.epoch, request.digest):
         return {"epoch": council.head.number}
-    epochs, rolls, size = list[bytes](), list[Any](), 0
+    epochs = list[bytes]()
+    rolls = list[Any]()
+    size = 0
     for link in links[request.epoch + 1 :]:
         if size >= _MAX_EPOCH_BYTES:
             break

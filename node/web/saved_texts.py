@@ -21,11 +21,15 @@ _Row = tuple[TextSource, list[str]]
 
 def render_text_pages(visit: Visit) -> Iterator[tuple[str, str]]:
     """Yield the file name and the HTML of each page of the list of all texts. There is always at least one."""
-    number, rows, length = 1, list[_Row](), 0
+    number = 1
+    rows = list[_Row]()
+    length = 0
     for row in _list_rows(visit):
         if len(rows) == _PAGE_ROWS or length >= _PAGE_CHARS:
             yield _render(visit, number, rows, is_last=False)
-            number, rows, length = number + 1, [], 0
+            number = number + 1
+            rows = []
+            length = 0
         rows.append(row)
         length += sum(map(len, row[1]))
     yield _render(visit, number, rows, is_last=True)

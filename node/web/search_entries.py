@@ -96,7 +96,8 @@ def _build_excerpt(text: str, word: str) -> Excerpt:
     if span is None:
         return flat[: 2 * _CONTEXT_CHARS], "", "…" if len(flat) > 2 * _CONTEXT_CHARS else ""
     start, end = span
-    before, after = flat[max(0, start - _CONTEXT_CHARS) : start], flat[end : end + _CONTEXT_CHARS]
+    before = flat[max(0, start - _CONTEXT_CHARS) : start]
+    after = flat[end : end + _CONTEXT_CHARS]
     return (
         f"{'…' if start > _CONTEXT_CHARS else ''}{before}",
         flat[start:end],

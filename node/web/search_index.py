@@ -73,7 +73,8 @@ class SearchIndex:
         hits = merge(
             *(zip(find(indexed, words), repeat(council)) for council, indexed in texts), key=lambda hit: hit[0]
         )
-        results, repetitions = list[SearchResult](), _Repetitions(service, words)
+        results = list[SearchResult]()
+        repetitions = _Repetitions(service, words)
         for (negated_time, (id, index)), council in hits:
             if not is_shown(council, id):
                 continue
@@ -132,9 +133,13 @@ class _CouncilTexts:
         """Add the next batch of the council's new texts to the index, and return whether more remain."""
         if self._last_change is service.changed:
             return False
-        council, dag, start = self.council, self.council.dag, self._indexed_rows
+        council = self.council
+        dag = self.council.dag
+        start = self._indexed_rows
         if dag.limbo != self._limbo:
-            removed, restored, self._limbo = dag.limbo - self._limbo, self._limbo - dag.limbo, frozenset(dag.limbo)
+            removed = dag.limbo - self._limbo
+            restored = self._limbo - dag.limbo
+            self._limbo = frozenset(dag.limbo)
             if removed:
                 self._remove_texts({dag.ids[row] for row in removed})
             for row in restored:
@@ -156,7 +161,8 @@ class _CouncilTexts:
 
     def _add_rows(self, service: CouncilSource, start: int, end: int) -> None:
         """Add the entries of the operations at these positions in the log. Their texts are read from disk at once."""
-        council, loaded = self.council, dict[TextKey, str]()
+        council = self.council
+        loaded = dict[TextKey, str]()
         hits = [(-time, key) for id in council.dag.ids[start:end] for key, time in list_entries(council, id)]
         with_entries = {id for _, (id, _) in hits}
         for id, index, data in service.list_texts(council.id, start, end):
@@ -173,7 +179,9 @@ class _CouncilTexts:
 
         loaded: attachments that were already read.
         """
-        council, texts, missing = self.council, list[str](), list[TextKey]()
+        council = self.council
+        texts = list[str]()
+        missing = list[TextKey]()
         for key in list_parts(council, hit[1]):
             text = read_part(service, council, key, loaded.get(key))
             if text is None:
@@ -242,7 +250,9 @@ class _Block:
 
         Each is given as `(negated time in ms, (operation id, attachment index))`.
         """
-        hits, text, offsets = self._hits, self.text, self._offsets
+        hits = self._hits
+        text = self.text
+        offsets = self._offsets
         longest = sorted(words, key=len)[-_COUNTED_WORDS:]
         rarest = longest[0] if len(longest) == 1 else min(longest, key=text.count)
         position = text.find(rarest)
@@ -290,13 +300,15 @@ class _Repetitions:
     """
 
     def __init__(self, service: CouncilSource, terms: Sequence[str]) -> None:
-        self._service, self._terms = service, terms
+        self._service = service
+        self._terms = terms
         self._listed: set[bytes] = set()
         self._versions: dict[bytes, dict[Excerpt, bytes]] = {}  # proposal -> excerpt -> version
 
     def add(self, result: SearchResult) -> bool:
         """Return whether to list a result, and remember it for the following ones."""
-        council, id = result.council, result.id
+        council = result.council
+        id = result.id
         body = find_body(council, id)
         if find_import(body) is not None:
             return True  # Each of its texts is another entry.

@@ -26,11 +26,13 @@ def find_stays_on_question(visit: Visit, *, only_if_due: bool = False) -> StaysO
 
     only_if_due: also return None unless a federation waits for the answer, and the reader is the owner or a delegate.
     """
-    service, head = visit.service, visit.council.head
+    service = visit.service
+    head = visit.council.head
     communes = list_counted_communes(service)
     if not communes and (only_if_due or all(teller.node != service.node for teller in head.tellers)):
         return None
-    answer, is_hosted = get_stays_on(service), visit.hall.room is not None
+    answer = get_stays_on(service)
+    is_hosted = visit.hall.room is not None
     if only_if_due and (is_hosted or answer is not None or all(one.id != visit.council.id for one in communes)):
         return None
     is_owner = _is_owner(visit)
@@ -48,7 +50,8 @@ def can_offer_computer(visit: Visit) -> bool:
 
 def is_at_added_computer(visit: Visit) -> bool:
     """Return whether the reader sits at a computer of their own, other than the one on which the council began."""
-    council, node = visit.council, visit.service.node
+    council = visit.council
+    node = visit.service.node
     is_first = any(teller.node == node for teller in council.branch.links[0].tellers)
     return not visit.hall.address.secure and node in council.head.members[visit.me].nodes and not is_first
 

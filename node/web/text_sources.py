@@ -27,7 +27,9 @@ def describe_source(visit: Visit, council: Council, names: PeopleNames, key: Tex
     council, names: those of the text, which can be in another of the reader's councils.
     time: the text's time from `list_texts`.
     """
-    id, reader, body = key[0], get_reader(visit), find_body(council, key[0])
+    id = key[0]
+    reader = get_reader(visit)
+    body = find_body(council, key[0])
     if (imported := find_import(body)) is not None:
         return imported.describe_source(visit.service, reader, council, *key, time)
     return TextSource(

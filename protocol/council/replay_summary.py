@@ -89,7 +89,9 @@ def restore_discussion(council: CoreCouncil, ids: Sequence[OperationId], kept: R
     """
     dag = council.dag
     dag.put_back(ids, kept.places)
-    rows, on, times = array("I", kept.remarks), array("I", kept.on), array("Q", kept.times)
+    rows = array("I", kept.remarks)
+    on = array("I", kept.on)
+    times = array("Q", kept.times)
     members = list(map(_get_membership, council.standings.all))
     id_of = dag.ids.__getitem__
     remarks = map(

@@ -127,7 +127,8 @@ class BudgetSpending:
     def __init__(self, purses: VoterBudgets, raised: int = 0) -> None:
         self.purses = purses
         self.raised = raised
-        share, raise_ = Fraction(purses.budget, sum(purses.weights) or 1), Fraction(purses.scale, purses.ones)
+        share = Fraction(purses.budget, sum(purses.weights) or 1)
+        raise_ = Fraction(purses.scale, purses.ones)
         self.unit = lcm(share.denominator, raise_.denominator)
         self.money = [int((share + raised * raise_) * self.unit)] * len(purses.weights)
         # A price never falls while purses empty, so the last known price is a lower bound.
@@ -148,7 +149,8 @@ class BudgetSpending:
 
         ``groups``: the indexes of groups of voters who value all projects alike, or None for all voters.
         """
-        weights, money = self.purses.weights, self.money
+        weights = self.purses.weights
+        money = self.money
         chosen = range(len(money)) if groups is None else groups
         return Fraction(sum(weights[g] * money[g] for g in chosen), self.unit * self.purses.scale)
 
@@ -177,7 +179,8 @@ class BudgetSpending:
             kept.append((bound, project))
             comparison = offer.against(offers[0]) if offers else -1
             if comparison < 0:
-                offers, lowest = [offer], bound
+                offers = [offer]
+                lowest = bound
             elif comparison == 0:
                 offers.append(offer)
         for entry in kept:
@@ -212,7 +215,8 @@ class BudgetSpending:
         return self._pay(offer.project, offer.need // common, offer.many // common)
 
     def _pay(self, project: int, numerator: int, denominator: int) -> tuple[list[int], list[int]]:
-        purses, money = self.purses, self.money
+        purses = self.purses
+        money = self.money
         self._bought.add(project)
         if denominator > 1:
             self.unit *= denominator
@@ -236,7 +240,9 @@ class BudgetSpending:
 
         None if they have less money together than the project costs.
         """
-        purses, money, weights = self.purses, self.money, self.purses.weights
+        purses = self.purses
+        money = self.money
+        weights = self.purses.weights
         spread = purses.spread[project]
         # Combine purses with the same money for the same worth, and start with the poorest: (money, worth, weight).
         if spread == 1:
@@ -252,7 +258,8 @@ class BudgetSpending:
                 balances[key] = balances.get(key, 0) + weights[group]
             poorest = [(amount, worth, weight) for (amount, worth), weight in balances.items()]
             poorest.sort(key=lambda item: item[0] * (spread // item[1]))
-        need, many = purses.costs[project] * self.unit, purses.total[project]
+        need = purses.costs[project] * self.unit
+        many = purses.total[project]
         for amount, worth, weight in poorest:
             if need * worth <= amount * many:
                 return ProjectOffer(project, need, many, many * purses.base[project] * self.unit)

@@ -77,7 +77,8 @@ class TrackedSpending(BudgetSpending):
         if not self._stable_raise:
             return super().buy(offer)
         common = gcd(offer.need, offer.many, line.gain)
-        many, gain = offer.many // common, line.gain // common
+        many = offer.many // common
+        gain = line.gain // common
         paying, drained = self._pay(offer.project, offer.need // common, many)
         self._slopes = [rise * many for rise in self._slopes]
         for group, worth in zip(self.purses.supporters[offer.project], self.purses.worth[offer.project], strict=True):
@@ -85,7 +86,8 @@ class TrackedSpending(BudgetSpending):
         return paying, drained
 
     def _build_price_line(self, offer: ProjectOffer) -> _PriceLine:
-        purses, project = self.purses, offer.project
+        purses = self.purses
+        project = offer.project
         gain = 0
         for group, worth in zip(purses.supporters[project], purses.worth[project], strict=True):
             if self.money[group] * offer.many < offer.need * worth:
@@ -112,7 +114,8 @@ class TrackedSpending(BudgetSpending):
         offer: the project that is bought.
         price: its price, as a function of that extra money.
         """
-        purses, project = self.purses, offer.project
+        purses = self.purses
+        project = offer.project
         for group, worth in zip(purses.supporters[project], purses.worth[project], strict=True):
             surplus = self.money[group] * offer.many - offer.need * worth
             if surplus <= 0 < self.money[group]:
@@ -148,7 +151,8 @@ class TrackedSpending(BudgetSpending):
         `_stable_raise` is the extra money that each voter could get without changing which projects the Method of Equal
         Shares buys.
         """
-        purses, groups = self.purses, self.purses.supporters[project]
+        purses = self.purses
+        groups = self.purses.supporters[project]
         funds = sum(purses.weights[group] * self.money[group] for group in groups)
         slope = sum(purses.weights[group] * self._slopes[group] for group in groups)
         self._keep_positive(purses.costs[project] * self.unit - funds, -slope)

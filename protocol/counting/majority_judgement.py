@@ -91,7 +91,8 @@ def _list_grade_walks(profiles: Sequence[Sequence[Weight]], cast: Weight) -> lis
     half = Fraction(cast) / 2
     edges: list[list[Fraction]] = []
     for profile in profiles:
-        edge, sums = Fraction(0), [Fraction(0)]
+        edge = Fraction(0)
+        sums = [Fraction(0)]
         for weight in profile:
             edge += weight
             sums.append(edge)

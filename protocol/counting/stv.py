@@ -223,7 +223,8 @@ class _Count:
         self._surpluses.remove(candidate)
         total = self._votes[candidate]
         surplus = total - self._quota
-        pile, self._piles[candidate] = self._piles[candidate], []
+        pile = self._piles[candidate]
+        self._piles[candidate] = []
         for paper in pile:
             self._value[paper] = surplus * self._value[paper] // total
         self._votes[candidate] = self._quota
@@ -239,8 +240,10 @@ class _Count:
         candidate = self._choose_candidate(tied, "exclude", highest=False)
         self._continuing.remove(candidate)
         self._excluded.append(candidate)
-        pile, self._piles[candidate] = self._piles[candidate], []
-        released, self._votes[candidate] = self._votes[candidate], 0
+        pile = self._piles[candidate]
+        self._piles[candidate] = []
+        released = self._votes[candidate]
+        self._votes[candidate] = 0
         self._end_stage("exclusion", candidate, self._distribute(pile, released))
 
     def _choose_candidate(self, tied: list[int], purpose: str, *, highest: bool) -> int:

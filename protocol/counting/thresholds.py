@@ -30,7 +30,8 @@ class Threshold:
     def met(self, part: Weight, whole: Weight) -> bool:
         """Return whether the share ``part / whole`` meets the threshold. Always False if ``part`` is 0."""
         # Cross-multiplying keeps integer weights as integers, which is faster than fractions.
-        actual, needed = part * self.share.denominator, whole * self.share.numerator
+        actual = part * self.share.denominator
+        needed = whole * self.share.numerator
         return part > 0 and (actual > needed if self.strict else actual >= needed)
 
     def __str__(self) -> str:

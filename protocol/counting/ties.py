@@ -117,7 +117,8 @@ class RandomStream:
         while len(self._buffer) < size:
             self._buffer += sha256(self._key + self._counter.to_bytes(8, "big")).digest()
             self._counter += 1
-        taken, self._buffer = self._buffer[:size], self._buffer[size:]
+        taken = self._buffer[:size]
+        self._buffer = self._buffer[size:]
         return taken
 
 
@@ -261,7 +262,8 @@ def fill_seats(
             continue
         if open_seats == 0:
             break
-        certain, remaining = tuple(elected), sorted(tier)
+        certain = tuple(elected)
+        remaining = sorted(tier)
         lots: list[DecidedTie] = []
         for _ in range(open_seats):
             among = tuple(remaining)

@@ -19,7 +19,9 @@ def apply_matter_change(before: frozenset[tuple[bytes, str]], effect: dict[str, 
     before: the pairs before the decision.
     effect: the decision, as the council's signed record states it.
     """
-    parent, matter, is_handed = effect.get("parent"), effect.get("matter"), effect.get("handed")
+    parent = effect.get("parent")
+    matter = effect.get("matter")
+    is_handed = effect.get("handed")
     if type(parent) is not bytes or len(parent) != 32 or type(is_handed) is not bool:
         return before
     if type(matter) is not str or len(matter) > _MAX_MATTER_LENGTH:

@@ -16,7 +16,8 @@ class AncestorSearch:
     """
 
     def __init__(self, depth: Sequence[int], list_deps: Callable[[int], Sequence[int]]) -> None:
-        self._depth, self._list_deps = depth, list_deps
+        self._depth = depth
+        self._list_deps = list_deps
         self._last: int | None = None
         self._found: set[int] = set()
         self._frontier: list[tuple[int, int]] = []  # A heap of found rows whose deps are not read yet, deepest first.
@@ -26,7 +27,9 @@ class AncestorSearch:
         if not wanted:
             return True
         floor = min([self._depth[other] for other in wanted])
-        last, found, frontier = self._last, self._found, self._frontier
+        last = self._last
+        found = self._found
+        frontier = self._frontier
         self._last, self._found, self._frontier = row, {row}, [(-self._depth[row], row)]
         # An older result has nothing that is wanted. Dropping it also keeps the memory small.
         if last is not None and self._depth[last] >= floor:
@@ -42,11 +45,14 @@ class AncestorSearch:
             if row not in found:
                 heappush(frontier, (negated_depth, row))
         found |= self._found
-        self._found, self._frontier = found, frontier
+        self._found = found
+        self._frontier = frontier
 
     def _descend_to(self, floor: int) -> None:
         """Find all ancestors whose depth is at least `floor`."""
-        depth, found, frontier = self._depth, self._found, self._frontier
+        depth = self._depth
+        found = self._found
+        frontier = self._frontier
         while frontier and -frontier[0][0] > floor:
             for dep in self._list_deps(heappop(frontier)[1]):
                 if dep not in found:

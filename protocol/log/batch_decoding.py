@@ -91,8 +91,11 @@ def _are_canonical(envelopes: Iterable[Envelope], lengths: Iterable[int]) -> boo
     lengths: the number of bytes from which each was parsed.
     """
     for envelope, length in zip(envelopes, lengths, strict=True):
-        operation, contents = envelope.operation, envelope.contents
-        depth, references, header_length = operation.depth, operation.contents, len(operation.header)
+        operation = envelope.operation
+        contents = envelope.contents
+        depth = operation.depth
+        references = operation.contents
+        header_length = len(operation.header)
         in_header = (85 if depth >= 256 else 84 if depth >= 24 else 83) + len(operation.kind)
         in_envelope = header_length + (70 if header_length < 256 else 71)
         previous = b""
@@ -119,7 +122,8 @@ def _measure_contents(references: Sequence[ContentRef], contents: _Contents) -> 
     """
     if len(references) == 1 == len(contents) and (text := contents[0]) is not None and len(text.salt) == SALT_SIZE:
         # Most operations with contents have one text. This shortcut has the same result as the loop below.
-        reference, size = references[0], len(text.data)
+        reference = references[0]
+        size = len(text.data)
         if reference.sort or size != reference.size or sha256(text.salt + text.data).digest() != reference.hash:
             return _UNUSUAL
         head = 1 if size < 24 else 2 if size < 256 else measure_head(size)
@@ -137,7 +141,8 @@ def _measure_contents(references: Sequence[ContentRef], contents: _Contents) -> 
                 return _UNUSUAL
             in_envelope += 1
             continue
-        salt, data = content.salt, content.data
+        salt = content.salt
+        data = content.data
         if len(data) != size or sha256(salt + data).digest() != reference.hash:
             return _UNUSUAL
         if reference.sort:

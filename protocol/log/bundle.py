@@ -173,7 +173,9 @@ class Bundle:
         self._operations += 1
         if self._operations > head.operations:
             raise _build_damage_error("it has more operations than it says")
-        self._last_sort_key, self._last, self._index = sort_key, envelope, -1
+        self._last_sort_key = sort_key
+        self._last = envelope
+        self._index = -1
         return envelope
 
     def _read_content(self, item: bytes) -> LargeAttachment:
@@ -203,7 +205,9 @@ def _read_header(item: bytes) -> BundleHeader:
         raise Malformed(
             "bundle-version", "The bundle was written by a newer Folkmoot; install that version to read it."
         )
-    council, operations, heads = value.get("council"), value.get("operations"), value.get("heads")
+    council = value.get("council")
+    operations = value.get("operations")
+    heads = value.get("heads")
     if set(value) != _FIELDS or not _is_id(council) or type(operations) is not int or type(heads) is not list:
         raise _build_damage_error("its header is invalid")
     if not 0 <= operations <= _MAX_COUNT or len(heads) > MAX_HEADS or not all(_is_id(head) for head in heads):

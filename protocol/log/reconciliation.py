@@ -105,15 +105,18 @@ class Reconciliation:
             raise Malformed("negentropy-size", f"A sync message may have {self._message_limit} bytes at most.")
         if message[:1] != bytes((_VERSION,)):
             return self._answer_other_version(message)
-        items, size = self._items, len(self._items)
-        reader, writer = _Reader(message), _Writer()
+        items = self._items
+        size = len(self._items)
+        reader = _Reader(message)
+        writer = _Writer()
         reply = bytearray((_VERSION,))
         have: list[bytes] = []
         need: dict[bytes, None] = {}
         hi = answered = 0  # `answered` is the position up to which `reply` covers the items
         rest_start: int | None = None
         for bound, mode in reader.ranges():
-            lo, hi = hi, size if bound == _END else items.lower_bound(bound, hi)
+            lo = hi
+            hi = size if bound == _END else items.lower_bound(bound, hi)
             if mode == _FINGERPRINT:
                 theirs = reader.take(FINGERPRINT_SIZE)
                 if theirs == items.fingerprint(lo, hi):
@@ -219,7 +222,8 @@ class _Reader:
 
     def take(self, count: int) -> bytes:
         """Consume and return the next `count` bytes of the received sync message. Raises `Malformed` if too few."""
-        begin, self._cursor = self._cursor, self._cursor + count
+        begin = self._cursor
+        self._cursor = self._cursor + count
         if self._cursor > len(self._message):
             raise Malformed("negentropy-short", "A sync message ends in the middle of a range.")
         return self._message[begin : self._cursor]
@@ -252,7 +256,8 @@ class _Reader:
                 return number
 
     def _read_bound(self) -> bytes:
-        offset, length = self._read_varint(), self._read_varint()
+        offset = self._read_varint()
+        length = self._read_varint()
         if length > ID_SIZE:
             raise Malformed(
                 "negentropy-bound",
@@ -319,10 +324,12 @@ class _Writer:
         """
         prefix = b""
         if self._skipped is not None:
-            skipped, self._skipped = self._skipped, None
+            skipped = self._skipped
+            self._skipped = None
             prefix = self.range(skipped, _SKIP)
         if bound == _END:
             return prefix + b"\0\0" + payload
         timestamp = int.from_bytes(bound[:8], "big")
-        offset, self._timestamp = timestamp - self._timestamp, timestamp
+        offset = timestamp - self._timestamp
+        self._timestamp = timestamp
         return prefix + encode_varint(1 + offset) + bytes((len(bound) - 8,)) + bound[8:] + payload

@@ -282,10 +282,12 @@ class SortedItems:
         if lo == hi:
             return []
         self._update_sums()
-        starts, blocks = self._starts, self._blocks
+        starts = self._starts
+        blocks = self._blocks
         first = bisect_right(starts, lo) - 1
         last = bisect_left(starts, hi) - 1
-        begin, end = (lo - starts[first]) * KEY_SIZE, (hi - starts[last]) * KEY_SIZE
+        begin = (lo - starts[first]) * KEY_SIZE
+        end = (hi - starts[last]) * KEY_SIZE
         if first == last:
             return [blocks[first][begin:end]]
         return [blocks[first][begin:], *blocks[first + 1 : last], blocks[last][:end]]

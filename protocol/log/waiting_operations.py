@@ -29,8 +29,10 @@ class WaitingQueue:
         all_count: int = MAX_ALL_COUNT,
         all_size: int = MAX_ALL_BYTES,
     ) -> None:
-        self._count, self._max_bytes = count, size
-        self._max_total_count, self._max_total_bytes = all_count, all_size
+        self._count = count
+        self._max_bytes = size
+        self._max_total_count = all_count
+        self._max_total_bytes = all_size
         self._total_bytes = 0
         self._waiters: OrderedDict[OperationId, tuple[bytes, bytes, set[bytes]]] = OrderedDict()
         self._by_dep: dict[bytes, set[OperationId]] = {}

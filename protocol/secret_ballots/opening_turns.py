@@ -81,11 +81,13 @@ def find_turn_and_deadline(
             candidates.append((number, done, quorum[done:]))
     if not candidates:
         return None
-    silent, since = set(away), begun
+    silent = set(away)
+    since = begun
     while True:
         candidate = next((candidate for candidate in candidates if silent.isdisjoint(candidate[2])), None)
         if candidate is None:
-            silent, grace = set(), 2 * grace
+            silent = set()
+            grace = 2 * grace
             continue
         number, done, remaining = candidate
         since = max([since, *(came[number, position] for position in range(done))])

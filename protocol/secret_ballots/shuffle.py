@@ -115,7 +115,8 @@ def shuffle_rows(
     context: what the shuffle is for. The proof is not valid in any other context.
     chance: the source of random numbers.
     """
-    count, width = len(inputs), len(inputs[0])
+    count = len(inputs)
+    width = len(inputs[0])
     order = _draw_order(count, chance)
     blinding = [[draw_scalar(chance) for _ in range(width)] for _ in inputs]
     outputs: list[CiphertextRow] = [
@@ -133,14 +134,19 @@ def shuffle_rows(
     u = _compute_weights(context, key, inputs, outputs, b"".join(c))
     permuted = [u[j] for j in order]
 
-    links, rs, link = [], [draw_scalar(chance) for _ in inputs], h0
+    links = []
+    rs = [draw_scalar(chance) for _ in inputs]
+    link = h0
     for weight, x in zip(permuted, rs, strict=True):
         link = add_points([multiply_base(x), multiply_point(weight, link)])
         links.append(link)
 
-    w1, w2, w3 = draw_scalar(chance), draw_scalar(chance), draw_scalar(chance)
+    w1 = draw_scalar(chance)
+    w2 = draw_scalar(chance)
+    w3 = draw_scalar(chance)
     w4 = [draw_scalar(chance) for _ in range(width)]
-    w5, w6 = [draw_scalar(chance) for _ in inputs], [draw_scalar(chance) for _ in inputs]
+    w5 = [draw_scalar(chance) for _ in inputs]
+    w6 = [draw_scalar(chance) for _ in inputs]
     commitments = [multiply_base(w1), multiply_base(w2), add_points([multiply_base(w3), sum_products(w6, hs)])]
     for column in range(width):
         commitments.append(add_points([multiply_base(-w4[column]), sum_products(w6, _get_column(outputs, column, 0))]))
@@ -191,12 +197,17 @@ def check_shuffle(
 
     key, context: those that were passed to `shuffle_rows`.
     """
-    count, width = len(inputs), len(inputs[0])
-    c, links, scalars = read_points(proof.places), read_points(proof.chain), read_scalars(proof.scalars)
+    count = len(inputs)
+    width = len(inputs[0])
+    c = read_points(proof.places)
+    links = read_points(proof.chain)
+    scalars = read_scalars(proof.scalars)
     if len(outputs) != count or len(c) != count or len(links) != count or len(scalars) != 4 + width + 2 * count:
         raise Malformed("secret-length", "the shuffle has the wrong length")
     e, s1, s2, s3 = scalars[:4]
-    s4, s5, s6 = scalars[4 : 4 + width], scalars[4 + width : 4 + width + count], scalars[4 + width + count :]
+    s4 = scalars[4 : 4 + width]
+    s5 = scalars[4 + width : 4 + width + count]
+    s6 = scalars[4 + width + count :]
     h0, *hs = derive_generators(count + 1)
     u = _compute_weights(context, key, inputs, outputs, proof.places)
     product = 1

@@ -61,7 +61,8 @@ def create_ballot_key(context: bytes, chance: RandomBelow) -> tuple[int, bytes]:
     context: the council and the teller. The proof is not valid for any others.
     chance: the source of random numbers.
     """
-    x, w = draw_scalar(chance), draw_scalar(chance)
+    x = draw_scalar(chance)
+    w = draw_scalar(chance)
     key = multiply_base(x)
     e = compute_challenge(b"folkmoot ballot key 1\n", context, key, multiply_base(w))
     return x, key + write_scalars([e, w + e * x])
@@ -232,7 +233,9 @@ def read_turn(rows: bytes, proof: bytes, number: int, width: int) -> Turn:
     number: how many votes are opened.
     width: how many ciphertexts each has.
     """
-    rows_size, places_size, scalars_size = 64 * number * width, 32 * number, 32 * (4 + width + 2 * number)
+    rows_size = 64 * number * width
+    places_size = 32 * number
+    scalars_size = 32 * (4 + width + 2 * number)
     if len(rows) != rows_size * 3 // 2 or len(proof) != 2 * places_size + scalars_size + 64:
         raise Malformed("secret-length", "the turn has the wrong length")
     shuffle_proof = ShuffleProof(
@@ -298,7 +301,8 @@ def verify_turn(rows: list[CiphertextRow], tellers: Sequence[bytes], turn: Turn,
     width = len(rows[0])
     outputs = read_rows(turn.rows, width)
     check_shuffle(rows, outputs, add_points(tellers), context, turn.proof)
-    layers, scalars = read_points(turn.layers), read_scalars(turn.proof_of_layers)
+    layers = read_points(turn.layers)
+    scalars = read_scalars(turn.proof_of_layers)
     points = [a for row in outputs for a, _ in row]
     if len(layers) != len(points) or len(scalars) != 2:
         raise Malformed("secret-length", "there are not as many layers as ballots")

@@ -105,7 +105,8 @@ class AgreementProgress:
         for message in own_messages[self._read :]:
             step = {"propose": PROPOSE, "prevote": PREVOTE, "precommit": PRECOMMIT}[message.sort]
             if (message.round, step) > (self.round, self.step):
-                self.round, self.step = message.round, step
+                self.round = message.round
+                self.step = step
             if message.sort != "precommit" or message.value == NIL_VALUE:
                 continue
             if self.lock is None or message.round > self.lock[0]:  # lines 38-39: the lock is the teller's own precommit
@@ -155,7 +156,8 @@ class AgreementProgress:
         return self._is_timed_out(PRECOMMIT, now)
 
     def _enter_round(self, round: int) -> None:
-        self.round, self.step = round, PROPOSE
+        self.round = round
+        self.step = PROPOSE
 
     def _is_timed_out(self, step: int, now: int) -> bool:
         """Return whether this teller has waited long enough for the others in a step of the current consensus round.
@@ -186,7 +188,8 @@ class AgreementProgress:
         return IntendedMessage(kind, self.round, value, valid_round, tuple(dict.fromkeys((*needs, *previous_round))))
 
     def _find_proposal_or_prevote(self, now: int) -> IntendedMessage | None:
-        agreement, round = self.agreement, self.round
+        agreement = self.agreement
+        round = self.round
         proposed = any(self.key in proposers for proposers in agreement.proposals.get(round, {}).values())
         if agreement.proposer(round) == self.key and not proposed:
             if agreement.polka is not None and agreement.polka[0] < round:  # line 16: the valid value
@@ -211,7 +214,8 @@ class AgreementProgress:
         return None
 
     def _find_precommit(self, now: int) -> IntendedMessage | None:
-        agreement, round = self.agreement, self.round
+        agreement = self.agreement
+        round = self.round
         for value, voters in sorted(agreement.prevotes.get(round, {}).items()):
             if value != NIL_VALUE and len(voters) >= agreement.outlook.q:
                 return self._build_message("precommit", value, agreement.quorum(agreement.prevotes, round, value))

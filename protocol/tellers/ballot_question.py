@@ -93,7 +93,9 @@ def _read_settings(question: BallotQuestion, rule: CountingRule, seed: bytes) ->
 def _build_election(
     question: BallotQuestion, rule: CountingRule, votes: Sequence[Vote], roll: Weight, people: int
 ) -> Any:
-    options, election_type, settings = tuple(question.options), rule.takes, question.settings
+    options = tuple(question.options)
+    election_type = rule.takes
+    settings = question.settings
     if election_type is QuestionElection:
         if options:
             raise Malformed(
@@ -148,7 +150,8 @@ def _build_pool(
     """
     pool = Pool(options, seats, classes, shares)
     for name, share in shares:
-        max_seats, people = -(-share * seats // 1), classes.count(name)
+        max_seats = -(-share * seats // 1)
+        people = classes.count(name)
         if people < max_seats:
             raise Malformed(
                 "sortition.class", f"the class {quote(name)} has only {people} people, but could get {max_seats} seats."

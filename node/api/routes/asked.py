@@ -31,7 +31,8 @@ async def items_above(
 @get(f"{_BASE}/asked/{{operation:str}}")
 async def item_above(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> AskedItem:
     """Return a ballot or proposal from above, with the debate there, the arguments, and this council's discussion."""
-    home, id = local.get_council(council), parse_operation_id(operation)
+    home = local.get_council(council)
+    id = parse_operation_id(operation)
     if (answer := await fetch_asked(local.service, local.ask_teller, home, id)) is None:
         raise Refused("unknown-operation", f"This computer knows no question {operation} that this council may read.")
     return answer
@@ -45,7 +46,8 @@ def progress_above(
 
     exact: whether `operation` stands for just that version of a text, which may then also be two tiers up.
     """
-    home, id = local.get_council(council), parse_operation_id(operation)
+    home = local.get_council(council)
+    id = parse_operation_id(operation)
     if (answer := find_progress(local.service, home, id, exact=exact)) is None:
         raise Refused("unknown-operation", f"This computer knows no question {operation} that this council may read.")
     return answer

@@ -47,7 +47,8 @@ async def reopen_council(local: NodeDependency, data: JSONBody[HostedCouncilName
 @post("/v1/host/moves", status_code=200)
 async def allow_move(local: NodeDependency, data: JSONBody[MoveRequest]) -> HostedCouncil:
     """Let a council move to a computer of its own, to which this server then forwards its members' phones."""
-    host, gate = _get_host(local), local.gate
+    host = _get_host(local)
+    gate = local.gate
     if data.done:
         return build_hosted_council(await host.confirm_move(data.name))
     assert gate is not None  # Every host is also a gateway.

@@ -104,7 +104,8 @@ def called(
     apart: words that distinguish the person from others with that name, such as `from flat 4`.
     person: the person's key, if it is known.
     """
-    target, key = local.get_council(council), None if person is None else parse_did_key(person)
+    target = local.get_council(council)
+    key = None if person is None else parse_did_key(person)
     return check_name(local.service, target, name, apart, audience_language(local.service), key)
 
 

@@ -127,9 +127,13 @@ def build_outcome(service: CouncilSource, result: Came) -> Outcome:
                 else f"It is waiting for earlier operations that have not arrived here yet ({len(missing)})."
             )
         case Rejected(refusal=refusal):
-            state, rule, message = "refused", refusal.rule, refusal.message
+            state = "refused"
+            rule = refusal.rule
+            message = refusal.message
         case OnOtherBranch(refusal=refusal):
-            state, rule, message = "aside", refusal.rule, refusal.message
+            state = "aside"
+            rule = refusal.rule
+            message = refusal.message
     return Outcome(id=id_text, state=state, rule=rule, message=message, without_effect=no_effect_reason)
 
 
@@ -178,7 +182,8 @@ async def several(
     after: without `cursor`, the order is the same on all nodes, and the list begins after the operation with this id. An
         operation that arrives late can be placed before it, so use `cursor` to fetch what is new.
     """
-    service, target = local.service, local.get_council(council)
+    service = local.service
+    target = local.get_council(council)
     most = max(0, min(most, _MAX_LISTED))
     if cursor is None:
         batches = operations.list_operation_ids(
@@ -303,7 +308,8 @@ def events(
     brief: replace the details with a bare `changed` event, sent at most about 20 times a second.
     cursor: begin after the event with this id, or at `start` or `now`. The header `Last-Event-ID` takes precedence.
     """
-    service, council_id = local.service, None if council is None else local.get_council(council).id
+    service = local.service
+    council_id = None if council is None else local.get_council(council).id
     if brief:
         subscription = service.subscribe(council_id)
         return build_event_stream(stream_changes(service, subscription), subscription)

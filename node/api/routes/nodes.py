@@ -149,7 +149,8 @@ def _list_warnings(local: NodeContext) -> list[str]:
 def peers(local: NodeDependency) -> list[PeerAnswer]:
     """List all nodes that this one knows, connected ones first."""
     blocked = {block.peer: block for block in local.network.list_blocked_peers()}
-    names, untried = build_peer_names(local.service), list_untried_nodes(local)
+    names = build_peer_names(local.service)
+    untried = list_untried_nodes(local)
     return [
         PeerAnswer(
             peer=format_node_key(known.peer),

@@ -40,7 +40,8 @@ def one_talk(local: NodeDependency, council: FromPath[str], talk: FromPath[str])
 @get(f"{_BASE}/comments/{{operation:str}}", sync_to_thread=False)
 def comments_on(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> list[CommentAnswer]:
     """List the comments on an operation, such as a ballot or a suggestion. Each is followed by its replies."""
-    target, id = local.get_council(council), parse_operation_id(operation)
+    target = local.get_council(council)
+    id = parse_operation_id(operation)
     if id not in target.dag.rows:
         raise Refused("unknown-operation", f"There is no operation {operation} in this council's log on this computer.")
     if is_withdrawn_question(target, id):
@@ -56,7 +57,8 @@ def comment_files(
 
     Hidden comments are left out.
     """
-    target, id = local.get_council(council), parse_operation_id(operation)
+    target = local.get_council(council)
+    id = parse_operation_id(operation)
     if id not in target.dag.rows:
         raise Refused("unknown-operation", f"There is no operation {operation} in this council's log on this computer.")
     subject = find_discussion(target, id)

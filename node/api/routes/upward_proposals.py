@@ -35,7 +35,8 @@ def plan_proposing_up(
     parent: the id of the council that is to decide, at any tier; by default the one that was asked for, or the parent.
     matter: the subject under which the delegate will move the text in this council.
     """
-    me, above = parse_operation_id(member), None if parent is None else parse_operation_id(parent)
+    me = parse_operation_id(member)
+    above = None if parent is None else parse_operation_id(parent)
     return build_upward_plan(local.service, local.get_council(council), me, parse_operation_id(version), above, matter)
 
 

@@ -37,7 +37,8 @@ def format_script_command(question: OpenQuestion) -> str:
 
 def format_vote_command(finder: QuestionFinder, question: OpenQuestion, how: str) -> str:
     """Return the shortest `moot vote` that leads to just this question, by its title if possible."""
-    title, id = question.title, short_id(question.id)
+    title = question.title
+    id = short_id(question.id)
     is_typeable = TYPEABLE_TITLE.fullmatch(title) and normalized_name(title) not in LATEST_WORDS
     # A single word could be taken for a subcommand, as in `moot vote list`.
     labels = {title: f"'{title}'"} if is_typeable and not re.fullmatch("[a-z-]+", title) else {}

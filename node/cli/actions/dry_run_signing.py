@@ -84,7 +84,8 @@ def plan_operation(
     """
     plan = _require_plan()
     reader = FieldReader(client, council, roll, list(plan.operations))
-    fields, values = reader.describe(body, contents), reader.list_values(body, contents)
+    fields = reader.describe(body, contents)
+    values = reader.list_values(body, contents)
     id = format_operation_id(secrets.token_bytes(32))
     plan.operations[id] = PlannedOperation(council, council_name, role, kind, fields, values)
     return id

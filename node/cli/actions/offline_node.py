@@ -35,7 +35,8 @@ class OfflineClient(Client):
     """
 
     def __init__(self, config: Config, port: int, token: str, check_unchanged: Callable[[], None]) -> None:
-        self._address, self.check_unchanged = (port, token), check_unchanged
+        self._address = (port, token)
+        self.check_unchanged = check_unchanged
         super().__init__(config)
 
     def _find_node(self) -> None:

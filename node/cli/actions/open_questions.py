@@ -152,7 +152,8 @@ class QuestionFinder:
     def _list_ballot_answers(self, ballot: BallotAnswer, home: CouncilLine | None) -> Iterator[OpenQuestion]:
         if not ballot.takes_votes or ballot.drawn or ballot.endorsement is not None:
             return
-        title, how = ballot.title or "", "" if ballot.secret else ballot.question.how
+        title = ballot.title or ""
+        how = "" if ballot.secret else ballot.question.how
         if home is not None and any(vote.voter.membership in self._signers[home.council] for vote in ballot.votes):
             yield OpenQuestion("vote", ballot.ballot, title, home, ballot.council, how)
         for below in self._voting_homes if any(vote.seat is not None for vote in ballot.votes) else []:

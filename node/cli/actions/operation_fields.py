@@ -64,7 +64,8 @@ class FieldReader:
         }
 
     def _describe_id(self, _field: str, value: bytes) -> str:
-        id, key = format_operation_id(value), format_did_key(value)
+        id = format_operation_id(value)
+        key = format_did_key(value)
         for member in self.roll:
             if member.membership == id or member.person == key:
                 return member.name

@@ -135,7 +135,9 @@ def command(caller: CommandContext, /, proposal: str, text: str | None, file: st
         proposal: The id of the proposal.
         operation: The id under which this action was recorded.
     """
-    suggest, take, yes = params["suggest"], params["take"], params["yes"]
+    suggest = params["suggest"]
+    take = params["take"]
+    yes = params["yes"]
     if params["withdraw"] and (suggest or take or params["version"]):
         raise click.UsageError("Use --withdraw without --suggest, --take and --version.")
     if suggest and (take or params["files"] or params["without_files"]):
@@ -184,7 +186,9 @@ def _take(signer: Signer, amendment: _Amendment, ids: Sequence[str], result: str
 
     result: the text with which the user replaces the draft, for example to settle a conflict.
     """
-    proposal, base, caller = amendment.proposal, amendment.base, signer.caller
+    proposal = amendment.proposal
+    base = amendment.base
+    caller = signer.caller
     changes = pick_changes(proposal, base, ids)
     if result is not None and base.text is None:
         return _sign_version(signer, amendment, result)
@@ -227,7 +231,8 @@ def _print_draft(text: str) -> None:
 
 
 def _format_changes(amendment: _Amendment, text: str) -> list[str]:
-    proposal, base = amendment.proposal, amendment.base
+    proposal = amendment.proposal
+    base = amendment.base
     return [
         f"Changes to version {describe_author(base)}:",
         *format_title_change(get_title(proposal, base), amendment.title),
@@ -240,7 +245,8 @@ def _check_new(signer: Signer, amendment: _Amendment, text: str, *, rivals: bool
 
     rivals: also if it repeats an alternative, whose supporters it would split. The proposer may adopt one as her text.
     """
-    proposal, base = amendment.proposal, amendment.base
+    proposal = amendment.proposal
+    base = amendment.base
     if amendment.files or (amendment.without_files and base.files):
         return
     wording = " ".join((amendment.title or get_title(proposal, base) or "").split()), normalize_line_breaks(text)
@@ -261,7 +267,8 @@ def _check_new(signer: Signer, amendment: _Amendment, text: str, *, rivals: bool
 
 
 def _sign_suggestion(signer: Signer, amendment: _Amendment, text: str) -> None:
-    proposal, base = amendment.proposal, amendment.base
+    proposal = amendment.proposal
+    base = amendment.base
     _check_new(signer, amendment, text, rivals=False)
     suggestion = signer.sign("proposal.suggest", on=base.version, text=text, title=amendment.title, note=amendment.note)
     signer.caller.print_answer(
@@ -274,7 +281,8 @@ def _sign_suggestion(signer: Signer, amendment: _Amendment, text: str) -> None:
 
 
 def _sign_version(signer: Signer, amendment: _Amendment, text: str) -> None:
-    proposal, base = amendment.proposal, amendment.base
+    proposal = amendment.proposal
+    base = amendment.base
     paths = [path for path, _ in amendment.files]
     new_names = {file_name(path) for path in paths} - {""}
     kept = [
@@ -295,7 +303,8 @@ def _sign_version(signer: Signer, amendment: _Amendment, text: str) -> None:
     )
     sign_file_names(signer, version, [*(file.name or "" for file in kept), *paths])
     after = signer.client.get(f"{signer.path}/proposals/{version}", ProposalAnswer, newest=0)
-    written, title = after.get_version(version), one_line(proposal.title or "(no title)")
+    written = after.get_version(version)
+    title = one_line(proposal.title or "(no title)")
     is_text = written is after.get_text()
     outcome = (
         f"You changed the text of '{title}'."

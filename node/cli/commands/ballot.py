@@ -203,7 +203,8 @@ def support(caller: CommandContext, proposal: str) -> None:
     needed = signer.client.get(f"{signer.path}/charter", CharterAnswer).charter["ballots"]["supporters"]
     if caller.as_json:
         return print_json({"proposal": answer.proposal, "supports": supports, "needed": needed})
-    title, count = one_line(answer.title or ""), len(filter_supports(signer, supports))
+    title = one_line(answer.title or "")
+    count = len(filter_supports(signer, supports))
     if not signer.me.has_vote:
         print_lines("You have no vote, so your support does not count.")
     print_lines(f"A vote on '{title}' has {count} of the {needed} supporters that the charter requires.")

@@ -85,21 +85,25 @@ def command(
         return _like(unlock_signer(caller, about=on), on, likes)
     if len(files) > _MAX_FILES:
         raise Refused("attachments", f"There are too many attachments. The limit is {_MAX_FILES}.")
-    body, contents = read_text_option(text, file), [read_attachment(path) for path in files]
+    body = read_text_option(text, file)
+    contents = [read_attachment(path) for path in files]
     signer = unlock_signer(caller, about=None if passes else on)
     picked = pick_question_to_pass(signer, on, body) if passes else _pick_here_or_above(signer, on)
-    subject, lines = picked.id, ["Comment added."]
+    subject = picked.id
+    lines = ["Comment added."]
     if isinstance(picked, AskedItem):
         if line is not None:
             raise Refused("id-kind", "--line only works with a proposal of your own council.")
-        subject, lines = ensure_anchor(signer, picked), [f"Comment added in {clean_text(signer.council.name)}."]
+        subject = ensure_anchor(signer, picked)
+        lines = [f"Comment added in {clean_text(signer.council.name)}."]
     elif picked.kind in PROPOSAL_KINDS:
         proposal = signer.client.get(f"{signer.path}/proposals/{subject}", ProposalAnswer, newest=0)
         version = get_named_version(proposal, subject)
         subject = version.version
         if line is not None:
             quote = _quote_line(version, line)
-            body, lines = f"{quote}\n\n{body}", ["Comment added on this paragraph:", indent(quote)]
+            body = f"{quote}\n\n{body}"
+            lines = ["Comment added on this paragraph:", indent(quote)]
     elif line is not None:
         raise Refused("id-kind", "--line only works with the text of a proposal.")
     elif _hides_votes(signer, picked.kind, subject):
@@ -126,7 +130,8 @@ def _pick_here_or_above(signer: Signer, query: str) -> Resolved | AskedItem:
 
 def _pick_subject(signer: Signer, query: str) -> Resolved:
     """Return what `query` names. A whole title means a proposal if there is one, else a ballot, else a talk."""
-    client, council = signer.client, signer.council.council
+    client = signer.client
+    council = signer.council.council
     if is_copied_id(query.strip()):
         return pick_operation(client, query, council)
     is_latest = normalized_name(query) in LATEST_WORDS

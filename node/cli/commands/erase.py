@@ -108,7 +108,8 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
 
 def _list_edits(signer: Signer, comment: str) -> list[str]:
     """Return the ids of the edits of a comment, each of which has a text of its own."""
-    edits, after = list[str](), ""
+    edits = list[str]()
+    after = ""
     while page := signer.client.get(f"{signer.path}/operations?kind=talk.edit&most=1000{after}", list[OperationAnswer]):
         edits += [edit.id for edit in page if edit.body.get("on") == parse_operation_id(comment).hex()]
         after = f"&after={page[-1].id}"

@@ -182,7 +182,8 @@ def lock(caller: CommandContext, name: str | None) -> None:
     Arguments:
         NAME: The name of the key. Without NAME, the command locks all keys on this computer.
     """
-    keystore, requested = caller.keystore(), name or caller.name
+    keystore = caller.keystore()
+    requested = name or caller.name
     for person in keystore.names() if requested is None else [keystore.pick_name(requested)]:
         keystore.lock(person)
     print_lines("Locked. From now on, you have to type a passphrase again to sign.")

@@ -81,7 +81,9 @@ def command(caller: CommandContext, ballot: str | None) -> None:
             _build_reminder(answer, line, local_members, members, page)
             for answer, page in zip(answers, pages, strict=True)
         ]
-    assents, endorsements, questions = [], None, []
+    assents = []
+    endorsements = None
+    questions = []
     if ballot is None:
         assents = list(list_due_assents(client, people, {line.council for line in lines}))
         actionable = [select_actionable(list_endorsements(client, line.council)) for line in lines]

@@ -137,7 +137,8 @@ def _mention(finder: QuestionFinder, others: Sequence[OpenQuestion]) -> None:
 
 def _describe_readers(caller: CommandContext, question: OpenQuestion) -> str | None:
     """Say who will see the answer. None for a secret vote, where `moot ballot cast` says who could find out."""
-    client, everyone = connect_to_node(caller), f"everyone who can read {one_line(question.home.name)}"
+    client = connect_to_node(caller)
+    everyone = f"everyone who can read {one_line(question.home.name)}"
     if question.kind == "agreement":
         return everyone
     if question.kind != "vote":
@@ -194,7 +195,8 @@ def _approve(caller: CommandContext, question: OpenQuestion, answer: str, params
     from node.client.answer_votes import plan_votes
     from node.client.parent_motions import build_endorsement
 
-    word, signer = _read_word(answer), unlock_signer(caller)
+    word = _read_word(answer)
+    signer = unlock_signer(caller)
     row = pick_text_to_answer(signer.client, caller, caller.council, question.id)
     plan = plan_votes(signer, build_endorsement(row.endorsement, word, ""))
     options = {"why": params["reason"], "vote": bool(plan.ballots or plan.opening), "within": None, "deadline": None}

@@ -99,7 +99,8 @@ class TypedLine(NamedTuple):
 
 def split_line(line: str) -> TypedLine:
     """Split an unfinished command line as a shell does. Nothing is expanded."""
-    words, quote = [""], ""
+    words = [""]
+    quote = ""
     for token in _TOKEN.finditer(line):
         if token["space"]:
             words.append("")

@@ -75,11 +75,13 @@ def dry_run_option(function: _F) -> _F:
 
     @wraps(function)
     def run(*args: Any, **params: Any) -> Any:
-        ctx, plan = click.get_current_context(), get_plan()
+        ctx = click.get_current_context()
+        plan = get_plan()
         if plan is None or plan.is_running or ctx.invoked_subcommand is not None:
             return function(*args, **params)
         # The command's own output would report things that have not happened.
-        plan.is_running, is_complete = True, False
+        plan.is_running = True
+        is_complete = False
         with redirect_stdout(io.TextIOWrapper(io.BytesIO(), "utf-8")), suppress(DryRunEnd):
             function(*args, **params)
             is_complete = True

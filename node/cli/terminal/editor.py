@@ -34,7 +34,8 @@ def edit_text(text: str) -> Iterator[str]:
     """
     text = normalize_line_breaks(text)
     descriptor, name = tempfile.mkstemp(prefix="moot-", suffix=".txt")
-    path, original = Path(name), text.encode()
+    path = Path(name)
+    original = text.encode()
     with os.fdopen(descriptor, "wb") as file:
         file.write(original)
     try:

@@ -58,7 +58,8 @@ class JsonPart(NamedTuple):
 
 def format_help_page(ctx: click.Context) -> str:
     """Return the help page of the command that `ctx` belongs to."""
-    command, formatter = ctx.command, ctx.make_formatter()
+    command = ctx.command
+    formatter = ctx.make_formatter()
     description, arguments, _ = _split_docstring(command)
     own, common = _list_options(ctx)
     command.format_usage(ctx, formatter)
@@ -111,7 +112,8 @@ def _parse_notes(text: str) -> _Rows:
 
 def _list_options(ctx: click.Context) -> tuple[_Rows, _Rows]:
     """Return the help of a command's own options, and the help of the options that many commands share."""
-    own, common = _Rows(), _Rows()
+    own = _Rows()
+    common = _Rows()
     for option in ctx.command.get_params(ctx):
         if isinstance(option, click.Option) and (row := option.get_help_record(ctx)) is not None:
             is_own = _COMMON_OPTIONS.isdisjoint(option.opts) or (option.name == "yes" and option.expose_value)

@@ -67,11 +67,15 @@ def _strip_jpeg(data: bytes) -> bytes:
 
     Anything after the end of the image is dropped too, since phones append a video, a second image or other data.
     """
-    kept, offset, orientation, is_scan = [data[:2]], 2, b"", False
+    kept = [data[:2]]
+    offset = 2
+    orientation = b""
+    is_scan = False
     while (marker := _JPEG_MARKER.search(data, offset)) is not None:
         if is_scan:
             kept.append(data[offset : marker.start()])
-        kind, offset = marker[1][0], marker.end() + int.from_bytes(data[marker.end() : marker.end() + 2])
+        kind = marker[1][0]
+        offset = marker.end() + int.from_bytes(data[marker.end() : marker.end() + 2])
         if kind == _JPEG_END:
             if orientation and orientation != b"\x01":
                 exif = (
@@ -94,7 +98,8 @@ def _strip_jpeg(data: bytes) -> bytes:
 
 
 def _strip_png(data: bytes) -> bytes:
-    kept, offset = [data[:8]], 8
+    kept = [data[:8]]
+    offset = 8
     while offset + 12 <= len(data):
         end = offset + 12 + int.from_bytes(data[offset : offset + 4])
         if data[offset + 4 : offset + 8] in _PNG_CHUNKS:
@@ -106,9 +111,12 @@ def _strip_png(data: bytes) -> bytes:
 
 
 def _strip_webp(data: bytes) -> bytes:
-    kept, offset, end = [b"WEBP"], 12, 8 + int.from_bytes(data[4:8], "little")
+    kept = [b"WEBP"]
+    offset = 12
+    end = 8 + int.from_bytes(data[4:8], "little")
     while offset + 8 <= min(end, len(data)):
-        kind, size = data[offset : offset + 4], int.from_bytes(data[offset + 4 : offset + 8], "little")
+        kind = data[offset : offset + 4]
+        size = int.from_bytes(data[offset + 4 : offset + 8], "little")
         chunk = data[offset : offset + 8 + size + size % 2]
         if kind == b"VP8X" and len(chunk) > 8:  # its ninth byte has a flag for each kind of metadata
             chunk = chunk[:8] + bytes([chunk[8] & ~_WEBP_METADATA_FLAGS]) + chunk[9:]

@@ -33,7 +33,8 @@ def terminal_reader(me: str | None = None) -> Reader:
 
 def format_moment(at: int) -> str:
     """Put a time (ms) into words: `8 pm on 24 December`, or for midnight, `the start of 25 December`."""
-    hour, date = PRINTED_LANGUAGE.hour(at), PRINTED_LANGUAGE.date(at, now_ms())
+    hour = PRINTED_LANGUAGE.hour(at)
+    date = PRINTED_LANGUAGE.date(at, now_ms())
     return f"the start of {date}" if hour == "midnight" else f"{hour} on {date}"
 
 

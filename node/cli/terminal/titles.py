@@ -47,13 +47,15 @@ def pick_titled(
     noun: what an item is called, such as `question`.
     is_open: picks one of several items that have the same title.
     """
-    wanted, by_id = normalized_name(query), {identify(item)[0]: item for item in items}
+    wanted = normalized_name(query)
+    by_id = {identify(item)[0]: item for item in items}
     titles = dict(map(identify, items))
     searched = {id: "" if is_copied_id(wanted) else normalized_name(title or "") for id, title in titles.items()}
     ids = [id for id in titles if searched[id] == wanted] or [
         id for id in titles if id.startswith(wanted) or wanted in searched[id]
     ]
-    matches, running = {id: titles[id] for id in ids}, [id for id in ids if is_open(by_id[id])]
+    matches = {id: titles[id] for id in ids}
+    running = [id for id in ids if is_open(by_id[id])]
     if len(running or ids) == 1 and _are_alike(matches):
         return by_id[(running or ids)[0]]
     problem = f"several {noun}s: {_list_titles(matches)}" if matches else f"no {noun}"

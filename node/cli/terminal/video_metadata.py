@@ -48,9 +48,11 @@ def strip_video_location(data: bytes) -> bytes:
 
 def _list_boxes(video: bytearray, offset: int, end: int) -> Iterator[_Box]:
     while offset + 8 <= end:
-        size, payload_start = int.from_bytes(video[offset : offset + 4]), offset + 8
+        size = int.from_bytes(video[offset : offset + 4])
+        payload_start = offset + 8
         if size == 1:
-            size, payload_start = int.from_bytes(video[offset + 8 : offset + 16]), offset + 16
+            size = int.from_bytes(video[offset + 8 : offset + 16])
+            payload_start = offset + 16
         size = size or end - offset  # the last box may leave out its size
         if offset + size > end or payload_start > offset + size:
             raise Refused(
@@ -102,7 +104,8 @@ def _list_samples(video: bytearray, table: _Box) -> Iterator[tuple[int, int]]:
     if b"co64" in tables:
         halves = tables[b"co64"][1:]
         chunk_offsets = [(high << 32) + low for high, low in zip(halves[::2], halves[1::2], strict=False)]
-    first_chunks, samples_per_chunk = runs[::3], runs[1::3]
+    first_chunks = runs[::3]
+    samples_per_chunk = runs[1::3]
     count = count if fixed_size else min(count, len(sizes))
     sample = run = 0
     for chunk, offset in enumerate(chunk_offsets, 1):

@@ -95,14 +95,16 @@ def find_branch_to_follow(council: Council, node: bytes, branches: Mapping[bytes
 
     branches: peer -> the branch that it follows, or None for the node's own.
     """
-    owners, tellers = _map_owners(council), {teller.node for teller in council.head.tellers}
+    owners = _map_owners(council)
+    tellers = {teller.node for teller in council.head.tellers}
     followers: dict[bytes | None, set[bytes]] = {}
     for peer, branch in branches.items():
         followers.setdefault(None if branch is None else branch.digest, set()).add(owners.get(peer, peer))
     others = [(len(members), digest) for digest, members in followers.items() if digest is not None]
     if not others or not has_heard_enough(council, node, branches.keys()):
         return None
-    own, (other_count, digest) = followers.get(None, set()), max(others)
+    own = followers.get(None, set())
+    (other_count, digest) = max(others)
     if node in tellers:
         return digest if other_count >= len(own) else None
     has_teller = any(

@@ -53,9 +53,11 @@ def needs_resume(council: Council) -> bool:
 
     A parent believes only one epoch of an applicant. So after a second rescue, one epoch has to stand for them all.
     """
-    rescues, is_resumed = 0, False
+    rescues = 0
+    is_resumed = False
     for link in council.branch.links:
         if any(entry["kind"] == "tellers" and entry.get("by") == "members" for entry in link.effects):
-            rescues, is_resumed = rescues + 1, False
+            rescues = rescues + 1
+            is_resumed = False
         is_resumed = is_resumed or council.id in read_resumed_epochs(link.effects)
     return rescues > 1 and not is_resumed

@@ -58,7 +58,8 @@ def parse_cursor(cursor: str, councils: Iterable[Council]) -> dict[bytes, Place]
         match = _PART.fullmatch(part)
         if match is None:
             raise Malformed("cursor", "This is not a cursor. Send one that the node gave you, or 'start' or 'now'.")
-        council, count = by_tag.pop(match[1], None), int(match[2])
+        council = by_tag.pop(match[1], None)
+        count = int(match[2])
         if council is None or count > len(council.dag.ids) or _hash_ids(council, count) != match[3]:
             raise Refused(
                 "cursor-invalid",
@@ -85,10 +86,12 @@ def _get_tag(council: Council) -> str:
 
 def _hash_ids(council: Council, count: int) -> str:
     """Return a hash of the ids of a council's first `count` operations."""
-    states, ids = _HASH_STATES.setdefault(council, [sha256()]), council.dag.ids
+    states = _HASH_STATES.setdefault(council, [sha256()])
+    ids = council.dag.ids
     whole = count // _IDS_PER_STATE
     while len(states) <= whole:
-        state, start = states[-1].copy(), (len(states) - 1) * _IDS_PER_STATE
+        state = states[-1].copy()
+        start = (len(states) - 1) * _IDS_PER_STATE
         state.update(b"".join(ids[start : start + _IDS_PER_STATE]))
         states.append(state)
     state = states[whole].copy()

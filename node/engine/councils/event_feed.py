@@ -119,7 +119,8 @@ class Subscription:
             self._wake = trio.Event()
             await self._wake.wait()
         if self._missed:
-            missed, self._missed = self._missed, 0
+            missed = self._missed
+            self._missed = 0
             return MissedEvents(missed)
         return self._waiting.popleft()
 

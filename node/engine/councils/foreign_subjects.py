@@ -19,7 +19,8 @@ def find_subject(councils: Mapping[bytes, Council], council: bytes, on: bytes) -
         if (ballot := log.box.ballots.get(on)) is not None:
             effect = read_effect(ballot.body.effect)
             if isinstance(effect, Instruct) and ballot.endorsing:
-                council, on = effect.parent, effect.ballot
+                council = effect.parent
+                on = effect.ballot
                 continue
             version = effect.version if isinstance(effect, Adopt) else ballot.body.endorses
             on = log.talk.proposal_of.get(version or on, on)

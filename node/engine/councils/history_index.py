@@ -89,7 +89,8 @@ def list_instructing_ballots(council: Council, id: bytes) -> list[Ballot]:
 
 
 def _index_ballots(council: Council) -> _Endorsements:
-    box, index = council.box, _ENDORSEMENTS.setdefault(council, _Endorsements())
+    box = council.box
+    index = _ENDORSEMENTS.setdefault(council, _Endorsements())
     for changed in dict.fromkeys(box.changed[index.read :]):
         if (ballot := box.ballots.get(changed)) is not None and ballot.endorsing:
             index.ids.setdefault(ballot.body.endorses, {})[changed] = None

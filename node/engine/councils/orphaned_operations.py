@@ -75,7 +75,8 @@ def _write_operations(
     heads = [orphan.envelope.operation.id for orphan in ordered if orphan.envelope.operation.id not in dep_ids]
     file.write(pack_header(BundleHeader(council, len(ordered), tuple(heads))))
     for orphan in ordered:
-        operation, parts = orphan.envelope.operation, orphan.envelope.contents
+        operation = orphan.envelope.operation
+        parts = orphan.envelope.contents
         attached, damaged = _load_attachments(orphan, store)
         damaged_total += damaged
         inline = select_inline_contents([attached.get(index, part) for index, part in enumerate(parts)])
@@ -91,7 +92,8 @@ def _load_attachments(orphan: OrphanedOperation, store: SalvageReader) -> tuple[
 
     Returns the intact attachments by index, and the number of damaged ones.
     """
-    intact, damaged = {}, 0
+    intact = {}
+    damaged = 0
     for index, salt, data in store.list_attachments_of(orphan.row):
         try:
             intact[index] = verify_content(data, salt, orphan.envelope.operation.contents[index])
@@ -176,7 +178,8 @@ class OrphanSubmitter:
     async def _submit_bundle(self, file: Path) -> bool:
         """Submit the operations in a bundle, and return whether all of them were accepted."""
         bundle = Bundle()
-        has_begun, done = False, True
+        has_begun = False
+        done = True
         batch: list[bytes] = []
         attachments: list[LargeAttachment] = []
         with file.open("rb") as stream:
@@ -190,7 +193,8 @@ class OrphanSubmitter:
                         has_begun = True
                         if attachments or len(batch) == JOB_SIZE:
                             done &= await self._submit_batch(bundle, batch, attachments)
-                            batch, attachments = [], []
+                            batch = []
+                            attachments = []
                         batch.append(item.encode())
         bundle.finish()
         return await self._submit_batch(bundle, batch, attachments) and done

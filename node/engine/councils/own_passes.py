@@ -28,7 +28,10 @@ class OwnPasses:
         clock: Callable[[], int],
         changed: Callable[[], None],
     ) -> None:
-        self._store, self._councils, self._node, self._clock = store, councils, node, clock
+        self._store = store
+        self._councils = councils
+        self._node = node
+        self._clock = clock
         self._changed = changed
         self._passes: dict[tuple[bytes, bytes], ReadingPass] = {}
         """(council, delegate's key) -> her latest pass. Ended ones stay, since they mark the log as borrowed."""
@@ -56,12 +59,14 @@ class OwnPasses:
 
         A borrowed log only counts while a mandate beneath it does: no one sends it the epoch that ends the pass.
         """
-        now, reached = self._clock(), [one for one in self._councils.values() if one.entitled(self._node)]
+        now = self._clock()
+        reached = [one for one in self._councils.values() if one.entitled(self._node)]
         for child in reached:
             for id, mandate in sorted(child.head.mandates.items()):
                 if now <= mandate.until:
                     yield child, id, mandate
-                    own, parent = self.find(id, mandate.delegates[0][1]), self._councils.get(id)
+                    own = self.find(id, mandate.delegates[0][1])
+                    parent = self._councils.get(id)
                     if own and now <= own.until and parent is not None and all(one is not parent for one in reached):
                         reached.append(parent)
 
@@ -98,7 +103,8 @@ class OwnPasses:
 
     def add(self, own: ReadingPass) -> None:
         """Save a sitting delegate's pass for this node, or its withdrawal. Raise `Refused` for any other."""
-        now, earlier = self._clock(), self.find(own.council, own.signer)
+        now = self._clock()
+        earlier = self.find(own.council, own.signer)
         keys = {mandate.delegates[0][1] for _, id, mandate in self.list_mandates() if id == own.council}
         if own.node != self._node:
             raise Refused("reading-pass", "This reading pass is for another computer. Sign one for this computer.")

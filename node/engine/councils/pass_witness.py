@@ -18,11 +18,14 @@ class PassWitness:
     """The side of a node that serves logs to holders of passes. seed: of the node's key."""
 
     def __init__(self, service: CouncilService, seed: bytes) -> None:
-        self._service, self._passes, self._sign = service, service.passes, partial(sign, seed)
+        self._service = service
+        self._passes = service.passes
+        self._sign = partial(sign, seed)
 
     def answer(self, peer: bytes, shown: Sequence[ReadingPass]) -> tuple[Verdict, list[ReadingPass]]:
         """Save what a peer may show of one council, and return the response. Raise `Malformed` for a forged pass."""
-        service, passes = self._service, self._passes
+        service = self._service
+        passes = self._passes
         council = service.councils.get(shown[0].council) if shown else None
         if council is None or service.node not in passes.list_entitled(council):
             return "closed", []
@@ -44,13 +47,15 @@ class PassWitness:
 
     def retract(self, council: Council) -> bool:
         """Withdraw this node's confirmations that are no longer true, and return whether there were any."""
-        service, passes = self._service, self._passes
+        service = self._service
+        passes = self._passes
         own = {one.node for one in passes.list_passes(council) if one.signer == service.node and one.until}
         ended = own - {node for node, seat in passes.list_named(council) if self._can_confirm(node, seat)}
         return any([self._issue(council, node, 0) for node in sorted(ended)])  # noqa: C419  # Each has to be issued.
 
     def _can_confirm(self, node: bytes, seat: SittingSeat) -> bool:
-        service, child = self._service, self._service.councils.get(seat.child)
+        service = self._service
+        child = self._service.councils.get(seat.child)
         if child is None or service.node not in seat.nodes & child.head.listed():
             return False
         return service.may_read(child, node) and service.can_read_texts(child.id, node)

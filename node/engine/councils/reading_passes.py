@@ -57,7 +57,8 @@ class ReadingPasses:
     """The latest passes for the councils that this node serves. clock: returns ms since 1970."""
 
     def __init__(self, store: Store, clock: Callable[[], int]) -> None:
-        self._store, self._clock = store, clock
+        self._store = store
+        self._clock = clock
         self._passes: dict[bytes, list[ReadingPass]] = {}
         self._rolls: dict[bytes, _Roll] = {}
 
@@ -67,7 +68,8 @@ class ReadingPasses:
             self._passes.setdefault(one.council, []).append(one)
 
     def _get_roll(self, council: Council) -> _Roll:
-        head, roll = council.head, self._rolls.get(council.id)
+        head = council.head
+        roll = self._rolls.get(council.id)
         if roll is None or roll.head is not head:
             seats = {
                 device: SittingSeat(link.council, list_carriers({seat: link}), link.mandates[council.id].until)
@@ -97,14 +99,16 @@ class ReadingPasses:
 
         Passes of other keys or councils, or from the future, are ignored. Raise `Malformed` for a forged one.
         """
-        before, genuine = self.list_passes(council), []
+        before = self.list_passes(council)
+        genuine = []
         for one in dict.fromkeys(passes):
             is_timely = one.issued <= self._clock() + MAX_AHEAD_MS
             if one.council == council.id and is_timely and self.may_sign(council, one.signer):
                 if one not in before and not one.is_signed():
                     raise Malformed("signature", "the peer sent a reading pass with a wrong signature.")
                 genuine.append(one)
-        latest, seats = dict[bytes, dict[bytes, ReadingPass]](), self._get_roll(council).seats
+        latest = dict[bytes, dict[bytes, ReadingPass]]()
+        seats = self._get_roll(council).seats
         for one in sorted([*before, *genuine], key=lambda one: one.rank, reverse=True):
             named = latest.setdefault(one.signer, {})
             if len(named) < (NODES_PER_MANDATE if one.signer in seats else NODES_PER_WITNESS):
@@ -117,7 +121,8 @@ class ReadingPasses:
 
     def drop_postdated(self, council: Council, signer: bytes) -> None:
         """Forget what a witness signed while its clock was ahead. It could not sign anything later until then."""
-        limit, kept = self._clock() + MAX_AHEAD_MS, self._passes.get(council.id, [])
+        limit = self._clock() + MAX_AHEAD_MS
+        kept = self._passes.get(council.id, [])
         kept[:] = [one for one in kept if one.signer != signer or one.issued <= limit]
 
     def list_named(self, council: Council) -> Iterator[tuple[bytes, SittingSeat]]:

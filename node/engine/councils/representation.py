@@ -23,7 +23,8 @@ def list_roles(
     councils: Mapping[bytes, Council], home: Council, membership: bytes | None, now: int
 ) -> Iterator[tuple[Council, Council, Membership]]:
     """Yield `(child, parent, seat)` for each seat above `home` for which a member acts, the lowest tier first."""
-    person, reached = find_acting_person(home, membership, now), [home]
+    person = find_acting_person(home, membership, now)
+    reached = [home]
     for child in reached if person is not None else ():
         for parent in (councils[id] for id in sorted(child.head.parents & councils.keys())):
             for seat, link in parent.head.seats.items():

@@ -165,7 +165,8 @@ class StorageQuota:
     def reset(self) -> None:
         """Discard all counts, because operations were deleted. The sizes are read from the disk again when needed."""
         self._used.clear()
-        self._first_new_row, self._is_complete = None, False
+        self._first_new_row = None
+        self._is_complete = False
 
     def _get_owner_room(self, owner: bytes) -> int:
         if not self._is_complete:

@@ -144,7 +144,8 @@ class StoredCouncil:
         Only operations of this council are included.
         """
         positions = {row: bisect_left(self.rows, row) for row in self._store.list_rows_by_prefix(prefix)}
-        count, ids = len(self.rows), self.council.dag.ids
+        count = len(self.rows)
+        ids = self.council.dag.ids
         return [ids[index] for row, index in positions.items() if index < count and self.rows[index] == row]
 
     def list_texts(self, begin: int, end: int) -> Iterator[tuple[OperationId, int, bytes]]:
@@ -240,9 +241,12 @@ class StoredCouncil:
         store_rows: the operations' rows in the store.
         """
         number = self.number
-        operations, attached, sizes = [], [], []
+        operations = []
+        attached = []
+        sizes = []
         for store_row, (envelope, data) in zip(store_rows, envelopes, strict=True):
-            operation, contents = envelope.operation, envelope.contents
+            operation = envelope.operation
+            contents = envelope.contents
             index = size = 0
             for content in contents:
                 if content is None or not content.salt:
@@ -271,7 +275,8 @@ class StoredCouncil:
         store_row: its row in the store.
         is_local: whether a local user submitted it.
         """
-        operation, contents = envelope.operation, envelope.contents
+        operation = envelope.operation
+        contents = envelope.contents
         stripped = _strip_attachments(envelope, data) if contents else data
         batch.operations.append((store_row, self.number, operation.id, stripped))
         must_fetch = False

@@ -276,7 +276,8 @@ class OperationValidator:
         source: the peer that sent it, or None for a local user.
         change: collects what to save.
         """
-        operation, council = envelope.operation, stored.council
+        operation = envelope.operation
+        council = stored.council
         outcome = council.insert(envelope, verified=True)
         if isinstance(outcome, operation_outcomes.InsertedOperation):
             events = outcome.events
@@ -403,7 +404,8 @@ def _list_simple_operations(
     collected: the list to which their envelopes and bytes are appended.
     """
     council = stored.council.id
-    attached, guaranteed = 0, stored.quota.get_guaranteed_room()
+    attached = 0
+    guaranteed = stored.quota.get_guaranteed_room()
     room_of = cache(stored.quota.get_author_room)  # The quota is not updated until this run ends.
     for envelope, data, is_signed in islice(operations, start, None):
         if not is_signed or not isinstance(envelope, Envelope):

@@ -19,7 +19,10 @@ class _VisibleCouncils(Mapping[bytes, Council]):
     """A node's councils, without the logs that it has borrowed for other people. It changes with them."""
 
     def __init__(self, service: CouncilService, home: bytes, reader: bytes | None) -> None:
-        self._service, self._all, self._home, self._reader = service, service.councils, home, reader
+        self._service = service
+        self._all = service.councils
+        self._home = home
+        self._reader = reader
         self._hidden: tuple[str, Set[bytes]] = "", frozenset()
 
     def _list_hidden(self) -> Set[bytes]:

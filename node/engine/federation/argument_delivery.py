@@ -65,7 +65,8 @@ class ArgumentCarrier(TellerTask[_Copy]):
         waits: Callable[[bytes], bool] = lambda council: False,
     ) -> None:
         super().__init__(service, teller_seed, patience, faults, waits=waits)
-        self._host_seed, self._name_seat = host_seed, name_seat
+        self._host_seed = host_seed
+        self._name_seat = name_seat
 
     def _compute_due_time(self, council: Council, errand: _Copy) -> float:
         wait = min(max(0, errand.not_before - self._service.clock()), _REPLACEMENT_INTERVAL)
@@ -123,7 +124,8 @@ class ArgumentCarrier(TellerTask[_Copy]):
     async def _run_errand(self, council: Council, errand: _Copy) -> None:
         if errand not in self._list_errands(council):
             return
-        parent, argument = self._service.councils[errand.parent], council.passes.said[errand.subject]
+        parent = self._service.councils[errand.parent]
+        argument = council.passes.said[errand.subject]
         texts: dict[str, bytes] = {}
         if not errand.ends and (words := self._read_words(council, argument)) is not None:
             texts["text"] = words

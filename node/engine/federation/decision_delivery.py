@@ -68,7 +68,8 @@ class DecisionCarrier(TellerTask[_Trace]):
                     yield trace
 
     async def _run_errand(self, council: Council, errand: _Trace) -> None:
-        parent, ballot = self._service.councils[errand.parent], errand.subject
+        parent = self._service.councils[errand.parent]
+        ballot = errand.subject
         if not self._is_delivered(council, ballot) and await self._submit_trace(council, parent, ballot):
             self._tried[errand] = trio.current_time()
 

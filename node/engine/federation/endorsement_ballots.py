@@ -243,7 +243,8 @@ class EndorsementBallots(TellerTask[_Question]):
         return {}
 
     def _compute_due_time(self, council: Council, errand: _Question) -> float:
-        due, rules = super()._compute_due_time(council, errand), council.charter.endorsement
+        due = super()._compute_due_time(council, errand)
+        rules = council.charter.endorsement
         if rules is not None and not rules.notice and errand.subject in council.talk.proposal_of:
             due += _TIME_TO_CHOOSE
         return max(due, self._tried.get(errand, -math.inf) + _RETRY_INTERVAL)
@@ -253,7 +254,8 @@ class EndorsementBallots(TellerTask[_Question]):
 
         The member councils were not asked yet, their votes could not be counted, or they have to be asked again.
         """
-        rules, head = council.charter.endorsement, council.head
+        rules = council.charter.endorsement
+        head = council.head
         if rules is None or not head.refers:
             return
         if (head.forming or not rules.notice) and not council.charter.behaviour.delegates_only_propose:
@@ -272,7 +274,8 @@ class EndorsementBallots(TellerTask[_Question]):
             decided = {question.subject: question.epoch for question in _list_own_questions(parent)}
             for ballot in list_running_endorsements(parent):
                 is_asked = any(voter.seat is not None and voter.person == council.id for voter in ballot.roll.values())
-                subject, effect = ballot.body.endorses, read_effect(ballot.body.effect)
+                subject = ballot.body.endorses
+                effect = read_effect(ballot.body.effect)
                 if not is_asked or subject is None or not ballot.accepted() or not list_answer_chain(councils, ballot):
                     continue
                 relayed = effect if isinstance(effect, Instruct) else None
@@ -298,7 +301,8 @@ class EndorsementBallots(TellerTask[_Question]):
 
     def _awaits_text(self, question: _Question) -> bool:
         """Return whether a relay still waits for its words. That takes at most a tenth of the time that is left."""
-        relayed, now = self._find_relayed(question), self._service.clock()
+        relayed = self._find_relayed(question)
+        now = self._service.clock()
         if relayed is None or not read_relayed_words(VisitorView(self._service), relayed).is_arriving:
             return False
         patience = min(_TEXT_PATIENCE, (relayed.current.deadline - now) // 10)
@@ -314,9 +318,11 @@ class EndorsementBallots(TellerTask[_Question]):
         if (relayed := self._find_relayed(question)) is not None:
             parent_deadline = relayed.current.deadline
             if council.charter.behaviour.delegates_only_propose:
-                earliest, spare = start + council.charter.durations.notice * 1000, margin + _NOTICE_MARGIN
+                earliest = start + council.charter.durations.notice * 1000
+                spare = margin + _NOTICE_MARGIN
             else:
-                earliest, spare = start + (notice + _NOTICE_MARGIN) * 1000, margin
+                earliest = start + (notice + _NOTICE_MARGIN) * 1000
+                spare = margin
             deadline = earliest + min(spare * 1000, (parent_deadline - earliest) // 2)
             # The decision has to reach the parent in time, and to be passed further up from there.
             deadline = max(start + (parent_deadline - start) * 2 // 3, deadline)
@@ -353,7 +359,8 @@ class EndorsementBallots(TellerTask[_Question]):
             body=body.data(),
             contents=contents,
         )
-        operation, inline = draft.signed(self._seed).operation, select_inline_contents(contents)
+        operation = draft.signed(self._seed).operation
+        inline = select_inline_contents(contents)
         (outcome,) = await self._service.submit([Envelope(operation, inline).encode()])
         if not isinstance(outcome, Accepted):
             log.error("The member councils of %s could not be asked: %s", council.charter.name, outcome)
@@ -378,7 +385,8 @@ class EndorsementBallots(TellerTask[_Question]):
 
 def _list_own_questions(council: Council) -> Iterator[_Question]:
     """Yield the texts, the charter and the effects that wait for an answer of the member councils."""
-    head, amendment = council.head, council.head.amendment
+    head = council.head
+    amendment = council.head.amendment
     for proposal, text in head.referred.items():
         if not text.returned and not text.endorsed:
             yield _Question(council.id, head.adopted[proposal].version, head.adopted[proposal].epoch)

@@ -261,7 +261,8 @@ class EpochCarrier:
         seat: the id of the member council's application to the parent, granted or not.
         """
         while (link := dict(self._list_seats(parent)).get(seat)) is not None:
-            child, carriage = self._service.councils.get(link.council), self._find_carriage(parent, seat, link)
+            child = self._service.councils.get(link.council)
+            carriage = self._find_carriage(parent, seat, link)
             if carriage is None:
                 return
             body = Carry(seat, 0, carriage.after)

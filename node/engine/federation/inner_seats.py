@@ -23,7 +23,8 @@ def list_inner_seats(service: CouncilSource, parent: Council, link: EpochLink) -
 
     Empty for a commune, or if no roll was shown.
     """
-    cache, version = _CACHE.setdefault(parent, {}), (link.digest, link.counted)
+    cache = _CACHE.setdefault(parent, {})
+    version = (link.digest, link.counted)
     if link.council in cache and cache[link.council][0] == version:
         return cache[link.council][1]
     roll = next(_list_rolls(service, parent, link), None)

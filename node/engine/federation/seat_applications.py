@@ -124,7 +124,8 @@ def keep_application(
 
     Return the state of its council, as `ApplicationReceipt` describes it.
     """
-    child, applications = application.link.council, service.seat_applications
+    child = application.link.council
+    applications = service.seat_applications
     seat = next((seat for seat, link in parent.head.seats.items() if link.council == child), b"")
     rescue = read_rescue(parent, seat, application.file_data)
     if rescue is not None and rescue.goal is None:
@@ -141,7 +142,8 @@ def keep_application(
 
 def _save_applications(service: CouncilService) -> None:
     """Save the latest received applications, since the process of a hosted council ends several times a day."""
-    rows, size = [], 0
+    rows = []
+    size = 0
     for parent, application in service.seat_applications.list_all():
         size += len(application.file_data)
         if size <= _MAX_SAVED_BYTES:
@@ -264,16 +266,16 @@ class SeatApplicationExchange:
                     yield child, parent
 
     async def _send_application(self, child: Council, parent: bytes) -> None:
-        parent_council, address = (
-            self._service.councils.get(parent),
-            list_parent_addresses(self._service, child).get(parent),
-        )
-        nodes, connected = {node for node, _ in address.nodes} if address is not None else set(), self._connected()
+        parent_council = self._service.councils.get(parent)
+        address = list_parent_addresses(self._service, child).get(parent)
+        nodes = {node for node, _ in address.nodes} if address is not None else set()
+        connected = self._connected()
         if parent_council is not None:
             nodes |= {teller.node for teller in parent_council.head.tellers}
         peers = nodes & connected
         offer = self._offers.build_own(parent)
-        now, digest = trio.current_time(), child.head.digest + pack_offer(parent, offer)
+        now = trio.current_time()
+        digest = child.head.digest + pack_offer(parent, offer)
         for peer in nodes - connected - {self._service.node}:
             if (peer, parent, child.id) not in self._delivered:
                 self._contact(peer)
@@ -301,7 +303,9 @@ class SeatApplicationExchange:
     async def _pass_on(self, parent: Council) -> None:
         """Send the waiting applications to the parent's tellers, of which an old invitation may name only one."""
         for application in self._service.seat_applications.list_waiting(parent):
-            link, data, now = application.link, application.file_data, trio.current_time()
+            link = application.link
+            data = application.file_data
+            now = trio.current_time()
             if link.council in self._service.councils and self._service.node in dict(link.tellers).values():
                 continue  # This node sends it as its own.
             for peer in sorted({teller.node for teller in parent.head.tellers} & self._connected()):
@@ -332,8 +336,10 @@ class SeatApplicationExchange:
             application = verify_application(self._service, parent, data, peer)
         except Malformed as error:
             return Refusal(error.rule, error.message)
-        link, applications = application.link, self._service.seat_applications
-        is_own, known = peer in _list_nodes(link), applications.find(council, link.council)
+        link = application.link
+        applications = self._service.seat_applications
+        is_own = peer in _list_nodes(link)
+        known = applications.find(council, link.council)
         if not is_own and known is not None and known.link.number >= link.number:
             return None  # A copy that was passed on must not replace what the applicant has sent since.
         if keep_application(self._service, parent, application) == "split":

@@ -199,7 +199,10 @@ class TellerOfferExchange:
         contact: Callable[[bytes], object],
         sign: Callable[[bytes], TellerKeys] | None,
     ) -> None:
-        self._service, self._send, self._contact, self._sign = service, send, contact, sign
+        self._service = service
+        self._send = send
+        self._contact = contact
+        self._sign = sign
         self._delivered: dict[tuple[bytes, bytes], tuple[bytes, float]] = {}
         """(peer, parent) -> what was last sent there, and when."""
 
@@ -215,7 +218,8 @@ class TellerOfferExchange:
         nodes = {node for seat in parent.head.seats for _, node in find_followed_epoch(parent, seat).tellers}
         if own not in nodes and own not in list_member_nodes(parent):
             return
-        data, now = pack_offer(parent.id, self.build_own(parent.id)), trio.current_time()
+        data = pack_offer(parent.id, self.build_own(parent.id))
+        now = trio.current_time()
         self.receive(parent, data, own)
         # Any delegate may propose new tellers, so her computer needs the offers too.
         nodes |= {teller.node for teller in parent.head.tellers} | set(filter(parent.entitled, connected))

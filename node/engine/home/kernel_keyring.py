@@ -77,7 +77,8 @@ def _find_key(name: str) -> int:
 
 def find_secret(name: str) -> bytes | None:
     """Return the secret that was stored under a name, or None if there is none or it has expired."""
-    calls, key = _get_call_numbers(), _find_key(name)
+    calls = _get_call_numbers()
+    key = _find_key(name)
     if calls is None or key < 0:
         return None
     buffer = ctypes.create_string_buffer(_MAX_SECRET_BYTES)
@@ -87,5 +88,6 @@ def find_secret(name: str) -> bytes | None:
 
 def delete_secret(name: str) -> bool:
     """Delete the secret that was stored under a name. Returns False if there was none."""
-    calls, key = _get_call_numbers(), _find_key(name)
+    calls = _get_call_numbers()
+    key = _find_key(name)
     return calls is not None and key >= 0 and _call_kernel(calls[1], _INVALIDATE, key) == 0

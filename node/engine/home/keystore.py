@@ -165,7 +165,8 @@ class Keystore:
         return self._load_people()[1]
 
     def _load_people(self) -> tuple[list[Person], list[Refused]]:
-        people, problems = [], []
+        people = []
+        problems = []
         for name in self.names():
             try:
                 people.append(self.person(name))

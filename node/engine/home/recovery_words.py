@@ -101,7 +101,8 @@ def split_words(text: str) -> list[str]:
     If there are only numbers, return these, since they can replace the words.
     """
     items = _WORD_OR_NUMBER.findall(_normalize(text.replace("\u200b", " ")))
-    numbers, rest = items[::2], items[1::2]
+    numbers = items[::2]
+    rest = items[1::2]
     # Numbered words may have been written in columns, so sort them by their numbers.
     if len(numbers) == len(rest) and all(map(str.isdecimal, numbers)):
         ordered = sorted(zip(map(int, numbers), rest, strict=True))
@@ -153,7 +154,8 @@ class _WordList(NamedTuple):
 @cache
 def _load_word_list(language: str) -> _WordList:
     shown = Mnemonic(language).wordlist
-    plain, by_prefix = [_normalize(word) for word in shown], defaultdict[str, list[int]](list)
+    plain = [_normalize(word) for word in shown]
+    by_prefix = defaultdict[str, list[int]](list)
     for index, word in enumerate(plain):
         by_prefix[word[:_PREFIX_LENGTH]].append(index)
     return _WordList([_compose_letters(word) for word in shown], plain, dict(by_prefix))
@@ -296,7 +298,9 @@ def _count_typing_errors(typed: str, word: str) -> int:
     previous: list[int] = []
     row = list(range(len(word) + 1))
     for i, letter in enumerate(typed, 1):
-        before_previous, previous, row = previous, row, [i]
+        before_previous = previous
+        previous = row
+        row = [i]
         for j, wanted in enumerate(word, 1):
             best = min(previous[j] + 1, row[-1] + 1, previous[j - 1] + (letter != wanted))
             if i > 1 and j > 1 and letter == word[j - 2] and typed[i - 2] == wanted:

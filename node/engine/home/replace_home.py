@@ -57,7 +57,9 @@ def install_incoming_home(config: Config) -> None:
     The old files are kept in a subfolder `before-*`. The node must not be running.
     """
     home = config.home
-    arrived, aside, entering = home / _COMPLETE_FOLDER, home / _ASIDE_FOLDER, home / _ENTERING_FOLDER
+    arrived = home / _COMPLETE_FOLDER
+    aside = home / _ASIDE_FOLDER
+    entering = home / _ENTERING_FOLDER
     if arrived.exists():
         private_files.create_folder(aside)
         for path in sorted(home.iterdir()):

@@ -23,7 +23,10 @@ from node.support.user_paths import expand_path
 from protocol.ids import parse_did_key
 
 ED25519: Final = "ssh-ed25519"
-_LIST, _LISTED, _SIGN, _SIGNED = b"\x0b", b"\x0c", b"\x0d", b"\x0e"
+_LIST = b"\x0b"
+_LISTED = b"\x0c"
+_SIGN = b"\x0d"
+_SIGNED = b"\x0e"
 _MAX_ANSWER_BYTES: Final = 256 * 1024
 """OpenSSH's own limit for a message."""
 _LIST_SECONDS: Final = 15.0
@@ -133,7 +136,8 @@ def parse_identities(answer: bytes) -> list[Identity]:
     """Parse the agent's list of keys. Raise `Refused` if it is not one."""
     if not answer.startswith(_LISTED) or len(answer) < 5:
         raise _build_answer_error()
-    identities, offset = [], 5
+    identities = []
+    offset = 5
     for _ in range(int.from_bytes(answer[1:5])):
         blob, offset = _unpack(answer, offset)
         comment, offset = _unpack(answer, offset)

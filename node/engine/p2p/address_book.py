@@ -44,7 +44,9 @@ class AddressBook:
     """
 
     def __init__(self, metadata: NodeMetadata, seed: bytes, clock: Callable[[], int]) -> None:
-        self._metadata, self._seed, self._clock = metadata, seed, clock
+        self._metadata = metadata
+        self._seed = seed
+        self._clock = clock
         self._node = derive_public_key(seed)
         self.records: dict[bytes, AddressRecord] = {}
         """Node key -> its record. Only this class changes it."""

@@ -79,8 +79,11 @@ class AddressExchange:
         faults: FaultCounter | None = None,
     ) -> None:
         self._book = book
-        self._host, self._service, self._faults = host, service, faults
-        self._handle_addresses, self._handle_violation = on_addresses, on_violation
+        self._host = host
+        self._service = service
+        self._faults = faults
+        self._handle_addresses = on_addresses
+        self._handle_violation = on_violation
         self._partners: dict[bytes, _Partner] = {}
         self._receiving: Counter[bytes] = Counter()
         self._limiter = KeyedRateLimiter(_FRAME_BURST, _FRAME_RATE, trio.current_time)
@@ -217,7 +220,8 @@ class AddressExchange:
 
     async def _send_news(self, peer: bytes, partner: _Partner) -> None:
         """Send a peer this node's counters if they are due, and the records that it lacks."""
-        shared, counters = self._list_shared_nodes(peer), partner.counters
+        shared = self._list_shared_nodes(peer)
+        counters = partner.counters
         records = [record for node, record in self._book.records.items() if node in shared]
         newer = [] if counters is None else [r for r in records if r.counter > counters.get(r.node, -1)]
         if len(newer) > MAX_KNOWN:

@@ -42,7 +42,9 @@ class BlockedPeers:
     """
 
     def __init__(self, host: Host, service: CouncilService, store: Store) -> None:
-        self._host, self._service, self._store = host, service, store
+        self._host = host
+        self._service = service
+        self._store = store
         self._violations: OrderedDict[bytes, tuple[int, BlockedPeer]] = OrderedDict()
         """Peer -> how often it broke the protocol since this node started, and the block for it."""
 

@@ -101,7 +101,8 @@ async def answer_call(host: Host, limits: CallLimits, stream: Stream) -> None:
     data = await stream.receive(_MAX_FRAME, timeout=_ANSWER_SECONDS)
     if data is None:
         return None
-    port, peer = decode_request(data), stream.peer
+    port = decode_request(data)
+    peer = stream.peer
     ip = host.find_direct_ip(peer)
     if (
         ip is None

@@ -68,7 +68,9 @@ class ConnectionKeeper:
 
     def start(self, nursery: IsolatedNursery, dialler: PeerDialler) -> None:
         """Start the background tasks. Call this before any method other than `compute_plan`."""
-        self._nursery, self._dialler, self.is_started = nursery, dialler, True
+        self._nursery = nursery
+        self._dialler = dialler
+        self.is_started = True
         self.visits = PeerVisits(
             self._host, self._service, dialler, self.relays, lambda: self.plan, self._routes.get_or_add, nursery
         )
@@ -83,7 +85,8 @@ class ConnectionKeeper:
         These are the peers that a person named, the nodes through which this one is joining or following a council, and
         those that it needs in each of its councils.
         """
-        plan, node = PeerPlan(), self._host.peer
+        plan = PeerPlan()
+        node = self._host.peer
         plan.require(self._routes.named - {node})
         unsettled = {pending.request for pending in self._service.list_open_joins()}
         for pending in self._service.list_pending_joins():
@@ -103,7 +106,8 @@ class ConnectionKeeper:
 
     def update_plan(self) -> None:
         """Choose the peers again, start to dial the new ones, and let go of the others."""
-        previous, self.plan = self.plan, self.compute_plan()
+        previous = self.plan
+        self.plan = self.compute_plan()
         entitled = set[bytes]().union(*(council.head.entitled() for council in self._service.councils.values()))
         self._host.expect_peers(min(len(entitled), MAX_PEERS))
         for peer in self.plan.wanted[:MAX_PEERS]:

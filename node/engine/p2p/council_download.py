@@ -146,7 +146,8 @@ class CouncilDownloads:
                 self._nursery.start_isolated(self._send_request, pending)
 
     def _accept_offer(self, pending: PendingJoin, peer: bytes) -> None:
-        download, now = self._downloads.get(pending.request), trio.current_time()
+        download = self._downloads.get(pending.request)
+        now = trio.current_time()
         if download is not None and now >= download.offers.get(peer, -math.inf) + self._intervals.every:
             connected = self._host.list_connected_peers()
             download.offers = {other: at for other, at in download.offers.items() if other in connected} | {peer: now}
@@ -181,7 +182,8 @@ class CouncilDownloads:
         This ends when the council is here or the request has failed for good. A council that can be fetched without a
         request is only fetched.
         """
-        delay, download = self._intervals.ask, self._downloads[request_id]
+        delay = self._intervals.ask
+        download = self._downloads[request_id]
         last_ok = 0  # When the request was last seen unrefused, in ms, or 0 if never since this start.
         while (pending := self._find_open(request_id)) is not None:
             if pending.state != "refused":
@@ -209,7 +211,8 @@ class CouncilDownloads:
                 continue
             # If a connection keeps breaking, each new one is a reason to ask, but not as often as at first.
             delay = self._intervals.ask if download.is_renewed else min(delay, self._intervals.every)
-            download.woken, download.is_renewed = trio.Event(), False
+            download.woken = trio.Event()
+            download.is_renewed = False
         del self._downloads[request_id]  # An error skips this, because the task is then restarted.
 
     async def _ask_in_background(self, pending: PendingJoin, peer: bytes) -> None:
@@ -254,7 +257,8 @@ class CouncilDownloads:
                     format_node_key(peer),
                 )
             replies.append(reply)
-        is_accepted, refusals = None in replies, [refusal for refusal in replies if refusal is not None]
+        is_accepted = None in replies
+        refusals = [refusal for refusal in replies if refusal is not None]
         lasting = [refusal for refusal in refusals if refusal.rule not in _RETRY_RULES]
         if lasting and not is_accepted:  # If any node accepted it, those that refused may just be behind.
             refusal = next((refusal for refusal in lasting if refusal.rule not in _UNCERTAIN_RULES), lasting[-1])

@@ -367,7 +367,9 @@ class Gossip:
             await queue.changed.wait()
             await trio.sleep(BATCH_SECONDS)
             queue.changed = trio.Event()
-            waiting, queue.waiting, queue.size = queue.waiting, [], 0
+            waiting = queue.waiting
+            queue.waiting = []
+            queue.size = 0
             limit = MAX_MESSAGE - _OVERHEAD_BYTES
             fitting = [arrival.envelope for arrival in waiting if len(arrival.envelope) < limit]  # The rest is synced.
             for envelopes in split_into_batches(fitting, limit):

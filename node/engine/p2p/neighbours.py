@@ -77,10 +77,12 @@ class PeerPlan:
 
         secret: the node's secret, by which it orders the members.
         """
-        head, commune_tellers = council.head, list_commune_tellers(council, node)
+        head = council.head
+        commune_tellers = list_commune_tellers(council, node)
         others = (head.listed() | commune_tellers) - {node}
         tellers = {teller.node for teller in (*head.tellers, *head.former)}
-        is_small, is_teller = len(others) < SMALL_COUNCIL, node in tellers
+        is_small = len(others) < SMALL_COUNCIL
+        is_teller = node in tellers
         self.commune_tellers |= commune_tellers
         self.require(tellers - {node})
         if is_small or is_teller:  # Some nodes cannot dial the teller, but can be dialled.

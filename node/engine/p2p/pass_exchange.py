@@ -58,8 +58,12 @@ class PassExchange:
         syncer: Syncer,
         intervals: RetryIntervals,
     ) -> None:
-        self._host, self._service, self._own = host, service, service.own_passes
-        self._connections, self._syncer, self._intervals = connections, syncer, intervals
+        self._host = host
+        self._service = service
+        self._own = service.own_passes
+        self._connections = connections
+        self._syncer = syncer
+        self._intervals = intervals
         self._witness = PassWitness(service, seed)
         self._limiter = KeyedRateLimiter(_FRAME_BURST, _FRAME_RATE, trio.current_time)
         self._deliveries: dict[tuple[bytes, bytes], _Delivery] = {}
@@ -90,7 +94,8 @@ class PassExchange:
         except Malformed as error:
             # Blocking a forger would tell it that the council is here.
             log.debug("%s showed an invalid reading pass: %s", format_node_key(stream.peer), error)
-            verdict, passes = "closed", []
+            verdict = "closed"
+            passes = []
         if verdict != "closed" or any(node == stream.peer for _, node in self._holders):
             self._woken.set()
         await stream.send(encode_frame(verdict, passes))
@@ -136,13 +141,15 @@ class PassExchange:
                 await self._woken.wait()
 
     def _list_served(self) -> list[Council]:
-        service, passes = self._service, self._service.passes
+        service = self._service
+        passes = self._service.passes
         councils = service.councils.values()
         return [one for one in councils if passes.list_passes(one) and service.node in passes.list_entitled(one)]
 
     def _update_holders(self) -> None:
         """Retract confirmations that have ended, and let the rest of the node know if the readers have changed."""
-        service, served = self._service, self._list_served()
+        service = self._service
+        served = self._list_served()
         for council in served:
             if self._witness.retract(council):
                 self._wake_tellers(council)
@@ -192,7 +199,8 @@ class PassExchange:
             yield from ((peer, shown[:PASSES_PER_FRAME], True) for peer in connected & peers)
 
     async def _deliver(self, peer: bytes, passes: list[ReadingPass], delivery: _Delivery, is_own: bool) -> None:
-        was_ok, delivery.is_ok = delivery.is_ok, False
+        was_ok = delivery.is_ok
+        delivery.is_ok = False
         try:
             if is_own:
                 delivery.is_ok = await self._show(peer, passes, was_ok=was_ok)

@@ -273,7 +273,8 @@ class PeerConnections:
         """Record which versions of the protocol rules a peer supports, such as `folkmoot/5`."""
         route = self._routes.get_or_add(peer)
         if route.known_rules != rules or route.awaits_rules:
-            route.known_rules, route.awaits_rules = rules, False
+            route.known_rules = rules
+            route.awaits_rules = False
             self._service.signal_change()
 
     def handle_synced(self, council: bytes, peer: bytes) -> None:

@@ -22,7 +22,10 @@ class PeerContacts:
     """Records how attempts to connect end, and decides which resting peers are due for a check."""
 
     def __init__(self, host: Host, service: CouncilService, routes: PeerRoutes, resting: RestingPeers) -> None:
-        self._host, self._service, self._routes, self._resting = host, service, routes, resting
+        self._host = host
+        self._service = service
+        self._routes = routes
+        self._resting = resting
         self._checking: set[bytes] = set()
 
     def list_untried(self) -> set[bytes]:

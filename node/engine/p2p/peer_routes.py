@@ -110,7 +110,8 @@ class PeerRoutes(dict[bytes, PeerRoute]):
 
     def list_ticket_nodes(self, pending: PendingJoin) -> set[bytes]:
         """Return the nodes that an invitation names. Once this node is in the council, only those that are in it too."""
-        nodes, council = {node for node, _ in pending.nodes}, self._service.councils.get(pending.council)
+        nodes = {node for node, _ in pending.nodes}
+        council = self._service.councils.get(pending.council)
         if (
             council is None
             or self._host.peer not in council.head.entitled()

@@ -94,7 +94,8 @@ class PeerVisits:
 
         interval: skip the peers that were asked within this number of seconds.
         """
-        now, connected = trio.current_time(), self._host.list_connected_peers()
+        now = trio.current_time()
+        connected = self._host.list_connected_peers()
         unknown = [
             peer
             for peer in self._get_plan().optional.intersection(peers)

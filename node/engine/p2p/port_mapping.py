@@ -68,7 +68,8 @@ class PortMapper:
     """
 
     def __init__(self, host: Host, home: Path, clock: Callable[[], int]) -> None:
-        self._host, self._clock = host, clock
+        self._host = host
+        self._clock = clock
         self._path = home / CONSENT_FILE
         self._consent = _load_consent(self._path)
         self._obstacle = _find_obstacle()
@@ -122,7 +123,8 @@ class PortMapper:
         Raise `Refused` if a port is wanted, but there is no router to ask.
         """
         async with self._lock:
-            before, network = self._consent, self._find_network()
+            before = self._consent
+            network = self._find_network()
             ports = (0, 0) if before is None else (before.port, before.spare_port)
             if not open_port:
                 self._save(Consent(False, "", "", *ports))
@@ -142,12 +144,14 @@ class PortMapper:
     async def update(self, *, now: bool = False) -> None:
         """Renew the port if that is due, or `now`. Stop advertising it if this computer has left the network."""
         async with self._lock:
-            consent, network = self._consent, self._find_network()
+            consent = self._consent
+            network = self._find_network()
             if consent is None or network is None or not consent.covers(network):
                 return await self._release(consent)
             target = (network.ip, self._host.find_listen_port(network.ip) or 0)
             if self._router is None or self._router.target != target:
-                self._router, self._failures = UpnpRouter(*target, self._host.peer), 0
+                self._router = UpnpRouter(*target, self._host.peer)
+                self._failures = 0
                 self._set_lease(None)
             elif not now and self._is_within(self._asked_at, self._get_delay()):
                 return None
@@ -174,7 +178,9 @@ class PortMapper:
             lease = await _run_in_thread(partial(router.renew, ports, others))
         self._asked_at = self._clock()
         if lease.state == "open":
-            self._renewed_at, self._failures, self._abandoned_at = started, 0, None
+            self._renewed_at = started
+            self._failures = 0
+            self._abandoned_at = None
             if lease.port not in ports:
                 is_first = consent.port not in ports
                 consent = replace(consent, port=lease.port) if is_first else replace(consent, spare_port=lease.port)
@@ -189,7 +195,8 @@ class PortMapper:
 
     async def _release(self, consent: Consent | None) -> None:
         """Stop advertising the port, and have it closed if this computer is still in the network of `consent`."""
-        router, self._router = self._router, None
+        router = self._router
+        self._router = None
         self._set_lease(None)
         if router is None or consent is None:
             return

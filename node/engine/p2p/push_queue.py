@@ -159,7 +159,11 @@ class PushQueue:
             self.push(arrival)
 
     def _clear(self) -> None:
-        self._waiting, self._size, self._unnamed, self._name_at, self._served = [], 0, {}, inf, {}
+        self._waiting = []
+        self._size = 0
+        self._unnamed = {}
+        self._name_at = inf
+        self._served = {}
         self._sent_councils, self._changed = set(), trio.Event()
 
     def _leave_to_sync(self) -> None:
@@ -187,7 +191,11 @@ class PushQueue:
                 listening.cancel()
 
     async def _send_waiting(self, stream: Stream) -> None:
-        waiting, served, self._waiting, self._size, self._served = self._waiting, self._served, [], 0, {}
+        waiting = self._waiting
+        served = self._served
+        self._waiting = []
+        self._size = 0
+        self._served = {}
         councils = dict.fromkeys(arrival.council for arrival in waiting)
         self._sent_councils.update(councils)
         for council in councils:
@@ -212,7 +220,8 @@ class PushQueue:
         ids: dict[bytes, list[bytes]] = {}
         for arrival in self._unnamed.values():
             ids.setdefault(arrival.council, []).append(arrival.id)
-        self._unnamed, self._name_at = {}, inf
+        self._unnamed = {}
+        self._name_at = inf
         self._sent_councils.update(ids)
         for council, named in ids.items():
             if self._is_enrolled(council):
@@ -261,7 +270,8 @@ def split_into_batches(envelopes: Iterable[bytes], max_bytes: int) -> Iterator[t
     for envelope in envelopes:
         if batch and size + len(envelope) + 8 > max_bytes:
             yield tuple(batch)
-            batch, size = [], 0
+            batch = []
+            size = 0
         batch.append(envelope)
         size += len(envelope) + 8
     if batch:

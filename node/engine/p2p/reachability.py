@@ -81,7 +81,11 @@ class Reachability:
         mapper: PortMapper | None,
         faults: FaultCounter,
     ) -> None:
-        self._host, self._clock, self._list_gates, self._mapper, self._faults = host, clock, list_gates, mapper, faults
+        self._host = host
+        self._clock = clock
+        self._list_gates = list_gates
+        self._mapper = mapper
+        self._faults = faults
         self._addresses = host.addresses
         self._findings: dict[int, Finding] = {}
         """IP version -> the latest evidence. A router treats the two versions separately."""
@@ -94,7 +98,8 @@ class Reachability:
         self._calls: dict[bytes, tuple[trio.Event, list[str]]] = {}
         """The peer that is being asked -> an event for its handshake, and the IP addresses from which these came."""
         self._asked: set[bytes] = set()
-        self._retry_delay, self._retry_at = _FIRST_RETRY, 0.0
+        self._retry_delay = _FIRST_RETRY
+        self._retry_at = 0.0
         self._woken = trio.Event()
         self._lock = trio.Lock()
 
@@ -180,7 +185,8 @@ class Reachability:
 
     def _start_over(self) -> None:
         self._asked.clear()
-        self._retry_delay, self._retry_at = _FIRST_RETRY, 0.0
+        self._retry_delay = _FIRST_RETRY
+        self._retry_at = 0.0
         self._woken.set()
 
     def _note_arrival(self, peer: bytes, ip: str | None) -> None:
@@ -252,7 +258,8 @@ class Reachability:
         if not self._sources:
             return
         own = await self._resolve_advertised()
-        sources, self._sources = self._sources, {}
+        sources = self._sources
+        self._sources = {}
         for ip, time in sources.items():
             version = ip_address(ip).version
             if is_outside(ip) and ip not in own and any(ip_address(other).version == version for other in own):
@@ -262,7 +269,8 @@ class Reachability:
         """Ask peers to connect, over each IP version that they use, and plan the next check."""
         async with self._lock:
             self._forget_if_moved()
-            addresses, callers = self._addresses, self._list_callers()
+            addresses = self._addresses
+            callers = self._list_callers()
             if not callers:
                 return
             random.shuffle(callers)
@@ -283,7 +291,8 @@ class Reachability:
                 if finding is not None:
                     self._findings[version] = finding
             if is_proved:
-                self._retry_delay, self._retry_at = _FIRST_RETRY, inf
+                self._retry_delay = _FIRST_RETRY
+                self._retry_at = inf
             else:
                 self._retry_at = trio.current_time() + self._retry_delay
                 self._retry_delay = min(_LAST_RETRY, 2 * self._retry_delay)

@@ -37,11 +37,13 @@ class RelaySearch:
 
     async def run(self, nursery: IsolatedNursery) -> None:
         """Ask a random relay from time to time, until cancelled: soon after `ask_soon`, then less and less often."""
-        delay, changed = FIRST_DELAY, self._rolls_changed
+        delay = FIRST_DELAY
+        changed = self._rolls_changed
         while True:
             with trio.move_on_after(delay * (0.5 + self._jitter())) as pause:
                 await changed.wait()
-            delay, changed = min(MAX_DELAY, delay * 2) if pause.cancelled_caught else FIRST_DELAY, self._rolls_changed
+            delay = min(MAX_DELAY, delay * 2) if pause.cancelled_caught else FIRST_DELAY
+            changed = self._rolls_changed
             if pause.cancelled_caught and (relays := self._relay.list_relays()):
                 with nursery.isolate("a look at who is reached through a peer"):
                     await self.search_at(self._choose(relays))

@@ -63,8 +63,11 @@ class ResultExchange:
         contact: Callable[[bytes], object],
         on_violation: Callable[[bytes, Malformed], None],
     ) -> None:
-        self._host, self._reports, self._intervals = host, reports, intervals
-        self._contact, self._on_violation = contact, on_violation
+        self._host = host
+        self._reports = reports
+        self._intervals = intervals
+        self._contact = contact
+        self._on_violation = on_violation
         self._contacted = dict[bytes, float]()
         """A council's id -> when one of its tellers was last connected or dialled."""
         host.handle(RESULTS_PROTOCOL, self._serve, timeout=3 * _TIMEOUT_SECONDS)
@@ -82,7 +85,8 @@ class ResultExchange:
         """Ask the connected tellers for the reports that this node needs. If there are none, dial them now and then."""
         for council, below in list(self._reports.list_wanted()):
             tellers = {one.node for one in council.head.tellers} - {self._host.peer}
-            connected, now = tellers & self._host.list_connected_peers(), trio.current_time()
+            connected = tellers & self._host.list_connected_peers()
+            now = trio.current_time()
             if connected or now >= self._contacted.setdefault(council.id, now) + self._intervals.visit:
                 self._contacted[council.id] = now
                 for peer in () if connected else tellers:

@@ -66,7 +66,8 @@ class Layout:
         The set is empty if the council has stopped: no teller reaches a quorum, or one home is cut off from all others.
         """
         nodes = set(self.homes)
-        open_nodes, nearby = nodes & {way.node for way in self.ways}, nodes & self.nearby
+        open_nodes = nodes & {way.node for way in self.ways}
+        nearby = nodes & self.nearby
         links = {
             node: nodes if node in open_nodes else open_nodes | (nearby if node in nearby else {node}) for node in nodes
         }
@@ -86,7 +87,8 @@ def find_single_points(layout: Layout) -> list[SinglePoint]:
 
     The list is empty too if the council does not work to begin with.
     """
-    before, points = layout.list_served_homes(), []
+    before = layout.list_served_homes()
+    points = []
     for place, rest in _list_outages(layout) if before else ():
         after = rest.list_served_homes()
         cut_off = (before - after) & set(rest.homes.values())

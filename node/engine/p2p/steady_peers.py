@@ -88,7 +88,8 @@ class ConnectionTimes:
         """
         ran = present = 0
         for day, times in sorted(self._peers.get(peer.hex(), {}).items()):
-            ran, present = ran + times[0], present + times[1]
+            ran = ran + times[0]
+            present = present + times[1]
             if day >= since // DAY_MS and present >= max(DAY_MS, _STEADY_SHARE * ran):
                 return True
         return 0 < _STEADY_SHARE * ran <= present
@@ -143,8 +144,13 @@ class SteadyPeers:
         on_result: Callable[[], None],
         faults: FaultCounter,
     ) -> None:
-        self._host, self._service, self._store, self._faults = host, service, store, faults
-        self._run_clock, self._is_resting, self._on_result = run_clock, is_resting, on_result
+        self._host = host
+        self._service = service
+        self._store = store
+        self._faults = faults
+        self._run_clock = run_clock
+        self._is_resting = is_resting
+        self._on_result = on_result
         self._received = received
         self.list_gates: Callable[[], Set[bytes]] = frozenset
         """Returns the gateways and meeting points that this node uses."""
@@ -171,7 +177,8 @@ class SteadyPeers:
     def _update_time(self) -> int:
         """Return the time of `run_clock`. If the computer has slept or its clock has leapt, treat connections as new."""
         at = self._run_clock()
-        previous, self._clock_offset = self._clock_offset, self._service.clock() - at
+        previous = self._clock_offset
+        self._clock_offset = self._service.clock() - at
         if self._clock_offset - previous > _PAUSE_MS:
             self._awake_since = at
             self._connections = {peer: _Connection(at) for peer in self._connections}
@@ -225,7 +232,8 @@ class SteadyPeers:
 
         deadline: the end of one of its running ballots, in ms since 1970.
         """
-        now, running = self._service.clock(), {ballot.current.deadline for ballot in council.box.running.values()}
+        now = self._service.clock()
+        running = {ballot.current.deadline for ballot in council.box.running.values()}
         tests = self._tests[council.id] = {
             end: test
             for end, test in self._tests.get(council.id, {}).items()
@@ -259,7 +267,8 @@ class SteadyPeers:
         deadline it also needs half of the tellers and steady members, itself included. A member counts once, so that
         no one can extend a ballot by switching off many nodes.
         """
-        head, profile = council.head, council.charter.profile()
+        head = council.head
+        profile = council.charter.profile()
         ballots = [one for one in council.box.running.values() if one.current.deadline == deadline and one.accepted()]
         is_first = all(one.current.number == 0 and one.charter.durations.extensions for one in ballots)
         if all(ballot.profile.n == 1 for ballot in ballots):

@@ -293,7 +293,8 @@ class Syncer:
         loaded = self._service.councils.get(council)
         if loaded is None:
             return []
-        peers, tellers = self._list_peers_of(loaded), {teller.node for teller in loaded.head.tellers}
+        peers = self._list_peers_of(loaded)
+        tellers = {teller.node for teller in loaded.head.tellers}
         sample = self._sample(peers, self.PEERS_PER_ROUND)
         if self._service.node in tellers:
             members = (peers & loaded.head.entitled()) - tellers
@@ -317,7 +318,8 @@ class Syncer:
 
         An idle member's node has only one or two recent contacts, which cannot show whose clock is wrong.
         """
-        loaded, now = self._service.councils[council], trio.current_time()
+        loaded = self._service.councils[council]
+        now = trio.current_time()
         if now < self._clocks_compared_at.get(council, -inf) + _CLOCK_INTERVAL:
             return
         differing = {peer for peer, peer_state in self._peers.items() if peer_state.clock_differs}
@@ -381,7 +383,8 @@ class Syncer:
         rounds = self._quiet_rounds[council] = self._quiet_rounds.get(council, 0) + 1
         loaded = self._service.councils[council]
         tellers = {teller.node for teller in loaded.head.tellers}
-        is_teller, is_early = self._service.node in tellers, rounds <= self.QUIET_ROUNDS
+        is_teller = self._service.node in tellers
+        is_early = rounds <= self.QUIET_ROUNDS
         peers: list[bytes] = []
         if (is_early and not rounds & (rounds - 1)) or self._service.list_missing_attachments(council, 1):
             peers = self._sample_peers(council)

@@ -273,7 +273,8 @@ class SyncInitiator(SyncSession):
 
         prefix: its first bytes, if they have arrived in an earlier sync.
         """
-        key, data = (self._council, wanted.operation, wanted.index), bytearray(prefix)
+        key = (self._council, wanted.operation, wanted.index)
+        data = bytearray(prefix)
         answer = await self._send_request(AttachmentRequest(wanted.operation, wanted.index, len(prefix)))
         if isinstance(answer, RefusalFrame):
             self.report.refused = None if answer.rule == "no-content" else answer

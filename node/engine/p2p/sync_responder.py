@@ -181,7 +181,8 @@ class SyncResponder(SyncSession):
             council.id
         ):
             return None
-        links, latest = council.branch.links, peer_hello.first + len(peer_hello.epochs) - 1
+        links = council.branch.links
+        latest = peer_hello.first + len(peer_hello.epochs) - 1
         peer_epochs = enumerate(peer_hello.epochs, peer_hello.first)
         shared = [number for number, epoch in peer_epochs if number < len(links) and links[number].digest == epoch]
         return shared[-1] if shared and shared[-1] < latest else None

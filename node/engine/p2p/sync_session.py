@@ -315,7 +315,8 @@ class SyncSession:
                 size += len(envelope)
                 if size >= limit:
                     yield Operations(tuple(batch))
-                    batch, size = [], 0
+                    batch = []
+                    size = 0
                     limit = min(2 * limit, BATCH_BYTES)
         if batch:
             yield Operations(tuple(batch))
@@ -362,7 +363,8 @@ class SyncSession:
         """Send the operations after the epoch number `old`, up to and including `new`, and then `EndOfOperations`."""
         council = self._known_council
         assert council is not None
-        dag, links = council.dag, council.branch.links
+        dag = council.dag
+        links = council.branch.links
         rows = _list_past_rows(council, links[new].operation) - _list_past_rows(council, links[old].operation)
         ordered = sorted(rows, key=lambda row: (dag.depth[row], dag.ids[row]))
         for batch in self._batches(iter([dag.ids[row] for row in ordered])):

@@ -65,7 +65,8 @@ class WayTester:
 
     async def survey(self, nodes: Sequence[bytes]) -> Survey:
         """Test the ways in to these nodes. If there are too many, those of the first nodes are tested."""
-        own, limiter = self.host.peer, trio.CapacityLimiter(_MAX_AT_ONCE)
+        own = self.host.peer
+        limiter = trio.CapacityLimiter(_MAX_AT_ONCE)
         survey = Survey(self._list_own_ports(), [], {own}, set() if self.relays else {own})
         trials = [(node, target) for node in nodes for target in self._list_targets(node)]
         async with trio.open_nursery() as nursery:

@@ -43,7 +43,9 @@ def add_dependencies(
     rows = {dag.rows[id] for id in operations if id in council}
     authors = {dag.standing[row] for row in rows}
     max_bytes -= len(pack_header(BundleHeader(council.id, 1 << 16, tuple(council.heads()))))
-    heap, seen, chosen = [(0, 0, row) for row in rows], set(rows), []
+    heap = [(0, 0, row) for row in rows]
+    seen = set(rows)
+    chosen = []
     while heap:
         rank, _, row = heappop(heap)
         envelope = service.find_envelope(council.id, dag.ids[row])

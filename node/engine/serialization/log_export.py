@@ -146,7 +146,8 @@ def pack_content(index: int, content: Content) -> bytes:
 def _list_items(file: Readable) -> Iterator[bytes]:
     """Yield the items of an exported log, which is a CBOR sequence of byte strings."""
     while first := file.read(1):
-        major, low = first[0] >> 5, first[0] & 31
+        major = first[0] >> 5
+        low = first[0] & 31
         if major != 2 or (low >= 24 and low not in _LENGTH_BYTES):
             raise Malformed("archive", "This is not an exported log, or it is damaged: an item is not a byte string.")
         size = low if low < 24 else int.from_bytes(_read_exactly(file, _LENGTH_BYTES[low]), "big")

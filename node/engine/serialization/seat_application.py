@@ -95,7 +95,8 @@ def read_application(data: bytes) -> ApplicationParts:
         raise Malformed(
             "application", "This application is for another version of Folkmoot. Ask for one in format version 1."
         )
-    founding, epochs = value.get("founding"), value.get("epochs")
+    founding = value.get("founding")
+    epochs = value.get("epochs")
     if (
         type(founding) is not bytes
         or type(epochs) is not list

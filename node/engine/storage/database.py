@@ -68,7 +68,8 @@ class InPlaceReader:
 
     def connect(self) -> sqlite3.Connection:
         """Return a connection that cannot write, and lets a node start. Read from it within `detect_change`."""
-        path, wal = self._path, Path(f"{self._path.resolve()}-wal")
+        path = self._path
+        wal = Path(f"{self._path.resolve()}-wal")
         # The file comes first, so that a log which is moved into it just now counts as a change.
         versions = {file: _read_version(file) for file in (path, wal)}
         if versions[wal][0] <= _WAL_HEADER_BYTES or not versions[path][0]:
@@ -200,7 +201,8 @@ class Database:
         try:
             if os.path.samestat(self._file_status, self.path.stat()):
                 return
-            problem, advice = "was replaced by another file", "restart the node, and it continues with that one"
+            problem = "was replaced by another file"
+            advice = "restart the node, and it continues with that one"
         except OSError:
             problem = "was moved away or deleted"
             advice = "put it back, or set MOOT_HOME to the folder where it is now, and restart the node"

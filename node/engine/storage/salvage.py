@@ -214,7 +214,8 @@ class SalvageReader:
     def _find_readable_row(self, table: str, key: str, bad: int) -> int | None:
         """Return the first row number above `bad` from which rows can be read again, or None if there is none."""
         max_key = _KEYS_PER_OPERATION * self._path.stat().st_size // _MIN_ROW_BYTES
-        stride, probe = 1, bad + 1
+        stride = 1
+        probe = bad + 1
         while not self._is_readable(table, key, probe):
             if probe > max_key:
                 return None

@@ -100,7 +100,8 @@ class Clock:
         That happens if it was set, or if this machine was reset to an earlier state.
         """
         offset = self._now() - self._steady()
-        previous, self._last_offset = self._last_offset, offset
+        previous = self._last_offset
+        self._last_offset = offset
         return abs(offset - previous) > _MIN_JUMP_MS
 
     def correct_time(self, at: int) -> int:
@@ -137,7 +138,8 @@ class Clock:
         """
         if self._leap is None:
             return
-        now, (before, since) = self._now(), self._leap
+        now = self._now()
+        (before, since) = self._leap
         if now >= since + DAY_MS:
             self._save_leap(None)
         elif before - _MAX_BACKWARD_MS <= now < since - _MAX_BACKWARD_MS:

@@ -21,14 +21,18 @@ class Contacts:
     def __init__(
         self, service: CouncilService, request_sync: Callable[[bytes, bytes], None], wake: Callable[[], None]
     ) -> None:
-        self._service, self._request_sync, self._wake = service, request_sync, wake
+        self._service = service
+        self._request_sync = request_sync
+        self._wake = wake
         self._met: _Times = {}
         self._fetched: _Times = {}
         self._requested: _Times = {}
 
     def clear(self) -> None:
         """Forget all times, as is necessary after the clock was set back."""
-        self._met, self._fetched, self._requested = {}, {}, {}
+        self._met = {}
+        self._fetched = {}
+        self._requested = {}
 
     def handle_answered(self, council: bytes, peer: bytes) -> None:
         """Record a sync that the peer started."""

@@ -22,7 +22,10 @@ class ParentGuard:
     def __init__(
         self, service: CouncilService, store: Store, is_recovering: Callable[[bytes], bool], *, is_enabled: bool
     ) -> None:
-        self._service, self._store, self._is_recovering, self._is_enabled = service, store, is_recovering, is_enabled
+        self._service = service
+        self._store = store
+        self._is_recovering = is_recovering
+        self._is_enabled = is_enabled
         self._heard: set[bytes] = set()
 
     def _is_guarding(self, council: bytes) -> bool:

@@ -22,7 +22,8 @@ def check_relay(service: CouncilService, relay: Ballot) -> bool | None:
     Those are the words in the highest log that has them. None while that ballot or a text is missing. True if this node
     does not receive the parent's log, since the council could otherwise never answer.
     """
-    effect, subject = read_effect(relay.body.effect), relay.body.endorses
+    effect = read_effect(relay.body.effect)
+    subject = relay.body.endorses
     assert isinstance(effect, Instruct)
     view = VisitorView(service)  # The logs from which this teller would copy the words itself.
     chain = list_relayed_ballots(view.councils, relay)
@@ -31,7 +32,9 @@ def check_relay(service: CouncilService, relay: Ballot) -> bool | None:
         return None if parent is not None and parent.entitled(service.node) else True
     if any(one.body.endorses != subject for one in chain) or relay.body.deadline >= chain[1].current.deadline:
         return False
-    top, words, copy = chain[-1], read_relayed_words(view, chain[1]), read_copy(service, relay)
+    top = chain[-1]
+    words = read_relayed_words(view, chain[1])
+    copy = read_copy(service, relay)
     if copy.is_arriving:
         return None
     if not is_relay(top) and subject not in service.councils[top.council].talk.proposal_of:

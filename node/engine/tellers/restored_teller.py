@@ -222,7 +222,8 @@ class TellerRecovery:
         """
         if not self._is_restored(council) and not self.parents.list_lost(council):
             return None
-        head, synced = self._service.get_council(council).head, self._synced_peers.get(council, set())
+        head = self._service.get_council(council).head
+        synced = self._synced_peers.get(council, set())
         missing = find_missing_peers(head, self._service.node, synced)
         return missing.teller_nodes or missing.nodes or frozenset(head.entitled() - {self._service.node} - synced)
 
@@ -259,7 +260,8 @@ class TellerRecovery:
         A crash loses nothing that was sent, so the tellers that can decide with this one are then enough, if they are at
         least two. Otherwise a restart would stop the council while another teller is off.
         """
-        head, synced = self._service.get_council(council).head, self._synced_peers.get(council, set())
+        head = self._service.get_council(council).head
+        synced = self._synced_peers.get(council, set())
         missing = find_missing_peers(head, self._service.node, synced)
         if self._store.load_fact(_fact_name(council)) != _CUT_OFF:
             return missing

@@ -358,7 +358,8 @@ class Teller(OperationObserver):
 
         They may have arrived while the clock was wrong or before this node was a teller, but no later than now.
         """
-        box, now = council.box, self._service.clock()
+        box = council.box
+        now = self._service.clock()
         operations = {*box.revocations}
         for ballot in box.running.values():
             operations.update(
@@ -607,7 +608,8 @@ class _NodeFacts:
     """What a teller uses for its work apart from a council's log: when operations arrived, and its recent contacts."""
 
     def __init__(self, teller: Teller, council: Council) -> None:
-        self._teller, self._council = teller, council
+        self._teller = teller
+        self._council = council
 
     def received(self, operation: bytes) -> int | None:
         return self._teller.received(operation)
@@ -629,9 +631,13 @@ class _BallotKeys:
     """
 
     def __init__(self, file: BallotKeyFile, teller: Teller, council: Council) -> None:
-        self.chance, self.keep, self.secret = file.chance, file.keep, file.secret
-        self.forget, self.pledge = file.forget, file.pledge
-        self._teller, self._council = teller, council
+        self.chance = file.chance
+        self.keep = file.keep
+        self.secret = file.secret
+        self.forget = file.forget
+        self.pledge = file.pledge
+        self._teller = teller
+        self._council = council
 
     def among_others(self) -> bool:
         return self._teller.is_among_others(self._council)

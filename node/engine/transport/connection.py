@@ -135,7 +135,8 @@ class Connection:
             with trio.fail_after(timeout):
                 stream = await self.conn.new_stream()
                 await self._negotiate_protocol(stream, protocol)
-                channel, stream = StreamChannel(stream), None
+                channel = StreamChannel(stream)
+                stream = None
                 return Stream(self.peer, protocol, channel)
         except trio.TooSlowError:
             raise StreamStalled(f"The peer did not open {protocol} in {timeout:g} s.") from None

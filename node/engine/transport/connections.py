@@ -303,7 +303,8 @@ class Connections:
         is_gated: whether a gateway forwards it.
         token: as in `accept`.
         """
-        host, address = "", ""
+        host = ""
+        address = ""
         is_admitted = favoured = False
 
         def admit(peer: PeerKey) -> None:

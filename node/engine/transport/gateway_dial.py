@@ -74,7 +74,9 @@ def build_client_hello(name: str, peer: PeerKey) -> bytes:
 
     name: the host name to connect to.
     """
-    context, incoming, outgoing = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT), ssl.MemoryBIO(), ssl.MemoryBIO()
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    incoming = ssl.MemoryBIO()
+    outgoing = ssl.MemoryBIO()
     context.set_alpn_protocols([NODE_PROTOCOL, peer_id_text(peer)])
     with suppress(ssl.SSLWantReadError):
         context.wrap_bio(incoming, outgoing, server_hostname=name).do_handshake()

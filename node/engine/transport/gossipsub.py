@@ -91,8 +91,10 @@ class TopicGossip:
 
     async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
         """Run GossipSub until cancelled, also with the peers that are connected already."""
-        pubsub_manager, router_manager = GuardedManager(self._pubsub), GuardedManager(self._router)
-        self._pubsub._manager, self._router._manager = pubsub_manager, router_manager
+        pubsub_manager = GuardedManager(self._pubsub)
+        router_manager = GuardedManager(self._router)
+        self._pubsub._manager = pubsub_manager
+        self._router._manager = router_manager
         try:
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(pubsub_manager.run)

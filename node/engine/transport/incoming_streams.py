@@ -69,7 +69,8 @@ class IncomingStreams:
             with self._nursery.isolate(f"a stream of {peer_id_text(link.peer)}"), scope:
                 await link.ready.wait()
                 await trio.sleep(link.stream_limiter.reserve_turn(math.inf) or 0)
-                protocol, serve = None, None
+                protocol = None
+                serve = None
                 try:
                     with trio.fail_after(self._settings.negotiation_timeout):
                         communicator = MultiselectCommunicator(raw)

@@ -151,7 +151,8 @@ def _texts(addresses: Sequence[str]) -> bytes:
 
 
 def _parse_txt_record(record: bytes) -> list[str]:
-    addresses, offset = [], 0
+    addresses = []
+    offset = 0
     while offset < len(record):
         entry = record[offset + 1 : offset + 1 + record[offset]]
         offset += 1 + record[offset]

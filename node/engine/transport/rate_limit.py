@@ -44,7 +44,9 @@ class KeyedRateLimiter:
     """
 
     def __init__(self, burst: int, rate: float, clock: Callable[[], float]) -> None:
-        self._burst, self._rate, self._clock = burst, rate, clock
+        self._burst = burst
+        self._rate = rate
+        self._clock = clock
         self._limiters: OrderedDict[Hashable, RateLimiter] = OrderedDict()
 
     def __len__(self) -> int:

@@ -26,7 +26,8 @@ class BufferedSocket(TrioTCPStream):
         """Return between one and `n` bytes, or no bytes at the end of the connection."""
         if self._at == len(self._read):
             try:
-                self._read, self._at = await self.stream.receive_some(_READ_SIZE), 0
+                self._read = await self.stream.receive_some(_READ_SIZE)
+                self._at = 0
             except trio.BrokenResourceError as error:
                 raise ConnectionClosedError("The connection broke.", transport="tcp") from error
             except trio.ClosedResourceError:

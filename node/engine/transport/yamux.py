@@ -260,7 +260,9 @@ class MuxedStream(YamuxStream):
         If `n` is -1 or None, return all that has arrived. At the end of the stream, libp2p's own `read` takes over. It
         raises `MuxedStreamEOF` once no data is left, or `MuxedStreamReset` if the peer has reset the stream.
         """
-        buffers, events, stream_id = self.conn.stream_buffers, self.conn.stream_events, self.stream_id
+        buffers = self.conn.stream_buffers
+        events = self.conn.stream_events
+        stream_id = self.stream_id
         while not (self.recv_closed or self.closed or buffers.get(stream_id)) and stream_id in events:
             await events[stream_id].wait()
             if stream_id in events:

@@ -64,7 +64,8 @@ class FrameReader:
             return await self._next(length)
 
     async def _next(self, size: int) -> bytes:
-        start, end = self._at, self._at + size
+        start = self._at
+        end = self._at + size
         if end <= len(self._message):
             self._at = end
             return self._message[start:end]

@@ -53,7 +53,8 @@ async def export_accounts(
     kind = file.removesuffix(suffix)
     if kind not in ("hours", "money"):
         raise Refused("book-form", "Only hours and money can be exported: ask for hours.xlsx or money.xlsx.")
-    entries, items = list(council.book.entries()), list[NamedEntry]()
+    entries = list(council.book.entries())
+    items = list[NamedEntry]()
     for start in range(0, len(entries), _BATCH_SIZE):
         items += build_export_items(
             service, council, names, entries[start : start + _BATCH_SIZE], hours=kind == "hours"
@@ -78,7 +79,8 @@ def build_export_items(
     hours: True to export only the entries in hours, False for only those in money.
     whole: whether to include all lines of unconfirmed entries too, and not only the lines that affect balances.
     """
-    book, get_account = council.book, cache(partial(_build_account, names))
+    book = council.book
+    get_account = cache(partial(_build_account, names))
     undone = {} if whole else map_undone_payments(council)
     items = []
     for entry in entries:

@@ -33,7 +33,8 @@ def list_unmatched(
     A record matches the one that it was copied from. Otherwise it matches one of about the same day, preferably of the
     same length: two people wrote it down, and may remember the length differently.
     """
-    only_ours, only_theirs = sorted(ours), sorted(theirs)
+    only_ours = sorted(ours)
+    only_theirs = sorted(theirs)
     for is_match in (_is_copy, _is_same_length, _is_similar):
         for record in list(only_ours):
             other = next((other for other in only_theirs if is_match(record, other)), None)

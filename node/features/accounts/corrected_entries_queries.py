@@ -59,7 +59,8 @@ def list_corrected_entries(pairs: list[tuple[bytes, bytes]]) -> dict[bytes, byte
 
     Callers pass only a council. The `cached_sum` decorator supplies `pairs`, each an entry's id and its reversal's id.
     """
-    corrected, reversals = dict[bytes, bytes](), set[bytes]()
+    corrected = dict[bytes, bytes]()
+    reversals = set[bytes]()
     for original, reversal in pairs:
         if original not in corrected and original not in reversals:
             corrected[original] = reversal

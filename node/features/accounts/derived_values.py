@@ -129,13 +129,16 @@ class _EntryValues(Generic[T]):
     def _recompute_changed(self, book: Book, compute: _EntryFunction[T]) -> bool:
         """Recompute the values of the accounting entries that changed, and return whether any value is different."""
         assert self._number is not None
-        known, changed, needs_sorting = self._known, False, False
+        known = self._known
+        changed = False
+        needs_sorting = False
         self._number, ids = book.moved(self._number)
         entries = sorted((entry for entry in map(book.entry, ids) if entry is not None), key=get_log_position)
         for id in ids.difference(entry.id for entry in entries):  # These are no longer entries.
             changed = known.pop(id, None) is not None or changed
         for entry in entries:
-            value, old_value = compute(book, entry), known.get(entry.id)
+            value = compute(book, entry)
+            old_value = known.get(entry.id)
             if value == old_value:
                 continue  # Keep the same object, so that callers recognize that it is unchanged.
             changed = True
@@ -144,10 +147,8 @@ class _EntryValues(Generic[T]):
                 continue
             known[entry.id] = value
             if old_value is None:
-                needs_sorting, self._last = (
-                    needs_sorting or get_log_position(entry) < self._last,
-                    max(self._last, get_log_position(entry)),
-                )
+                needs_sorting = needs_sorting or get_log_position(entry) < self._last
+                self._last = max(self._last, get_log_position(entry))
         if needs_sorting:
             self._known = {entry.id: known[entry.id] for entry in book.entries() if entry.id in known}
         return changed

@@ -58,7 +58,9 @@ class UnconfirmedEntry(NamedTuple):
         """
         if not self.silent:
             return request
-        language, book, id = snapshot.names.language, snapshot.council.book, self.entry.id
+        language = snapshot.names.language
+        book = snapshot.council.book
+        id = self.entry.id
         until = book.objection_end(id)
         if until is not None:
             time_left = language.until(until, snapshot.now)
@@ -121,10 +123,8 @@ def list_unconfirmed_entries(snapshot: CouncilSnapshot) -> Iterator[UnconfirmedE
             missing = book.missing(entry.id)
             member_accounts = frozenset(account.name for account in missing if account.sort == MEMBER_ACCOUNT)
             needs_common_yes = any(account.sort != MEMBER_ACCOUNT for account in missing)
-            asked, has_departed = (
-                (member_accounts & snapshot.members) - deniers,
-                not member_accounts <= snapshot.members,
-            )
+            asked = (member_accounts & snapshot.members) - deniers
+            has_departed = not member_accounts <= snapshot.members
             yield UnconfirmedEntry(
                 entry, asked, has_departed, needs_common_yes, deniers, book.needs_no_answer(entry.id)
             )

@@ -119,7 +119,8 @@ def _parse_request(body: bytes) -> tuple[bytes, str, list[str], dict[str, str]]:
 
 def _build_preview(visit: Visit, imported: ImportedBalances, members: Mapping[str, str]) -> ImportPreview:
     reader = get_reader(visit)
-    language, earlier = reader.language, build_imported_marks(visit.council)
+    language = reader.language
+    earlier = build_imported_marks(visit.council)
     opening_debts = list_opening_debts(imported, members, {bytes.fromhex(mark) for mark in earlier.marks})
     debts = list(filter(None, map(_build_debt, opening_debts)))
     last_import = None if earlier.before is None else language.format_calendar_day(earlier.before, reader.now)

@@ -60,7 +60,8 @@ def list_opening_debts(
     """
     debts = list[OpeningDebt]()
     for unit, balances in sorted(imported.balances.items()):
-        totals, names = Counter[bytes](), dict[bytes, str]()
+        totals = Counter[bytes]()
+        names = dict[bytes, str]()
         for name, amount in balances.items():
             key = memberships[name].encode() if name in memberships else _ABSENT_PREFIX + name.encode()
             totals[key] += amount

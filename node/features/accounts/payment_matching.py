@@ -108,7 +108,8 @@ def match_payments(
             chosen is not None and named is not None and named.sort == chosen.sort and named.name != chosen.name
         )
         if named is not None and payment.amount > 0 and due.get(name) == payment.amount and _is_clear(name, payment):
-            chosen, has_conflict = named, False
+            chosen = named
+            has_conflict = False
         is_sure = chosen is not None and not has_conflict
         matches.append(
             MatchedPayment(payment, mark, side=chosen if is_sure else None, guess=None if is_sure else named or chosen)
@@ -156,7 +157,8 @@ def _match_entries(payments: Sequence[Payment], bank_entries: Sequence[BankEntry
             or (not entry.who and _count_days_between(payment.day, entry.day) <= _MAX_DAYS_APART)
         )
     )
-    entry_ids, used = dict[int, str](), set[str]()
+    entry_ids = dict[int, str]()
+    used = set[str]()
     for _, index, _, entry in pairs:
         if index not in entry_ids and entry not in used:
             entry_ids[index] = entry

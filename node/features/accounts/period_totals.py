@@ -61,7 +61,8 @@ def sum_cash_flow(items: Iterable[NamedEntry], entries_by_id: Mapping[str, Named
         headings[root.id] = (
             root.heading or _find_purpose(root) or _find_purpose(entries_by_id.get(root.corrected_id or ""))
         )
-    incoming, outgoing = defaultdict[str, int](int), defaultdict[str, int](int)
+    incoming = defaultdict[str, int](int)
+    outgoing = defaultdict[str, int](int)
     for entry_id, change in changes.items():
         if change:
             (incoming if change > 0 else outgoing)[headings[entry_id]] += abs(change)
@@ -116,7 +117,9 @@ def draw_audit_sample(items: Iterable[NamedEntry], count: int, seed: bytes) -> l
         for item in sorted(items, key=lambda item: item.id)
     ]
     step = max(1, sum(size for _, size in sizes) // max(1, count))
-    position, end, sample = int.from_bytes(sha256(seed).digest()) % step, 0, []
+    position = int.from_bytes(sha256(seed).digest()) % step
+    end = 0
+    sample = []
     for item, size in sizes:
         end += size
         if position < end:

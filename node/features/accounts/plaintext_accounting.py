@@ -74,7 +74,8 @@ def _format_entries(
     format_title: formats the first line of an entry.
     """
     entries_by_id = {item.id: item for item in items}
-    used, lines = set[str](), list[str]()
+    used = set[str]()
+    lines = list[str]()
     for item in items:
         lines.append(format_title(item))
         for line in item.lines:

@@ -62,7 +62,8 @@ class ReceiptCopier(OperationObserver):
     """
 
     def __init__(self, config: Config, service: CouncilService) -> None:
-        self._config, self._service = config, service
+        self._config = config
+        self._service = service
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
         """Copy receipts from the log to the data folder when new operations add or confirm an accounting entry.

@@ -92,7 +92,8 @@ def list_fewest_payments(debts: Debts, departed: Collection[bytes] = ()) -> list
     departed: members who have left. Debts to and from them stay as they are, so that no one else depends on whether
         they are ever paid.
     """
-    totals, current = Counter[Pair](debts.fixed), dict[Pair, int]()
+    totals = Counter[Pair](debts.fixed)
+    current = dict[Pair, int]()
     for pair, amount in debts.pairs.items():
         if pair[0] in departed or pair[1] in departed:
             totals[pair] += amount
@@ -114,7 +115,8 @@ class _Tally:
     """
 
     def __init__(self, pairs: Mapping[Pair, int], balances: Mapping[bytes, int]) -> None:
-        self.pairs, self.stands = Counter(pairs), dict(balances)
+        self.pairs = Counter(pairs)
+        self.stands = dict(balances)
 
     def copy(self) -> "_Tally":
         return _Tally(self.pairs, self.stands)
@@ -124,7 +126,8 @@ class _Tally:
 
         Once all balances are 0, no one owes anything, even if money went round in a circle. Then `pairs` is emptied.
         """
-        pairs, balances = self.pairs, self.stands
+        pairs = self.pairs
+        balances = self.stands
         for giver, receiver, amount, *_ in transfers:
             pairs[receiver, giver] += amount
             for person, change in ((giver, amount), (receiver, -amount)):
@@ -149,7 +152,8 @@ class TallyCache:
 
     def get_tally(self, transfers: list[Transfer]) -> _Tally:
         """Return the totals of the transfers, as a copy that the caller may change."""
-        unchanged, cached_blocks = 0, min(len(self._sums) - 1, len(transfers) // _BLOCK_SIZE)
+        unchanged = 0
+        cached_blocks = min(len(self._sums) - 1, len(transfers) // _BLOCK_SIZE)
         while unchanged < cached_blocks and transfers[_get_block(unchanged)] == self._seen[_get_block(unchanged)]:
             unchanged += 1
         del self._sums[unchanged + 1 :]

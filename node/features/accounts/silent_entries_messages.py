@@ -12,7 +12,8 @@ def describe_objection_time(answer: SilenceAnswer, person: PersonAnswer | None, 
 
     person: the person whose confirmation is missing, if known.
     """
-    language, is_reader = reader.language, person is not None and person.membership == reader.me
+    language = reader.language
+    is_reader = person is not None and person.membership == reader.me
     if answer.away and person is not None:
         if is_reader:
             return language.gettext("It counts three days after you are back, unless you object.")

@@ -97,7 +97,8 @@ def parse_shares(text: str, names: Iterable[str]) -> SurplusShares | None:
     totals = [match for line in lines if (match := _TOTAL_LINE.fullmatch(line)) is not None]
     if len(totals) != 1:
         return None
-    unit, known = totals[0][2], set(names)
+    unit = totals[0][2]
+    known = set(names)
     parts: dict[str, int] = {}
     for match in _match_shares(lines):
         amount = _parse_amount(match[2], match[3])

@@ -84,12 +84,14 @@ def list_scripts(html: str) -> Iterator[str]:
             attribute = _ATTRIBUTE.match(html, offset)
             if attribute is None:
                 return  # The page ends inside a tag, which browsers ignore.
-            offset, value = attribute.end(), ""
+            offset = attribute.end()
+            value = ""
             if attribute[0].rstrip().endswith("=") and html[offset : offset + 1] in ("'", '"'):
                 close = html.find(html[offset], offset + 1)
                 if close < 0:
                     return
-                value, offset = html[offset + 1 : close], close + 1
+                value = html[offset + 1 : close]
+                offset = close + 1
             elif attribute[0].rstrip().endswith("="):
                 unquoted = _UNQUOTED_VALUE.match(html, offset)
                 value, offset = ("", offset) if unquoted is None else (unquoted[0], unquoted.end())

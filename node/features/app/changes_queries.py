@@ -75,10 +75,13 @@ class _EntryList:
         """
         if self.seen is service.changed:
             return
-        names, next_number = PeopleNames(service, council), self.number + 1
-        previous, self.entries = self.entries, {}
+        names = PeopleNames(service, council)
+        next_number = self.number + 1
+        previous = self.entries
+        self.entries = {}
         for annotation, body in council.beside.entries(proposal):
-            state, cached = _get_entry_state(council, names, annotation), previous.pop(annotation.id, None)
+            state = _get_entry_state(council, names, annotation)
+            cached = previous.pop(annotation.id, None)
             if cached is None or cached.state != state:
                 answer = build_app_entry(service, council, names, annotation, body)
                 data = msgspec.json.encode(answer)
@@ -122,7 +125,8 @@ def get_app_changes(service: CouncilSource, council: Council, proposal: bytes, m
 
     mark: the version of the list that the caller already has (`EntryChanges.mark`); empty for the whole list.
     """
-    cache, key = _ENTRY_LISTS.setdefault(council, {}), (proposal, audience_language(service).code)
+    cache = _ENTRY_LISTS.setdefault(council, {})
+    key = (proposal, audience_language(service).code)
     # Reinserting the list moves it to the end, so that the least recently used lists are evicted.
     entry_list = cache[key] = cache.pop(key) if key in cache else _EntryList()
     for old_key in list(cache)[:-_MAX_LISTS]:

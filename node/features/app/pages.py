@@ -101,7 +101,8 @@ def app(visit: VisitDependency, proposal: FromPath[str], text: FromQuery[str | N
 
     text: the version of the proposal that it was attached to; by default the proposal's text.
     """
-    requested_app, trial_file = _find_requested_app(visit, proposal, text), _find_trial_file(visit)
+    requested_app = _find_requested_app(visit, proposal, text)
+    trial_file = _find_trial_file(visit)
     path = f"{visit.path}/a/{proposal}"
     response = render_page(
         visit,
@@ -135,7 +136,8 @@ async def serve_app_frame(
 
     text: the id of the proposal's version to which the app is attached; by default the proposal's text.
     """
-    requested_app, trial_file = _find_requested_app(visit, proposal, text), _find_trial_file(visit)
+    requested_app = _find_requested_app(visit, proposal, text)
+    trial_file = _find_trial_file(visit)
     if requested_app is None or request.headers.get("sec-fetch-dest") != "iframe":
         raise AccessDenied
     html = (

@@ -65,7 +65,8 @@ def find_app(
         if is_app is None:
             return None  # This missing or erased file may be the app, so do not fall back to an earlier one.
         if is_app and stored is not None:
-            title, author = format_version_title(service, council, version_id), names.person(stored.author)
+            title = format_version_title(service, council, version_id)
+            author = names.person(stored.author)
             return App(
                 proposal.id, version_id, file, title, author, in_force is not None and in_force.version == version_id
             )
@@ -128,7 +129,8 @@ def preload_data(service: CouncilSource, council: Council) -> Iterator[None]:
 @cached_by_epochs
 def _list_adopted_versions(council: Council) -> list[tuple[bytes, bytes]]:
     """List the proposals with files in force: the id of each, and that of the version in force."""
-    head, proposals = council.head, council.talk.proposals
+    head = council.head
+    proposals = council.talk.proposals
     adoptions = ((id, head.in_force(id)) for id in head.adopted if id in proposals)
     return [(id, one.version) for id, one in adoptions if one and proposals[id].versions[one.version].body.files]
 

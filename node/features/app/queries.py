@@ -39,7 +39,8 @@ def build_app_entry(
 
     annotation, body: the signed operation that contains the entry.
     """
-    title, erased = title_text(service, council, annotation.id, body.title), council.erased(annotation.id)
+    title = title_text(service, council, annotation.id, body.title)
+    erased = council.erased(annotation.id)
     attached = [index for index in (body.title, body.text, *(body.files or ())) if index is not None]
     return AppEntryAnswer(
         id=format_operation_id(annotation.id),

@@ -37,7 +37,8 @@ class ArchiveFiles:
     """The original files of one archive."""
 
     def __init__(self, service: CouncilSource, council: Council, archive: Archive) -> None:
-        self._council, self._archive = council, archive
+        self._council = council
+        self._archive = archive
         self._files: list[KeptFile] = []
         self._files_by_entry: dict[int, list[KeptFile]] = {}
         self._pages: dict[int, list[int]] = {}

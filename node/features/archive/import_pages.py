@@ -198,7 +198,8 @@ def _preview_files(new_files: list[NewFile], uploads: list[File], language: Lang
 
 
 def _preview_removals(visit: Visit, comparison: ImportComparison) -> list[GroupPreview]:
-    reader, previews = get_reader(visit), []
+    reader = get_reader(visit)
+    previews = []
     for title, day, pages in comparison.namesakes:
         name = reader.language.gettext("“%(title)s”", title=title)
         if day is not None and is_day(day):

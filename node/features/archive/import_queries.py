@@ -121,7 +121,9 @@ class _ImportPlanner:
     """
 
     def __init__(self, service: CouncilSource, council: Council, target: Archive | None) -> None:
-        self._service, self._council, self._target = service, council, target
+        self._service = service
+        self._council = council
+        self._target = target
         self.result = ImportComparison(None if target is None else format_operation_id(target.id))
         self._numbers = count(0 if target is None else 1 + max((entry for entry, _ in target.pages), default=-1))
         self._stored_files = None if target is None else ArchiveFiles(service, council, target)

@@ -65,7 +65,8 @@ def describe_source(source: Source, known: int, changed: int, language: Language
     source: what was read from the imported files.
     known, changed: the number of entries that are in an archive already, without and with later changes.
     """
-    notes, left = list[str](), source.left_out
+    notes = list[str]()
+    left = source.left_out
     if known:
         notes.append(
             language.ngettext(

@@ -63,7 +63,8 @@ def show_archive(visit: VisitDependency, archive: FromPath[str], after: FromQuer
     after: how many of them to skip, for paging.
     """
     stored = _find_archive(visit, archive)
-    numbers, start = sort_entries(visit.council, stored), max(0, after)
+    numbers = sort_entries(visit.council, stored)
+    start = max(0, after)
     shown = numbers[start : start + ENTRIES_PER_PAGE]
     years = dict[str, int]()
     for index, number in enumerate(numbers):
@@ -96,7 +97,8 @@ def show_entry_page(
     stored_archive = _find_archive(visit, archive)
     if (entry, page) not in stored_archive.pages or (entry, 0) not in stored_archive.pages:
         raise AccessDenied
-    stored, language = stored_archive.pages[entry, page], get_reader(visit).language
+    stored = stored_archive.pages[entry, page]
+    language = get_reader(visit).language
     content = read_page(visit.service, visit.council, stored_archive, entry, page)
     posts = [] if content is None else content.posts
     files = ArchiveFiles(visit.service, visit.council, stored_archive)
@@ -165,7 +167,9 @@ def download_original(visit: VisitDependency, archive: FromPath[str], name: From
 
     name: the file's number, with any extension.
     """
-    service, council, stored = visit.service, visit.council, _find_archive(visit, archive)
+    service = visit.service
+    council = visit.council
+    stored = _find_archive(visit, archive)
     number = re.match(r"[0-9]{1,6}(?=\.)", name)
     file = number and ArchiveFiles(service, council, stored).find_by_number(int(number[0]))
     content = file and service.find_attachment(council.id, file.operation, file.label.attachment)
@@ -230,7 +234,8 @@ def remove_texts(visit: VisitDependency, archive: FromPath[str], data: JSONBody[
 @hooks.list_shared_items.implement
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the archive's row on the overview page "Us", with the number of imported discussions and documents."""
-    language, archives = get_reader(visit).language, list_archives(visit.service, visit.council)
+    language = get_reader(visit).language
+    archives = list_archives(visit.service, visit.council)
     count = sum(summary.entries for summary in archives)
     note = language.ngettext("%(number)s text", "%(number)s texts", count, number=language.number(count))
     purpose = language.gettext("Keep old minutes and discussions")

@@ -28,7 +28,8 @@ def describe_terms(item: AgendaItem, names: PeopleNames, language: Language) -> 
         return ""
     if not item.seats:
         return language.gettext("The winners replace everyone who has this role now.")
-    seats, office = language.number(item.seats), format_task(item.office, language)
+    seats = language.number(item.seats)
+    office = format_task(item.office, language)
     if not item.ends:
         return language.gettext(
             "Elect %(seats)s to the role “%(office)s”. Anyone who has this role now keeps it.",
@@ -91,7 +92,8 @@ def describe_election(
     """
     if progress is None or (office := progress.item.office) is None or not progress.step:
         return ""
-    sentences, winners = [], progress.winners
+    sentences = []
+    winners = progress.winners
     if winners and progress.step > 1:
         sentences.append(language.gettext("Elected in all: %(people)s.", people=_join_names(names, winners, language)))
     if winners and (free := progress.free_seats):
@@ -102,7 +104,8 @@ def describe_election(
         )
     if not changes:
         return " ".join(sentences)
-    first, holders = council.branch.persons.first, changes[-1][1]
+    first = council.branch.persons.first
+    holders = changes[-1][1]
     before = set(map(first, council.branch.links[changes[0][0] - 1].offices.get(office, ())))
     if replaced := [who for who in progress.item.ends if first(who) in before - set(map(first, holders))]:
         sentences.append(

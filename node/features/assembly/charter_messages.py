@@ -37,7 +37,8 @@ COUNTED: Final[dict[Counted, str]] = {
 """What a majority can refer to -> the phrase for it."""
 SHORTEST_VOTE: Final = 60
 """The shortest time for a vote that the suggested rules allow, in seconds."""
-ORDINARY, SPECIAL = "ordinary", "special"
+ORDINARY = "ordinary"
+SPECIAL = "special"
 """The names of the suggested majorities in a charter."""
 
 

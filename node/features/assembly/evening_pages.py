@@ -130,10 +130,12 @@ def list_open_votes(visit: Visit, assembly: Assembly, items: Sequence[ItemStatus
 
 
 def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballots: list[ItemBallot]) -> OpenVote:
-    council, ballot = visit.council, ballots[0]
+    council = visit.council
+    ballot = ballots[0]
     answered = queries.list_answered(council, ballot)
     line = build_ballot_line(visit.service, council, visit.names, ballot)
-    ends, language = line.end, visit.names.language
+    ends = line.end
+    language = visit.names.language
     question = build_shown_question(visit.names, ballot)
     setting = FateSetting(
         question, ends, line.counting, is_extended=line.missed is not None, all_answered=line.all_answered
@@ -189,7 +191,8 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
 
 def _list_non_voters(visit: Visit, ballot: ItemBallot) -> list[str]:
     """List the names of the members who have not voted on an agenda item, with "(away)" after absent ones."""
-    language, away = get_reader(visit).language, list_absent_members(visit.council)
+    language = get_reader(visit).language
+    away = list_absent_members(visit.council)
     names = []
     for member in queries.list_unanswered(visit.council, ballot):
         name = visit.names.person(member).name
@@ -217,10 +220,8 @@ class ProxyDraft(Struct, frozen=True):
 @post("/c/{council:str}/b/{ballot:str}/proxy/{owner:str}", status_code=200, sync_to_thread=False)
 def draft_proxy_vote(visit: VisitDependency, ballot: FromPath[str], owner: FromPath[str]) -> ProxyDraft:
     """Return the fields of the vote that the signed-in member casts as the proxy of the member `owner`."""
-    item_ballot, member = (
-        visit.council.box.ballots.get(parse_operation_id(ballot)),
-        Membership(parse_operation_id(owner)),
-    )
+    item_ballot = visit.council.box.ballots.get(parse_operation_id(ballot))
+    member = Membership(parse_operation_id(owner))
     if not isinstance(item_ballot, ItemBallot):
         raise Refused("ballot", "That vote is not part of an assembly.")
     assembly = queries.get_assembly(visit.council, item_ballot.body.call)
@@ -278,7 +279,8 @@ def draft_openings(
 ) -> list[OpeningDraft]:
     """Draft the operations that an assembly's chair signs to open the votes on the requested agenda items."""
     called = queries.get_assembly(visit.council, parse_operation_id(assembly))
-    notice, rules = queries.build_notice(visit.council, called), visit.council.charter.assembly
+    notice = queries.build_notice(visit.council, called)
+    rules = visit.council.charter.assembly
     if rules is None or not notice.ids:
         raise Refused("item-notice", "The counting computers did not receive the invitation in time.")
     items = queries.list_items(visit.service, visit.council, called)
@@ -336,7 +338,8 @@ def _get_chosen_version(visit: Visit, status: ItemStatus, chosen: str | None) ->
 
     It may be one that its author has replaced a moment ago: the assembly votes on what the chair saw.
     """
-    version, announced = None if chosen is None else parse_operation_id(chosen), status.item.version
+    version = None if chosen is None else parse_operation_id(chosen)
+    announced = status.item.version
     if version is None or version == announced:
         return announced
     proposal_of = visit.council.talk.proposal_of

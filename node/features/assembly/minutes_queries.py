@@ -66,8 +66,10 @@ def build_minutes(
     without, item: the members who are excluded from voting on an item, and that item's position in the agenda. The
         minutes then also give its result without them.
     """
-    council, reader = source.council, source.reader
-    rules, notice = queries.get_rules(council, assembly), queries.build_notice(council, assembly)
+    council = source.council
+    reader = source.reader
+    rules = queries.get_rules(council, assembly)
+    notice = queries.build_notice(council, assembly)
     items = [
         _build_item(source, assembly, status, without if status.place == item else frozenset())
         for status in queries.list_items(source.service, council, assembly)
@@ -93,7 +95,8 @@ def build_minutes(
 
 def _describe_obstacle(source: MinutesSource, assembly: Assembly, *, is_noticed: bool) -> str:
     """Say that an assembly was cancelled, has not begun, or was not called in time. Otherwise empty."""
-    language, stage = source.reader.language, queries.get_stage(assembly, source.service.clock())
+    language = source.reader.language
+    stage = queries.get_stage(assembly, source.service.clock())
     if stage == "cancelled":
         return language.gettext("This assembly was cancelled, and decided nothing.")
     if stage == "called":
@@ -104,7 +107,8 @@ def _describe_obstacle(source: MinutesSource, assembly: Assembly, *, is_noticed:
 
 
 def _describe_chairs(source: MinutesSource, assembly: Assembly, *, is_held: bool) -> str:
-    language, name = source.reader.language, source.names.person(assembly.caller).name
+    language = source.reader.language
+    name = source.names.person(assembly.caller).name
     chairs = [source.names.person(chair).name for chair in queries.list_acting_chairs(source.council, assembly)]
     if not chairs or not is_held:
         return language.gettext("%(name)s has called this assembly.", name=name)
@@ -148,7 +152,8 @@ def find_text(source: MinutesSource, version: bytes | None) -> PinnedText | None
 def describe_vote(source: MinutesSource, ballot: ItemBallot) -> ResultText:
     """Describe the result of a vote on an agenda item, or the vote's state if it has no valid result."""
     line = build_result_line(source.council, source.names, ballot)
-    language, result = source.reader.language, ResultText("")
+    language = source.reader.language
+    result = ResultText("")
     if line is not None:
         result = add_shares(describe_result(line, ballot, source.names, language), ballot, line, language)
         changes = describe_share_changes(source.council, source.names, ballot, language)
@@ -167,7 +172,8 @@ def describe_vote(source: MinutesSource, ballot: ItemBallot) -> ResultText:
 def _build_item(
     source: MinutesSource, assembly: Assembly, status: ItemStatus, without: frozenset[bytes]
 ) -> ItemMinutes:
-    language, rules = source.reader.language, queries.get_rules(source.council, assembly)
+    language = source.reader.language
+    rules = queries.get_rules(source.council, assembly)
     results = [vote for vote in status.votes if get_vote_state(source.service, source.council, vote) == "decided"]
     if results and status.state in ("no quorum", "declined"):  # A further vote without a result changes nothing.
         status = status._replace(shown=results[-1], state="decided")
@@ -218,7 +224,9 @@ def _describe_needs(status: ItemStatus, rules: AssemblyRules, language: Language
 
 def _describe_outcome_of_election(source: MinutesSource, assembly: Assembly, status: ItemStatus) -> str:
     """Say whom all rounds of an election have elected, and who had the role afterwards. Empty for other items."""
-    council, language, progress = source.council, source.reader.language, status.progress
+    council = source.council
+    language = source.reader.language
+    progress = status.progress
     if progress is None or progress.item.office is None:
         return ""
     if progress.winners:
@@ -237,7 +245,8 @@ def _describe_outcome_of_election(source: MinutesSource, assembly: Assembly, sta
 
 def _list_texts(source: MinutesSource, status: ItemStatus) -> list[TextMinutes]:
     """List the versions that were voted on under an item, that of its result first. Without a vote, the announced one."""
-    language, announced = source.reader.language, status.item.version
+    language = source.reader.language
+    announced = status.item.version
     first = announced if status.shown is None else status.shown.adopts
     texts = []
     for version in filter(None, dict.fromkeys([first, *(vote.adopts for vote in status.votes)])):
@@ -263,7 +272,8 @@ def _list_elected(source: MinutesSource, status: ItemStatus) -> Sequence[bytes]:
 
 
 def _build_vote(source: MinutesSource, assembly: Assembly, status: ItemStatus, ballot: ItemBallot) -> VoteMinutes:
-    result, count = describe_vote(source, ballot), []
+    result = describe_vote(source, ballot)
+    count = []
     if ballot.final is not None and ballot.body.question.options and not result.figures:
         question = build_question(build_shown_question(source.names, ballot), len(ballot.roll))
         count = describe_count(question, read_decision(ballot.final.record).get("result"), source.reader.language)
@@ -283,7 +293,8 @@ def _build_vote(source: MinutesSource, assembly: Assembly, status: ItemStatus, b
 def _describe_attendance(items: Sequence[ItemMinutes], language: Language) -> str:
     """Say how many members took part in at least one vote, and how many of them only through a proxy."""
     votes = [vote for item in items for one in item.rounds for vote in one.votes]
-    people, present = {vote.member for vote in votes}, {vote.member for vote in votes if not vote.proxy}
+    people = {vote.member for vote in votes}
+    present = {vote.member for vote in votes if not vote.proxy}
     if not people:
         return ""
     return language.gettext(
@@ -310,8 +321,11 @@ def _get_label(source: MinutesSource, status: ItemStatus, ballot: ItemBallot) ->
 
 def _describe_opening(source: MinutesSource, assembly: Assembly, ballot: ItemBallot) -> str:
     """Say who opened a vote and when, and when it ended."""
-    reader, start, end = source.reader, _get_start(source.council, ballot), _find_end(source, ballot)
-    language, name = reader.language, source.names.person(ballot.opener).name
+    reader = source.reader
+    start = _get_start(source.council, ballot)
+    end = _find_end(source, ballot)
+    language = reader.language
+    name = source.names.person(ballot.opener).name
     sentences = [language.gettext("%(name)s opened the vote on %(time)s.", name=name, time=format_time(start, reader))]
     if today(start, language.zone) > today(assembly.body.begins, language.zone):
         sentences.append(language.gettext("That was after the day of the assembly."))
@@ -330,7 +344,8 @@ def _describe_opening(source: MinutesSource, assembly: Assembly, ballot: ItemBal
 def _list_votes(source: MinutesSource, ballot: ItemBallot) -> list[CountedVote]:
     """List the counted votes on an agenda item, sorted by the voter's name. Empty until the ballot has a result."""
     question = build_shown_question(source.names, ballot)
-    votes, shares = [], ballot.list_shares() if ballot.of != "heads" or count_share_turnout(ballot, ()) else {}
+    votes = []
+    shares = ballot.list_shares() if ballot.of != "heads" or count_share_turnout(ballot, ()) else {}
     for id, cast in (find_counted_votes(ballot) or {}).items():
         signer = ballot.now(Membership(ballot.cast(id).voter))
         proxy = "" if signer == cast.voter else source.names.person(signer).name
@@ -368,7 +383,8 @@ def _describe_result_without(
     without: these members, such as the board in the vote on its own work. Votes that they cast as proxies are left out
         too.
     """
-    language, majority = source.reader.language, rules.find_majority(status.item.how)
+    language = source.reader.language
+    majority = rules.find_majority(status.item.how)
     if majority is None or status.shown is None:
         return None
     remaining = {

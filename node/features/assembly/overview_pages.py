@@ -21,7 +21,8 @@ def list_coming_gatherings(visit: Visit) -> Iterator[Gathering]:
     language = reader.language
     for assembly in queries.list_assemblies(visit.council):
         if (stage := queries.get_stage(assembly, reader.now)) in ("called", "on"):
-            begins, number = assembly.body.begins, len(assembly.agenda)
+            begins = assembly.body.begins
+            number = len(assembly.agenda)
             items = language.ngettext("%(number)s item", "%(number)s items", number, number=language.number(number))
             yield Gathering(
                 begins,

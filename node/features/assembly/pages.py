@@ -78,7 +78,8 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
     }
     if stage != "on":
         return render_page(visit, "assembly.html", "now", **context)
-    votes, rules = list_open_votes(visit, called, items), queries.get_rules(visit.council, called)
+    votes = list_open_votes(visit, called, items)
+    rules = queries.get_rules(visit.council, called)
     results = {item.place: build_result_text(visit, item) for item in items if item.state not in ("waiting", "open")}
     start_limit = context["start_limit"] = called.start_limit
     is_late = context["is_late"] = start_limit is not None and visit.service.clock() >= start_limit
@@ -132,10 +133,14 @@ def build_invitation(visit: Visit, assembly: Assembly, reader: Reader) -> dict[s
 
     They also say whether the tellers have confirmed the invitation, and whether the reader can support or cancel it.
     """
-    council, body = visit.council, assembly.body
-    notice, state = queries.build_notice(council, assembly), _get_notice_state(visit, assembly, reader.now)
-    callers, rules = queries.list_callers(council, assembly), queries.get_rules(council, assembly)
-    missing, voters = council.box.assemblies.count_missing_callers(assembly), queries.list_voters(council)
+    council = visit.council
+    body = assembly.body
+    notice = queries.build_notice(council, assembly)
+    state = _get_notice_state(visit, assembly, reader.now)
+    callers = queries.list_callers(council, assembly)
+    rules = queries.get_rules(council, assembly)
+    missing = council.box.assemblies.count_missing_callers(assembly)
+    voters = queries.list_voters(council)
     is_caller = assembly.caller == visit.me
     return {
         "assembly": format_operation_id(assembly.id),

@@ -42,10 +42,8 @@ class _Candidate(NamedTuple):
 def _list_candidates(visit: Visit, assembly: Assembly, owner: Membership) -> list[_Candidate]:
     """List the other members as possible proxies, who would vote for the member `owner` at an assembly."""
     rules = visit.council.charter.assembly
-    limit, counts = (
-        0 if rules is None else rules.proxies,
-        Counter(proxy for _, proxy in proxies.list_proxies(visit.council, assembly)),
-    )
+    limit = 0 if rules is None else rules.proxies
+    counts = Counter(proxy for _, proxy in proxies.list_proxies(visit.council, assembly))
     chosen = proxies.find_proxy(visit.council, assembly, owner)
     candidates = []
     for person in visit.people:
@@ -64,8 +62,10 @@ def _list_candidates(visit: Visit, assembly: Assembly, owner: Membership) -> lis
 @get("/c/{council:str}/assembly/{assembly:str}/proxy", sync_to_thread=False)
 def show_proxy_form(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
     """Show the form with which the signed-in member appoints a proxy to vote on their behalf at an assembly."""
-    called, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
-    replaced, rules = proxies.find_replaced_proxy(called, visit.me), visit.council.charter.assembly
+    called = queries.get_assembly(visit.council, parse_operation_id(assembly))
+    reader = get_reader(visit)
+    replaced = proxies.find_replaced_proxy(called, visit.me)
+    rules = visit.council.charter.assembly
     return render_page(
         visit,
         "proxy.html",
@@ -84,7 +84,8 @@ def show_proxy_form(visit: VisitDependency, assembly: FromPath[str]) -> Response
 @get("/c/{council:str}/assembly/{assembly:str}/slips", sync_to_thread=False)
 def show_slip_form(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
     """Show the form with which an assembly's chair records, from a signed letter, who votes on a member's behalf."""
-    called, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
+    called = queries.get_assembly(visit.council, parse_operation_id(assembly))
+    reader = get_reader(visit)
     pairs, rules = list(proxies.list_proxies(visit.council, called)), queries.get_rules(visit.council, called)
     entered = [(visit.names.person(owner).name, visit.names.person(proxy).name) for owner, proxy in pairs]
     full = [proxy for proxy, count in Counter(proxy for _, proxy in pairs).items() if count >= rules.proxies]

@@ -30,7 +30,8 @@ def assemblies(local: NodeDependency, council: FromPath[str]) -> list[AssemblyLi
 @get("/v1/councils/{council:str}/assemblies/{assembly:str}/minutes", sync_to_thread=False)
 def assembly_minutes(local: NodeDependency, council: FromPath[str], assembly: FromPath[str]) -> AssemblyMinutesAnswer:
     """Return the minutes of a general assembly in English, even while it is in progress."""
-    loaded, language = local.get_council(council), PRINTED_LANGUAGE
+    loaded = local.get_council(council)
+    language = PRINTED_LANGUAGE
     called = queries.get_assembly(loaded, parse_operation_id(assembly))
     # Minutes are identical on all computers, so they do not use the names that this home gives people.
     service = VisitorView(local.service, language, home=loaded.id)

@@ -31,7 +31,8 @@ _MAX_SHARES_IN_MOTION: Final = 100
 @get("/c/{council:str}/assembly/rules", sync_to_thread=False)
 def show_assembly_rules(visit: VisitDependency) -> Response[str]:
     """Show the form. Its query has a `kind` of `SUGGESTED_RULES`, and any fields of `SuggestedRules` that differ."""
-    language, query = visit.names.language, dict(visit.browser.query_params)
+    language = visit.names.language
+    query = dict(visit.browser.query_params)
     if query.get("kind") not in SUGGESTED_RULES:
         query["kind"] = "other"
     remarks = [
@@ -77,7 +78,8 @@ def _list_controls(language: Language) -> list[Control]:
 
 def _read_rules(query: Mapping[str, str], language: Language) -> SuggestedRules:
     """Apply the form's answers to its suggestion. Choices that it does not offer are ignored, and numbers are capped."""
-    rules, quorums = SUGGESTED_RULES[query["kind"]], {name: share for name, (_, share) in QUORUMS.items()}
+    rules = SUGGESTED_RULES[query["kind"]]
+    quorums = {name: share for name, (_, share) in QUORUMS.items()}
     return rules._replace(
         notice=min(read_number(query.get("notice") or str(rules.notice), language), _MAX_DAYS),
         quorum=quorums.get(query.get("quorum", ""), rules.quorum),
@@ -89,7 +91,9 @@ def _read_rules(query: Mapping[str, str], language: Language) -> SuggestedRules:
 
 
 def _build_charter(visit: Visit, query: Mapping[str, str]) -> dict[str, Any]:
-    data, head, language = build_base_charter(visit.service, visit.council), visit.council.head, visit.names.language
+    data = build_base_charter(visit.service, visit.council)
+    head = visit.council.head
+    language = visit.names.language
     if head.seats:
         raise Refused(
             "charter",
@@ -97,7 +101,8 @@ def _build_charter(visit: Visit, query: Mapping[str, str]) -> dict[str, Any]:
                 "Some of your members are communes, and only people can vote in an assembly. So assemblies cannot decide here."
             ),
         )
-    rules, shares = _read_rules(query, language), data.pop("shares", None)
+    rules = _read_rules(query, language)
+    shares = data.pop("shares", None)
     others = [rule for rule in data["rules"] if rule not in {*VERSIONS, ASSEMBLY_RULES, SHARES_RULES}]
     data |= {"rules": [NEWEST_RULES, *others, ASSEMBLY_RULES], "assembly": build_assembly_rules(rules)}
     if rules.counts == "heads":

@@ -41,7 +41,8 @@ def add_shares(result: ResultText, ballot: ItemBallot, line: ResultLine, languag
 
     The turnout is then stated in shares, and the totals both by shares and by members.
     """
-    count, rules = line.shares or None, ballot.quorum_rules
+    count = line.shares or None
+    rules = ballot.quorum_rules
     if count is not None and rules is not None and result.turnout:
         turnout = language.gettext(
             "People with %(voted)s of %(all)s shares took part. Needed: %(needed)s.",
@@ -67,7 +68,8 @@ def describe_share_changes(council: Council, names: PeopleNames, ballot: ItemBal
     """Say whose shares at a vote differ from those at the time of the invitation. Empty if no one's do."""
     if ballot.charter.shares is None:
         return ""
-    first, links = council.branch.persons.first, council.branch.links
+    first = council.branch.persons.first
+    links = council.branch.links
     before, after = (
         {first(id): member.shares for id, member in links[epoch].members.items()}
         for epoch in (council.assemblies[ballot.body.call].epoch, ballot.epoch)
@@ -88,7 +90,8 @@ def describe_share_changes(council: Council, names: PeopleNames, ballot: ItemBal
 
 
 def _join_figures(shares: str, heads: str, language: Language) -> str:
-    by_shares, by_members = language.gettext("By shares:"), language.gettext("By members:")
+    by_shares = language.gettext("By shares:")
+    by_members = language.gettext("By members:")
     return f"{by_shares} {shares}. {by_members} {heads}"
 
 

@@ -13,7 +13,8 @@ from protocol.ids import Membership, parse_operation_id
 @get("/c/{council:str}/assembly/shares", sync_to_thread=False)
 def show_shares(visit: VisitDependency) -> Response[str]:
     """Show each member's shares, such as thousandths of a house, by which votes at assemblies can be weighted."""
-    head, charter = visit.council.head, visit.council.charter
+    head = visit.council.head
+    charter = visit.council.charter
     members = head.members
     people = [
         (person, members[id].shares, charter.shares == 0 and id not in head.shares)

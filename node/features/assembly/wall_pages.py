@@ -20,9 +20,11 @@ from protocol.ids import parse_operation_id
 @get("/c/{council:str}/assembly/{assembly:str}/wall", sync_to_thread=False)
 def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
     """Show the page for the big screen at an assembly: the open vote that ends first, or else the latest result."""
-    called, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
+    called = queries.get_assembly(visit.council, parse_operation_id(assembly))
+    reader = get_reader(visit)
     items = queries.list_items(visit.service, visit.council, called)
-    votes, address = list_open_votes(visit, called, items), visit.hall.public_address
+    votes = list_open_votes(visit, called, items)
+    address = visit.hall.public_address
     last = queries.find_last_ended(items)
     text = votes[0].text if votes else None
     qr_svg = segno.make_qr(address.origin, error="m").svg_inline(border=0, omitsize=True)

@@ -26,11 +26,13 @@ def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
     the subgroup needs a new teller (vote-counting computer). That card stays until someone has proposed a new teller,
     and until the reader has finished any agreement to it that they began.
     """
-    move, language = group_moves.find_planned_move(visit.service), get_reader(visit).language
+    move = group_moves.find_planned_move(visit.service)
+    language = get_reader(visit).language
     for group, me in visit.hall.list_device_memberships(visit.device):
         if not group.charter.chooses:
             continue
-        name, id = " ".join(group.charter.name.split()), format_operation_id(group.id)
+        name = " ".join(group.charter.name.split())
+        id = format_operation_id(group.id)
         if move is not None:
             council = visit.service.councils[move.council]
             context = {
@@ -85,7 +87,8 @@ async def take_group_along(visit: VisitDependency) -> NodeKeyProof:
     With the proof, the reader registers the computer in the group, so that it may keep a copy. Raises `Refused` if the
     computer does not answer.
     """
-    move, ask_to_follow = _get_move(visit), visit.hall.ask_to_follow
+    move = _get_move(visit)
+    ask_to_follow = visit.hall.ask_to_follow
     proof = None if ask_to_follow is None else await ask_to_follow(move.node, visit.council.id, visit.me)
     if proof is None:
         raise Refused("group-computer", "The new computer does not answer.")

@@ -122,7 +122,8 @@ class _Candidate(NamedTuple):
 @hooks.list_member_sections.implement
 def list_member_sections(visit: Visit) -> Iterator[AnswerForm]:
     """Yield the section of the page "Us" that says who was invited, and who else could read a group."""
-    council, service = visit.council, visit.service
+    council = visit.council
+    service = visit.service
     invited = [
         _InvitedPerson(
             queries.find_person_name(service, choice.person) or get_reader(visit).language.gettext("Someone"),
@@ -169,7 +170,8 @@ def _list_own_choices(visit: Visit) -> list[queries.Invitee]:
 
 
 def _build_choice_card(visit: Visit, choice: queries.Invitee) -> AnswerForm:
-    language, group = get_reader(visit).language, choice.group
+    language = get_reader(visit).language
+    group = choice.group
     names = PeopleNames(visit.service, group)
     name = " ".join(group.charter.name.split())
     others = {names.person(member).name for member in group.head.members} | {
@@ -322,7 +324,8 @@ async def submit_group(visit: VisitDependency, body: RawBody) -> FoundedGroup:
 
 def _is_own_founding(visit: Visit, operation: Operation) -> bool:
     """Return whether an operation founds a group, with the reader as its founder and this node as its only teller."""
-    charter, tellers = operation.body.get("charter"), operation.body.get("tellers")
+    charter = operation.body.get("charter")
+    tellers = operation.body.get("tellers")
     return (
         operation.kind == "council.found"
         and (operation.author, operation.body.get("person")) == (visit.device, visit.person)
@@ -364,7 +367,8 @@ def get_phone_grant(visit: VisitDependency) -> PhoneGrant:
 @post("/c/{council:str}/groups/join", status_code=200, request_max_body_size=MAX_ENVELOPE)
 async def join_group(visit: VisitDependency, body: RawBody) -> Admission:
     """Submit the reader's consent to join a group, and wait for a moment until they are a member."""
-    operation, service = decode_envelope(body).operation, visit.hall.local.service
+    operation = decode_envelope(body).operation
+    service = visit.hall.local.service
     if (operation.kind, operation.author) != (
         "council.accept",
         visit.device,

@@ -75,7 +75,8 @@ def list_choices(service: CouncilSource, group: Council, *, with_dormant: bool =
     """
     if not (group.charter.chooses or with_dormant):
         return
-    pending, members = group.pending(), group.head.persons()
+    pending = group.pending()
+    members = group.head.persons()
     accepted = {invitation for invitation, _, _ in pending.requests.values()}
     for id, invitation in pending.invitations.items():
         choice = group.invitations.invites.get(id)

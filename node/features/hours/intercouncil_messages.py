@@ -20,7 +20,8 @@ def describe_balance(answer: AboveHours, reader: Reader) -> str:
 
     An example is `We have given the others 3 hours more than we have received.`
     """
-    language, minutes = reader.language, answer.balance
+    language = reader.language
+    minutes = answer.balance
     if not minutes:
         return language.gettext("We have given the others as much as we have received.")
     if minutes < 0:
@@ -74,7 +75,8 @@ def describe_differences(answer: AboveHours, reader: Reader) -> str:
 
     If there are none, say that the records match.
     """
-    language, differing = reader.language, [other for other in answer.beside if other.apart]
+    language = reader.language
+    differing = [other for other in answer.beside if other.apart]
     if not differing:
         return language.gettext("Our own records match.")
     return language.gettext(

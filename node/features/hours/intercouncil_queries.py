@@ -28,7 +28,8 @@ def list_parent_hours(service: CouncilSource, council: Council, me: Membership) 
     answers = []
     for id in sorted(council.head.parents & service.councils.keys()):
         parent = service.councils[id]
-        seat, names = find_seat(parent, council.id), PeopleNames(service, parent)
+        seat = find_seat(parent, council.id)
+        names = PeopleNames(service, parent)
         if seat is None:
             continue
         siblings = [

@@ -22,7 +22,8 @@ No one helps longer in a day, and someone who means 30m may type 30h.
 
 def describe_balance(answer: HoursAnswer, reader: Reader) -> str:
     """Tell a member their own time bank balance, such as `You have 2 hours to give back.`"""
-    language, minutes = reader.language, answer.balance
+    language = reader.language
+    minutes = answer.balance
     if not minutes:
         balance = language.gettext("You have given as much time as you have received.")
     elif minutes < 0:
@@ -39,7 +40,8 @@ def describe_balance(answer: HoursAnswer, reader: Reader) -> str:
 
 def describe_entry(answer: EntryAnswer, reader: Reader) -> str:
     """Describe who helped whom, and for how long. If neither of them recorded it, add who did."""
-    language, author = reader.language, answer.author
+    language = reader.language
+    author = answer.author
     involved = {answer.gave.membership, None if answer.had is None else answer.had.membership}
     sentence = _describe_help(answer, reader)
     if author.membership in involved:
@@ -52,7 +54,9 @@ def describe_entry(answer: EntryAnswer, reader: Reader) -> str:
 
 
 def _describe_help(answer: EntryAnswer, reader: Reader) -> str:
-    language, giver, receiver = reader.language, answer.gave, answer.had
+    language = reader.language
+    giver = answer.gave
+    receiver = answer.had
     values = {"long": format_duration(answer.minutes, language), "people": giver.name}
     is_giver = giver.membership == reader.me
     if answer.undoes and receiver is not None:
@@ -82,7 +86,8 @@ def _describe_gift(receiver: str, giver: str, answer: EntryAnswer, reader: Reade
 
     receiver, giver: their names.
     """
-    language, values = reader.language, {"long": format_duration(answer.minutes, reader.language)}
+    language = reader.language
+    values = {"long": format_duration(answer.minutes, reader.language)}
     if answer.had is not None and answer.had.membership == reader.me:
         return language.gettext("You gave %(other)s %(long)s as a gift.", other=receiver, **values)
     if answer.gave.membership == reader.me:
@@ -95,7 +100,9 @@ def _describe_transfer(answer: EntryAnswer, reader: Reader) -> str:
 
     This is for entries of a kind that only a newer version of Folkmoot knows.
     """
-    language, giver, receiver = reader.language, answer.gave, answer.had
+    language = reader.language
+    giver = answer.gave
+    receiver = answer.had
     values = {"long": format_duration(answer.minutes, language), "name": giver.name}
     if receiver is None:
         if giver.membership == reader.me:
@@ -113,7 +120,8 @@ def describe_entry_state(answer: EntryAnswer, reader: Reader) -> str:
 
     If they were added to the balances, return a note such as who denied them later, or an empty string.
     """
-    language, author = reader.language, answer.author
+    language = reader.language
+    author = answer.author
     deniers = {member.membership for member in answer.no}
     if answer.waits is None and not answer.anybody:
         return _describe_late_denial(answer, reader)
@@ -140,7 +148,8 @@ def describe_entry_state(answer: EntryAnswer, reader: Reader) -> str:
 
 
 def _describe_denials(answer: EntryAnswer, reader: Reader) -> str:
-    language, names = reader.language, [member.name for member in answer.no if member.membership != reader.me]
+    language = reader.language
+    names = [member.name for member in answer.no if member.membership != reader.me]
     return language.ngettext(
         "%(people)s says this was wrong.",
         "%(people)s say this was wrong.",
@@ -171,7 +180,8 @@ def describe_possible_duplicate(answer: EntryAnswer, reader: Reader) -> str:
 
     Returns an empty string if no similar entry exists.
     """
-    language, other = reader.language, answer.alike
+    language = reader.language
+    other = answer.alike
     if other is None:
         return ""
     values = {
@@ -186,7 +196,8 @@ def describe_possible_duplicate(answer: EntryAnswer, reader: Reader) -> str:
 
 def describe_entries_of_author(answer: SeveralAnswer, reader: Reader) -> str:
     """Summarize time bank entries that can be confirmed together, such as `3 entries by Ana: 5 hours from Ben.`"""
-    language, count = reader.language, len(answer.entries)
+    language = reader.language
+    count = len(answer.entries)
     return language.ngettext(
         "%(number)s entry by %(name)s: %(long)s from %(people)s.",
         "%(number)s entries by %(name)s: %(long)s from %(people)s.",

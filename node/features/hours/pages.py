@@ -51,7 +51,8 @@ class _EntryView(NamedTuple):
 @hooks.list_shared_items.implement
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the time bank's row for the council's overview page ("Us"), with the reader's balance."""
-    language, minutes = get_reader(visit).language, queries.compute_balances(visit.council)[visit.me]
+    language = get_reader(visit).language
+    minutes = queries.compute_balances(visit.council)[visit.me]
     duration = format_duration(abs(minutes), language)
     note = (
         language.gettext("Given: %(long)s", long=duration)
@@ -111,7 +112,8 @@ def show_hours_history(
     who: only show entries that involve the member with this membership id.
     skip: how many entries to skip, for paging.
     """
-    member, start = Membership(parse_operation_id(who)) if who else None, max(0, skip)
+    member = Membership(parse_operation_id(who)) if who else None
+    start = max(0, skip)
     hours = queries.build_hours(
         visit.service, visit.council, visit.names, visit.me, start + _PAGE_SIZE + 1, year or None, member
     )
@@ -167,11 +169,9 @@ def _can_undo(visit: Visit, entry: EntryAnswer) -> bool:
     That is allowed for the member who gave the time, and for the receiver if the receiver recorded the entry. It is not
     allowed for gifts, or for entries that await confirmation or were corrected already.
     """
-    me, giver, receiver = (
-        get_reader(visit).me,
-        entry.gave.membership,
-        None if entry.had is None else entry.had.membership,
-    )
+    me = get_reader(visit).me
+    giver = entry.gave.membership
+    receiver = None if entry.had is None else entry.had.membership
     is_allowed = me in (giver, receiver if entry.author.membership == me else None)
     is_excluded = (
         entry.waits

@@ -52,7 +52,8 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             else ("ours", _choose_asked_members(snapshot, unconfirmed, confirmers))
         )
         if unconfirmed.has_departed and not unconfirmed.asked:
-            kind, asked = "unsaid", snapshot.members & {unconfirmed.entry.author}
+            kind = "unsaid"
+            asked = snapshot.members & {unconfirmed.entry.author}
         request = ActionRequest(kind, asked, unconfirmed.entry.time, unconfirmed.entry.author, together=True)
         if unconfirmed.asked:
             request = unconfirmed.announce(snapshot, request, _HELP_ANNOUNCED)
@@ -71,7 +72,8 @@ def _describe_help(snapshot: CouncilSnapshot, unconfirmed: UnconfirmedEntry) -> 
     unconfirmed: the recipient's entry that would reverse the record once the helper agrees.
     """
     (_, _, _), (_, member, minutes) = sorted(unconfirmed.entry.body.lines, key=lambda line: line[2])
-    language, name = snapshot.names.language, snapshot.names.person(Membership(member)).name
+    language = snapshot.names.language
+    name = snapshot.names.person(Membership(member)).name
     return language.gettext("You helped %(others)s for %(long)s.", others=name, long=format_duration(minutes, language))
 
 

@@ -47,10 +47,8 @@ def build_hours(
         list_entries_to_confirm(council, me),
         list_hours_entries(council, member=me),
     )
-    duplicates, undone = (
-        _find_possible_duplicates(council, names, me, unconfirmed[-MAX_ASKED:], own_entries),
-        _list_undone_entries(council),
-    )
+    duplicates = _find_possible_duplicates(council, names, me, unconfirmed[-MAX_ASKED:], own_entries)
+    undone = _list_undone_entries(council)
     denied = (entry for entry in own_entries if _split_entry(entry)[1] == me and book.counts(entry.id))
     return HoursAnswer(
         balance=compute_balances(council)[me],
@@ -76,7 +74,8 @@ def compute_balances(council: Council) -> Counter[bytes]:
 
     The balances of members who left and returned are added up.
     """
-    balances, returned = Counter[bytes](), list_returned_members(council)
+    balances = Counter[bytes]()
+    returned = list_returned_members(council)
     for account, minutes in council.book.balances().items():
         if account.sort == MEMBER_ACCOUNT:
             balances[returned.get(account.name, account.name)] += minutes
@@ -189,7 +188,8 @@ def _build_entry(
     undone: Container[bytes],
     duplicate: AlikeAnswer | None = None,
 ) -> EntryAnswer:
-    body, missing = entry.body, council.book.missing(entry.id)
+    body = entry.body
+    missing = council.book.missing(entry.id)
     giver, receiver, minutes = _split_entry(entry)
     awaited = next((Membership(account.name) for account in missing if account.sort == MEMBER_ACCOUNT), None)
     return EntryAnswer(
@@ -232,7 +232,8 @@ def _group_by_author(names: PeopleNames, unconfirmed: Iterable[SignedEntry[Entry
 
 
 def _count_comments(council: Council, id: bytes) -> int:
-    count, stack = 0, [id]
+    count = 0
+    stack = [id]
     while stack:
         replies = council.talk.thread.get(stack.pop(), ())
         count += len(replies)
@@ -267,7 +268,8 @@ def _find_possible_duplicates(
                 me,
                 other.author,
             }:
-                minutes, day = _split_entry(other)[2], other.body.day
+                minutes = _split_entry(other)[2]
+                day = other.body.day
                 duplicates[entry.id] = AlikeAnswer(
                     format_operation_id(other.id), names.person(other.author), day, minutes
                 )

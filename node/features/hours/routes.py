@@ -48,7 +48,8 @@ def entry(
 ) -> EntryAnswer:
     """Return one entry of the time bank, in which members record hours of help, as the given member sees it."""
     loaded_council = local.get_council(council)
-    me, names = Membership(parse_operation_id(membership)), PeopleNames(local.service, loaded_council)
+    me = Membership(parse_operation_id(membership))
+    names = PeopleNames(local.service, loaded_council)
     answer = given.find_hours_entry(local.service, loaded_council, names, me, parse_operation_id(entry))
     if answer is None:
         raise Refused(

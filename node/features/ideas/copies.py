@@ -27,7 +27,8 @@ def find_copies(
     texts: idea -> its normalized text, in the order of the log.
     marks: idea -> member -> rating (yes, OK or no).
     """
-    kept, copies = dict[str, bytes](), dict[bytes, bytes]()
+    kept = dict[str, bytes]()
+    copies = dict[bytes, bytes]()
     for idea in sorted(texts, key=lambda idea: -len(marks[idea])):
         original = kept.setdefault(texts[idea], idea)
         if original != idea:

@@ -33,8 +33,10 @@ def list_follow_ups(service: CouncilSource, council: Council, ask: bytes) -> lis
 
     ask: the question's id.
     """
-    dag, ballots = council.dag, council.box.ballots
-    question, ideas = dag.rows[ask], {dag.rows[id] for id in get_question(council, ask).ideas}
+    dag = council.dag
+    ballots = council.box.ballots
+    question = dag.rows[ask]
+    ideas = {dag.rows[id] for id in get_question(council, ask).ideas}
     derived = [
         id for id in _index_by_dependency(council).get(question, ()) if not ideas.isdisjoint(dag.deps(dag.rows[id]))
     ]
@@ -52,7 +54,8 @@ def list_follow_ups(service: CouncilSource, council: Council, ask: bytes) -> lis
 @cached_by_proposals_and_ballots
 def _index_by_dependency(council: Council) -> dict[int, list[bytes]]:
     """Map each operation's position in the log to the ids of the proposals and ballots that build directly on it."""
-    dag, index = council.dag, dict[int, list[bytes]]()
+    dag = council.dag
+    index = dict[int, list[bytes]]()
     for id in (*council.talk.proposals, *council.box.ballots):
         for row in dag.deps(dag.rows[id]):
             index.setdefault(row, []).append(id)

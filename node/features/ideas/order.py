@@ -52,7 +52,8 @@ def weigh_objections(marks: Mapping[bytes, Marks]) -> dict[Membership, Fraction]
 
     marks: idea -> member -> rating.
     """
-    accepted, rejected = Counter[Membership](), Counter[Membership]()
+    accepted = Counter[Membership]()
+    rejected = Counter[Membership]()
     for ratings in marks.values():
         for member, mark in ratings.items():
             (rejected if mark == "no" else accepted)[member] += 1
@@ -115,7 +116,9 @@ def _select_ideas(
     marks: idea -> member -> rating.
     """
     likes = {idea: {member for member, mark in marks[idea].items() if mark == "yes"} for idea in ranked}
-    remaining, chosen, unserved = list(ranked), list[bytes](), participants
+    remaining = list(ranked)
+    chosen = list[bytes]()
+    unserved = participants
     while len(chosen) < _SELECTION_SIZE:
         served = {idea: len(likes[idea] & unserved) for idea in remaining}
         best = max(remaining, key=served.__getitem__) if chosen else remaining[0]  # Ties go to the better rank.

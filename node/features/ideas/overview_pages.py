@@ -126,7 +126,8 @@ def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
 
     what: `vote` for the form of a ballot; anything else for the form of a proposal.
     """
-    reader, operation_id = get_reader(visit), parse_operation_id(id)
+    reader = get_reader(visit)
+    operation_id = parse_operation_id(id)
     idea = visit.council.ideas.idea(operation_id)
     question = _find_question(visit, operation_id if idea is None else idea.body.ask)
     if question is None or question.back:

@@ -96,7 +96,8 @@ def find_best(question: IdeaQuestionAnswer) -> IdeaAnswer | None:
     """
     half = (question.people - len(question.missing)) / 2
     for idea in filter(messages.is_readable, question.ideas):
-        accepted, rejected = len(idea.marks.yes + idea.marks.if_need_be), len(idea.marks.no)
+        accepted = len(idea.marks.yes + idea.marks.if_need_be)
+        rejected = len(idea.marks.no)
         if accepted + rejected >= half and accepted >= rejected:
             return idea
     return None
@@ -124,9 +125,11 @@ def show_idea_question(visit: VisitDependency, ask: FromPath[str]) -> Response[s
 
     ask: the id of the question.
     """
-    reader, id = get_reader(visit), parse_operation_id(ask)
+    reader = get_reader(visit)
+    id = parse_operation_id(ask)
     question = queries.build_question(visit.service, visit.council, id, visit.me, reader.now)
-    rows, answered = list_next_rows(question), has_marked(visit, id)
+    rows = list_next_rows(question)
+    answered = has_marked(visit, id)
     return render_page(
         visit,
         "ideas.html",
@@ -173,7 +176,8 @@ def get_marks_state(visit: VisitDependency, ask: FromPath[str]) -> _MarksState:
 
     That is whether the question was withdrawn, when the reader rated each idea, and the titles of all ideas.
     """
-    now, id = get_reader(visit).now, parse_operation_id(ask)
+    now = get_reader(visit).now
+    id = parse_operation_id(ask)
     question = queries.build_question(visit.service, visit.council, id, visit.me, now)
     times = queries.get_question(visit.council, id).times.get(visit.me, {})
     return _MarksState(

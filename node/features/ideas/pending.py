@@ -17,11 +17,13 @@ from protocol.time_units import DAY_MS
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    council, language = snapshot.council, snapshot.names.language
+    council = snapshot.council
+    language = snapshot.names.language
     for question in council.ideas.all():
         if is_withdrawn(council, question):
             continue
-        id, undoable = format_operation_id(question.id), {"topic.ask": snapshot.members & {question.by}}
+        id = format_operation_id(question.id)
+        undoable = {"topic.ask": snapshot.members & {question.by}}
         if snapshot.has_passed(question.until):  # Ratings that were made offline still count.
             yield PendingItem(id, undoable=undoable, is_optional=True)
             continue

@@ -103,7 +103,8 @@ class QuestionState(NamedTuple):
         is_last_part: whether the last quarter of the answering period has begun. Members who rated only some of the
             displayed ideas before that are then prompted again.
         """
-        times, unmarked = self.question.times.get(member), self.list_unmarked(member)
+        times = self.question.times.get(member)
+        unmarked = self.list_unmarked(member)
         if times is None or not unmarked:
             return bool(unmarked)
         return is_last_part and unmarked[0] in self.order.shown and max(times.values()) < get_last_part(self.question)
@@ -136,7 +137,8 @@ def read_state(service: CouncilSource, council: Council, question: IdeaQuestion)
         entered = {id: idea for id, idea in entered.items() if id not in copies}
     order = order_ideas({idea: marks[idea] for idea in entered}, answered)
     people = frozenset(members - (list_absent_members(council) - answered))
-    counts, places = Counter[Membership](), dict[bytes, int]()
+    counts = Counter[Membership]()
+    places = dict[bytes, int]()
     for id, idea in entered.items():
         places[id] = counts[idea.by]
         counts[idea.by] += 1
@@ -151,10 +153,8 @@ def _read_texts(service: CouncilSource, council: Council, ideas: Mapping[bytes, 
     """
     texts = dict[bytes, str]()
     for id, idea in ideas.items():
-        title, text = (
-            title_text(service, council, id, idea.body.title),
-            attachment_text(service, council, id, idea.body.text),
-        )
+        title = title_text(service, council, id, idea.body.title)
+        text = attachment_text(service, council, id, idea.body.text)
         if title is not None and not idea.body.files and (text is not None or idea.body.text is None):
             texts[id] = f"{normalize_title(title)}\n{text or ''}"
     return texts

@@ -26,7 +26,8 @@ def idea_questions(
     membership: the member whose own rating of each idea the response includes.
     most: the maximum number of questions.
     """
-    loaded_council, service = local.get_council(council), local.service
+    loaded_council = local.get_council(council)
+    service = local.service
     return queries.list_questions(
         service, loaded_council, _parse_reader(membership), service.clock(), most=None if most is None else max(0, most)
     )
@@ -40,7 +41,8 @@ def idea_question(
 
     membership: the reader, whose own answer to each idea the response contains.
     """
-    loaded_council, service = local.get_council(council), local.service
+    loaded_council = local.get_council(council)
+    service = local.service
     return queries.build_question(
         service, loaded_council, parse_operation_id(ask), _parse_reader(membership), service.clock()
     )

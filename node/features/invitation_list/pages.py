@@ -95,7 +95,8 @@ def plan_invitations(
     Refuse it if a line is not clearly one person, if a name occurs twice, if there is no one to invite, or if there are
     more than can still join.
     """
-    lines, language = [line.strip() for line in data.text.splitlines()], get_reader(visit).language
+    lines = [line.strip() for line in data.text.splitlines()]
+    language = get_reader(visit).language
     names = list(filter(None, map(clean_name, lines)))
     if not any(map(str.isalpha, "".join(names))):
         raise Refused("invite-none", "There are no names on the list.")

@@ -54,7 +54,8 @@ def build_agenda(
 
     meeting_id: added points that this meeting itself has discussed stay on its agenda.
     """
-    names, points = PeopleNames(service, council), list[PointAnswer]()
+    names = PeopleNames(service, council)
+    points = list[PointAnswer]()
     for item in list_pending_items(service, council, reader.language.zone):
         kind = next((_POINT_KINDS[request.kind] for request in item.requests if request.kind in _POINT_KINDS), None)
         if (
@@ -81,13 +82,17 @@ def _is_inactive(item: PendingItem, now: int) -> bool:
 def _build_point(
     service: CouncilSource, council: Council, names: PeopleNames, item: PendingItem, kind: Sort, reader: Reader
 ) -> PointAnswer:
-    id, language = parse_operation_id(item.id), reader.language
-    about, page, author = item.id, f"{'b' if id in council.box.ballots else 'm'}/{item.id}", None
+    id = parse_operation_id(item.id)
+    language = reader.language
+    about = item.id
+    page = f"{'b' if id in council.box.ballots else 'm'}/{item.id}"
+    author = None
     if (proposal := council.talk.proposals.get(id)) is not None:
         # A decision that is looked at again is the text in force, even if someone proposes another.
         statuses = ProposalStatuses(service, council, names)
         version = (statuses.arrange(proposal).text if kind == "again" else statuses.find_asked(proposal)).version
-        about, author = format_operation_id(version.id), names.person(version.author)
+        about = format_operation_id(version.id)
+        author = names.person(version.author)
         page = f"p/{item.id}?text={about}"
     if kind == "vote":
         until = describe_until(find_standing(service, council, council.box.ballots[id]), language, reader.now)
@@ -132,10 +137,8 @@ def _list_added_points(
     for operation in council.meetings.points():
         if not isinstance(operation.body, Point) or noted.get(operation.id, set()) - {meeting_id}:
             continue
-        title, author = (
-            title_text(service, council, operation.id, operation.body.title),
-            names.person(operation.author),
-        )
+        title = title_text(service, council, operation.id, operation.body.title)
+        author = names.person(operation.author)
         if title is not None:  # The title is None if its author has erased it.
             yield PointAnswer(
                 id=format_operation_id(operation.id),

@@ -65,7 +65,8 @@ def build_current_point(
     points: the agenda.
     decisions: those made since the meeting began.
     """
-    names, point = PeopleNames(service, council), next((entry for entry in points if entry.id == id), None)
+    names = PeopleNames(service, council)
+    point = next((entry for entry in points if entry.id == id), None)
     key = parse_operation_id(id)
     if point is None:
         return _build_closed_point(
@@ -74,8 +75,10 @@ def build_current_point(
     pending = next(
         (entry for entry in list_pending_items(service, council, reader.language.zone) if entry.id == id), None
     )
-    proposal, adopted = council.talk.proposals.get(key), council.head.adopted.get(key)
-    text, version = None, None
+    proposal = council.talk.proposals.get(key)
+    adopted = council.head.adopted.get(key)
+    text = None
+    version = None
     if proposal is not None:
         version = build_pinned_text(service, council, names, parse_operation_id(point.about))
     elif point.sort == "point":
@@ -113,7 +116,8 @@ def _build_closed_point(
     id: the id of the item.
     decision: None if nothing was decided.
     """
-    language, key = reader.language, parse_operation_id(id)
+    language = reader.language
+    key = parse_operation_id(id)
     joined = Membership(key) in council.head.members
     if decision is None and not joined:
         proposal = council.talk.proposals.get(key)

@@ -63,7 +63,8 @@ def find_own_reply(replies: RepliesAnswer, me: str | None) -> str | None:
 
 def describe_replies(replies: RepliesAnswer, reader: Reader) -> str:
     """Describe how many people take part in a meeting, and the reader's own answer."""
-    language, own = reader.language, find_own_reply(replies, reader.me)
+    language = reader.language
+    own = find_own_reply(replies, reader.me)
     turnout = describe_turnout(replies, language)
     if own is None:
         return turnout
@@ -120,7 +121,8 @@ def describe_confirmations(minutes: MinutesAnswer, reader: Reader) -> list[str]:
 
     Those who confirmed them before something was added to the minutes are listed separately.
     """
-    language, sentences = reader.language, list[str]()
+    language = reader.language
+    sentences = list[str]()
     names = [attest.who.name for attest in minutes.attests if not attest.since]
     earlier = [attest.who.name for attest in minutes.attests if attest.since]
     if names:

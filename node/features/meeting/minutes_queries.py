@@ -32,7 +32,8 @@ def build_minutes(service: CouncilSource, council: Council, meeting: Meeting, no
     They say when it began and ended, what was decided, which notes were taken on each topic, and who confirmed them.
     """
     meeting = ignore_mistaken_start(meeting, now)
-    names, line = PeopleNames(service, council), build_meeting_line(service, council, meeting, now)
+    names = PeopleNames(service, council)
+    line = build_meeting_line(service, council, meeting, now)
     if line.begun is None:
         return None
     last = meeting.held or meeting.begun[0]

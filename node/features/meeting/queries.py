@@ -52,10 +52,8 @@ def ignore_mistaken_start(meeting: Meeting, now: int) -> Meeting:
     This happens when the member missed that the meeting was rescheduled. It still takes place at its new time. Any
     other meeting is returned unchanged.
     """
-    cutoff, ends = (
-        meeting.at - MAX_DURATION,
-        [operation for operation in (meeting.held, *meeting.others) if operation is not None],
-    )
+    cutoff = meeting.at - MAX_DURATION
+    ends = [operation for operation in (meeting.held, *meeting.others) if operation is not None]
     early = [
         operation
         for operation in (*meeting.begun, *ends)
@@ -121,15 +119,14 @@ def build_meeting_line(service: CouncilSource, council: Council, meeting: Meetin
     now: the current time, ms.
     """
     meeting = ignore_mistaken_start(meeting, now)
-    stage, names, hold, starts = (
-        get_stage(meeting, now),
-        PeopleNames(service, council),
-        _find_hold(meeting),
-        _list_start_times(meeting),
-    )
+    stage = get_stage(meeting, now)
+    names = PeopleNames(service, council)
+    hold = _find_hold(meeting)
+    starts = _list_start_times(meeting)
     begun = ended = None
     if stage == "held":
-        begun, ended = _get_start_time(meeting), None if hold is None else hold.ended
+        begun = _get_start_time(meeting)
+        ended = None if hold is None else hold.ended
     elif stage == "on":
         begun = next(start for start in starts if abs(start - now) < MAX_DURATION)
     return MeetingLine(
@@ -272,7 +269,8 @@ def find_topic_title(service: CouncilSource, council: Council, names: PeopleName
     id: the id of a ballot, a motion, an agenda item, a request to join, or a version of a proposal, which may have a
         title of its own.
     """
-    language, talk = names.language, council.talk
+    language = names.language
+    talk = council.talk
     proposal = talk.proposals.get(talk.proposal_of.get(id, b""))
     if proposal is not None:
         return proposal_title(service, council, proposal, proposal.versions[id])

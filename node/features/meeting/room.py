@@ -176,7 +176,9 @@ class MeetingRoom:
         return is_own or self._last_leader == author
 
     def _apply(self, received: ReceivedGesture) -> None:
-        author, gesture, at = received.author, received.gesture, received.at
+        author = received.author
+        gesture = received.gesture
+        at = received.at
         if not self.is_allowed(author, gesture):
             return
         member = author if gesture.who is None else Membership(gesture.who)
@@ -213,7 +215,8 @@ class MeetingRoom:
         chosen = None if member is None else self._hands.pop(member, None)
         if chosen is not None or member is None:
             self._end_speech(at)
-            self.speaker, self.speaking_since = chosen, at
+            self.speaker = chosen
+            self.speaking_since = at
 
     def _switch_point(self, point: str | None, at: float) -> None:
         """Switch to another point on the agenda, or to none, at the time `at`.
@@ -275,7 +278,8 @@ class MeetingRoom:
         away = self._last_leader is not None and (
             self._last_leader not in members or (remaining is not None and remaining <= 0)
         )
-        chair_changed, self._is_leader_away = away != self._is_leader_away, away
+        chair_changed = away != self._is_leader_away
+        self._is_leader_away = away
         if departed or speaker_left or chair_changed:
             self._notify()
         return None if away else remaining

@@ -73,7 +73,8 @@ async def exchange_with_peers(
     on_violation: a callback for protocol violations, which gets the peer and the error.
     """
     async with trio.open_nursery() as nursery:
-        tasks, scopes = IsolatedNursery(nursery, "push", faults), dict[bytes, trio.CancelScope]()
+        tasks = IsolatedNursery(nursery, "push", faults)
+        scopes = dict[bytes, trio.CancelScope]()
         host.handle(ROOM_PROTOCOL, _Listener(service, on_violation).listen)
         task_status.started()
         async for event in host.events():
@@ -168,7 +169,8 @@ class _Listener:
     """Receives gestures in meeting rooms, such as raised hands, from other nodes."""
 
     def __init__(self, service: CouncilService, on_violation: Callable[[bytes, Malformed], None]) -> None:
-        self._service, self._on_violation = service, on_violation
+        self._service = service
+        self._on_violation = on_violation
 
     async def listen(self, stream: Stream) -> None:
         """Receive gestures in live meetings, such as raised hands, from one peer.
@@ -188,7 +190,8 @@ class _Listener:
             raise Malformed("room", f"the peer sent something that is not about a meeting: {error}") from None
         if not _can_receive(self._service, frame.council, peer):
             return
-        rooms, has_new = get_rooms(self._service), False
+        rooms = get_rooms(self._service)
+        has_new = False
         for relayed in map(decode_relayed_gesture, frame.gestures):
             author = await self._find_author(frame.council, relayed)
             if author is not None:
@@ -212,7 +215,8 @@ class _Listener:
             raise Malformed("signature", "an event of a meeting is not signed by the person whom it names.")
         deadline = trio.current_time() + _AUTHOR_WAIT_SECONDS
         while True:
-            changed, loaded = self._service.changed, self._service.councils[council]
+            changed = self._service.changed
+            loaded = self._service.councils[council]
             if gesture.said.on in loaded.meetings.said:
                 result = _find_gesture_author(loaded, gesture, self._service.clock() - gesture.age)
                 if result is not None:

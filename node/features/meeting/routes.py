@@ -28,7 +28,8 @@ def meetings(local: NodeDependency, council: FromPath[str]) -> list[MeetingLine]
 @get("/v1/councils/{council:str}/meetings/{meeting:str}", sync_to_thread=False)
 def meeting(local: NodeDependency, council: FromPath[str], meeting: FromPath[str]) -> MeetingAnswer:
     """Return one meeting with its agenda and its minutes."""
-    loaded_council, now = local.get_council(council), local.clock()
+    loaded_council = local.get_council(council)
+    now = local.clock()
     stored = queries.get_meeting(loaded_council, parse_operation_id(meeting))
     line = queries.build_meeting_line(local.service, loaded_council, stored, now)
     is_open = line.stage in ("called", "on")

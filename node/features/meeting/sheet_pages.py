@@ -27,7 +27,8 @@ from protocol.ids import parse_operation_id
 @get("/c/{council:str}/meet/{meeting:str}/sheet", sync_to_thread=False)
 def show_meeting_sheet(visit: VisitDependency, meeting: FromPath[str]) -> Response[str]:
     """Show a future meeting's agenda or a past one's minutes on a sheet for printing."""
-    viewer, stored = get_reader(visit), queries.get_meeting(visit.council, parse_operation_id(meeting))
+    viewer = get_reader(visit)
+    stored = queries.get_meeting(visit.council, parse_operation_id(meeting))
     line = queries.build_meeting_line(visit.service, visit.council, stored, viewer.now)
     reader = build_paper_reader(line.at, viewer.language)
     minutes = build_minutes(visit.service, visit.council, stored, viewer.now) if line.stage == "held" else None

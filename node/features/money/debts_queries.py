@@ -86,7 +86,8 @@ def list_entries_with_state(book: Book, entry: SignedEntry[Entry]) -> tuple[Memb
 @cached_by_book
 def group_debts_by_currency(council: Council) -> dict[str, CurrencyDebts]:
     """Return who owes whom in each currency, by currency code."""
-    by_unit, members = defaultdict[str, list[tuple[MemberEntry, bool]]](list), council.head.members
+    by_unit = defaultdict[str, list[tuple[MemberEntry, bool]]](list)
+    members = council.head.members
     rejoined = list_returned_members(council)
     for item, is_counted in list_entries_with_state(council):
         payer, payee = (rejoined.get(id, id) for id in (item.given.who, item.given.whom))
@@ -96,7 +97,8 @@ def group_debts_by_currency(council: Council) -> dict[str, CurrencyDebts]:
     tallies = defaultdict(TallyCache) if rejoined else _DEBT_TALLIES.setdefault(council, defaultdict(TallyCache))
     result = {}
     for unit, rows in sorted(by_unit.items()):
-        entries, counted = [item for item, _ in rows], [item for item, is_counted in rows if is_counted]
+        entries = [item for item, _ in rows]
+        counted = [item for item, is_counted in rows if is_counted]
         plan, settled_ids = _find_recorded_payments(council, unit, entries)
         counted = _drop_undone_entries(council, counted, settled_ids)
         payments = [] if plan is None else _list_payments(council, plan)
@@ -182,9 +184,11 @@ def _list_repayments_to_former_members(
     unconfirmed: the entries that do not count otherwise.
     debts: the debts without these repayments.
     """
-    remaining, members = Counter(debts.pairs) + Counter(debts.fixed), council.head.members
+    remaining = Counter(debts.pairs) + Counter(debts.fixed)
+    members = council.head.members
     for item in unconfirmed:
-        transfer, id = item.given, item.entry.id
+        transfer = item.given
+        id = item.entry.id
         is_repayment = transfer.whom not in members and item.entry.author == transfer.who and not transfer.is_bill_share
         if not is_repayment or council.book.said(id, no=True):
             continue

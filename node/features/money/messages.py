@@ -29,7 +29,8 @@ LATER_DEBTS_HEADING: Final = gettext_noop("Recorded since then:")
 
 def describe_debt(answer: OwedAnswer, reader: Reader) -> str:
     """Describe a debt between the reader and another member, such as `You owe Ben €12.00.`"""
-    language, amount = reader.language, reader.language.money(answer.amount, answer.unit)
+    language = reader.language
+    amount = reader.language.money(answer.amount, answer.unit)
     if answer.even is not None:
         if answer.who.membership == reader.me:
             return language.gettext("Give %(name)s %(amount)s.", name=answer.whom.name, amount=amount)
@@ -62,7 +63,8 @@ def list_later_debts(answer: MoneyAnswer) -> list[OwedAnswer]:
 
 def describe_household_debt(answer: HomeAnswer, reader: Reader) -> str:
     """Describe what the reader's household owes another, or is owed by it."""
-    language, amount = reader.language, reader.language.money(answer.amount, answer.unit)
+    language = reader.language
+    amount = reader.language.money(answer.amount, answer.unit)
     if any(person.membership == reader.me for person in answer.who):
         others = language.format_list([person.name for person in answer.whom])
         return language.gettext("Your household owes %(people)s %(amount)s.", people=others, amount=amount)
@@ -77,7 +79,8 @@ def describe_household_debt(answer: HomeAnswer, reader: Reader) -> str:
 
 def describe_bill(answer: BillAnswer, reader: Reader) -> str:
     """Say who paid a bill that several people share, and its total, such as `Ana paid €30.00.`"""
-    language, paid = reader.language, reader.language.money(answer.paid, answer.unit)
+    language = reader.language
+    paid = reader.language.money(answer.paid, answer.unit)
     if answer.by.membership == reader.me:
         return language.gettext("You paid %(paid)s.", paid=paid)
     return language.gettext("%(name)s paid %(paid)s.", name=answer.by.name, paid=paid)
@@ -85,7 +88,8 @@ def describe_bill(answer: BillAnswer, reader: Reader) -> str:
 
 def describe_shares(answer: BillAnswer, reader: Reader) -> str:
     """Describe everyone's share of a bill, including the payer's: `10.01 for yourself, 10.00 for Ben`."""
-    language, payer = reader.language, answer.by.membership
+    language = reader.language
+    payer = answer.by.membership
     shares = [(part.had, part.amount) for part in answer.parts if part.state not in ("back", "no")]
     if answer.own > 0:
         shares.insert(0, (answer.by, answer.own))
@@ -115,7 +119,9 @@ def describe_shared_bill(answer: BillAnswer, reader: Reader) -> str:
 
 def describe_entry(answer: PartAnswer, reader: Reader) -> str:
     """Describe what one person gave another or paid for them, and who recorded it, if it was neither of them."""
-    language, payer, payee = reader.language, answer.gave, answer.had
+    language = reader.language
+    payer = answer.gave
+    payee = answer.had
     values = {"name": payer.name, "other": payee.name, "amount": language.money(answer.amount, answer.unit)}
     author = answer.author
     if answer.undoes:
@@ -151,7 +157,9 @@ def describe_entry_state(answer: PartAnswer, reader: Reader) -> str:
 
     If it does change them, say so if it was never confirmed or was disputed later. Otherwise the result is empty.
     """
-    language, payee_name, is_payee = reader.language, answer.had.name, answer.had.membership == reader.me
+    language = reader.language
+    payee_name = answer.had.name
+    is_payee = answer.had.membership == reader.me
     if answer.late_no:
         if is_payee:
             return language.gettext(
@@ -209,7 +217,8 @@ def describe_missing_confirmations(names: Sequence[str], language: Language) -> 
 
 def describe_bill_state(answer: BillAnswer, reader: Reader) -> list[str]:
     """Return sentences on who still has to confirm their share of a bill, and on problems such as a disputed share."""
-    language, sentences = reader.language, []
+    language = reader.language
+    sentences = []
     if answer.own < 0:
         sentences.append(language.gettext("The shares add up to more than was paid."))
     if answer.parts and all(part.state == "back" for part in answer.parts):
@@ -239,7 +248,8 @@ def describe_bill_state(answer: BillAnswer, reader: Reader) -> list[str]:
 
 def describe_payment(payer: PersonAnswer, payee: PersonAnswer, amount: str, reader: Reader) -> str:
     """Describe one payment of a settlement plan, such as `Ana gives Ben €12.00.`"""
-    language, values = reader.language, {"name": payer.name, "other": payee.name, "amount": amount}
+    language = reader.language
+    values = {"name": payer.name, "other": payee.name, "amount": amount}
     if payer.membership == reader.me:
         return language.gettext("You give %(other)s %(amount)s.", **values)
     if payee.membership == reader.me:

@@ -30,7 +30,8 @@ def _is_used(visit: Visit) -> bool:
 
 def _describe_balance(visit: Visit) -> str:
     """Describe what the reader owes or is owed: `You get €6.08 from Ben`, or the totals, including the common fund."""
-    language, me = get_reader(visit).language, visit.me
+    language = get_reader(visit).language
+    me = visit.me
     debts = [debt for debt in list_debts(visit.service, visit.council, me) if is_money(debt.unit)]
     if len(debts) == 1 and debts[0].who and debts[0].whom:
         (debt,) = debts
@@ -56,7 +57,8 @@ def _describe_balance(visit: Visit) -> str:
 def list_beginnings(visit: Visit) -> Iterator[Beginning]:
     """Yield the entries for the "New" menu, once money is in use: record a cost, and pay back the largest debt."""
     reader = get_reader(visit)
-    language, debts = reader.language, group_debts_by_currency(visit.council)
+    language = reader.language
+    debts = group_debts_by_currency(visit.council)
     if len(visit.council.head.members) == 1 or not _is_used(visit):
         return
     yield Beginning(5, "money#several", language.gettext("I paid for something"))

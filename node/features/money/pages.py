@@ -110,7 +110,8 @@ def show_money(visit: VisitDependency, what: FromQuery[str] = "") -> Response[st
     debts = group_debts_by_currency(visit.council)
     money = paid.build_money(visit.service, visit.council, visit.names, visit.me, _MAX_SHOWN, debts)
     households = visit.hall.cookies.get_households(visit.browser)
-    later_debts, day = messages.list_later_debts(money), today(reader.now, reader.language.zone).isoformat()
+    later_debts = messages.list_later_debts(money)
+    day = today(reader.now, reader.language.zone).isoformat()
     bills = [_build_bill_view(visit, bill, reader) for bill in money.bills]
     payments = [_build_entry_view(visit, entry, reader) for entry in money.given]
     return render_page(
@@ -150,8 +151,10 @@ def show_money(visit: VisitDependency, what: FromQuery[str] = "") -> Response[st
 
 
 def _build_bill_view(visit: Visit, bill: BillAnswer, reader: Reader) -> _EntryView:
-    shares, state = messages.describe_shares(bill, reader), messages.describe_bill_state(bill, reader)
-    undoable, refutable = _join_undoable_entries(bill.parts, reader), _join_refutable_entries(visit, bill.parts, reader)
+    shares = messages.describe_shares(bill, reader)
+    state = messages.describe_bill_state(bill, reader)
+    undoable = _join_undoable_entries(bill.parts, reader)
+    refutable = _join_refutable_entries(visit, bill.parts, reader)
     return _EntryView(
         bill,
         messages.describe_bill(bill, reader),
@@ -291,7 +294,8 @@ def split_typed_amount(visit: VisitDependency, data: JSONBody[SplitRequest]) -> 
 
     The response has what each of the others owes the payer, or an error message. Nothing is recorded.
     """
-    language, me = get_reader(visit).language, format_operation_id(visit.me)
+    language = get_reader(visit).language
+    me = format_operation_id(visit.me)
     amount = parse_amount(data.amount, data.unit)
     if isinstance(amount, UnclearAmount):
         return Response({"rule": "amount", "message": describe_amount_error(amount, language)}, status_code=400)

@@ -27,7 +27,8 @@ _PAYMENT_TO_FORMER_MEMBER: Final = gettext_noop(
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    returned, treasurers = None, snapshot.members & snapshot.council.book.keepers()
+    returned = None
+    treasurers = snapshot.members & snapshot.council.book.keepers()
     for unconfirmed in list_unconfirmed_entries(snapshot):
         entry = unconfirmed.entry
         if not is_money(entry.body.unit) or any(kind != MEMBER_ACCOUNT for kind, *_ in entry.body.lines):
@@ -44,7 +45,8 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         request = unconfirmed.announce(snapshot, request, _PAYMENT_ANNOUNCED if is_payment else _SHARE_ANNOUNCED)
         if find_reversed_entry(snapshot.council.book, entry):
             request = request._replace(says=ENTRY_DISPUTED, words=_describe_payment(snapshot, entry.body))
-        requests, confirmers = [request], NO_MEMBERS
+        requests = [request]
+        confirmers = NO_MEMBERS
         if unconfirmed.has_departed:
             if returned is None:
                 returned = frozenset().union(
@@ -68,7 +70,8 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 def _describe_payment(snapshot: CouncilSnapshot, body: Entry) -> str:
     """Describe a disputed payment to the member who recorded it, such as `You gave Ben €10.00.`"""
     (_, _, _), (_, payee, amount) = sorted(body.lines, key=lambda line: line[2])
-    language, name = snapshot.names.language, snapshot.names.person(Membership(payee)).name
+    language = snapshot.names.language
+    name = snapshot.names.person(Membership(payee)).name
     return language.gettext("You gave %(other)s %(amount)s.", other=name, amount=language.money(amount, body.unit))
 
 

@@ -20,7 +20,8 @@ def money(
 
     most: the maximum number of bills to return. The same limit applies separately to other entries.
     """
-    loaded, me = local.get_council(council), Membership(parse_operation_id(membership))
+    loaded = local.get_council(council)
+    me = Membership(parse_operation_id(membership))
     return paid.build_money(
         local.service, loaded, PeopleNames(local.service, loaded), me, None if most is None else max(0, most)
     )

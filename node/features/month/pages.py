@@ -76,7 +76,8 @@ def _list_months(visit: Visit, current_day: date, shown_month: date) -> list[tup
 
     shown_month: the first day of the month that the page shows.
     """
-    language, months = get_reader(visit).language, []
+    language = get_reader(visit).language
+    months = []
     month = (current_day + timedelta(days=1)).replace(day=1)
     for _ in range(_MONTHS_AHEAD + 1):
         months.append(

@@ -22,7 +22,8 @@ async def month(
     of: the month, such as `2027-05`, by default the one that was planned last.
     """
     loaded = local.get_council(council)
-    names, reader = PeopleNames(local.service, loaded), Reader(local.clock(), None, TERMINAL_LANGUAGE)
+    names = PeopleNames(local.service, loaded)
+    reader = Reader(local.clock(), None, TERMINAL_LANGUAGE)
     return await given.build_month_plan(
         local.service, loaded, names, parse_operation_id(membership), reader, given.parse_month(of)
     )

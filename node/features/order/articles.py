@@ -60,7 +60,9 @@ def parse_articles(typed: Iterable[ArticleInput], money: str | None) -> tuple[st
     currencies = {
         price.unit if isinstance(price, Money) else None for price in (parse_amount(row.price, None) for row in rows)
     }
-    articles, names, unit = list[Article](), set[str](), (currencies.pop() if len(currencies) == 1 else None) or money
+    articles = list[Article]()
+    names = set[str]()
+    unit = (currencies.pop() if len(currencies) == 1 else None) or money
     for row in rows:
         price = parse_amount(row.price, unit)
         if isinstance(price, UnclearAmount):

@@ -182,7 +182,8 @@ def guess_column_kind(heading: str) -> str | None:
     case`) or `name`. None if that is unclear, or if the column has retail prices.
     """
     words = set(normalize_words(split_joined_words(heading)).split())
-    packs, pieces = words & _PACK_WORDS, words & _PIECE_WORDS
+    packs = words & _PACK_WORDS
+    pieces = words & _PIECE_WORDS
     if words & _PRICE_WORDS:
         return None if words & _RETAIL_WORDS else "pack price" if packs else "piece price" if pieces else "price"
     if words & HEADINGS["discount"]:

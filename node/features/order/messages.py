@@ -109,10 +109,8 @@ def describe_article_problem(problem: ArticleProblem, language: Language) -> str
 
 def describe_full_order(order: OrderAnswer, reader: Reader) -> str:
     """Say that the reader cannot join a group order because `MAX_ORDER_PEOPLE` others have. Empty if fewer have."""
-    language, others = (
-        reader.language,
-        [part for part in order.parts if part.wants and part.who.membership != reader.me],
-    )
+    language = reader.language
+    others = [part for part in order.parts if part.wants and part.who.membership != reader.me]
     if len(others) < MAX_ORDER_PEOPLE:
         return ""
     people = language.number(MAX_ORDER_PEOPLE)
@@ -124,7 +122,8 @@ def describe_demand(article: ArticleAnswer, language: Language) -> str:
 
     The text adds how many pieces arrived if that differs, or how many more must be wanted so that everyone gets theirs.
     """
-    wanted, ordered = language.number(article.wanted), language.number(article.packs * article.pack)
+    wanted = language.number(article.wanted)
+    ordered = language.number(article.packs * article.pack)
     summary = language.gettext("%(wanted)s wanted, %(ordered)s ordered", wanted=wanted, ordered=ordered)
     if article.pieces != article.packs * article.pack:
         return f"{summary}. " + language.gettext("%(number)s arrived.", number=language.number(article.pieces))
@@ -151,7 +150,8 @@ def describe_order(order: OrderAnswer, reader: Reader) -> str:
 
     Once it is placed, add what the reader gets: `Ana has placed the order. You get 7 kg Flour for €9.00.`
     """
-    language, is_organizer = reader.language, order.by.membership == reader.me
+    language = reader.language
+    is_organizer = order.by.membership == reader.me
     if order.back:
         if not order.sent:
             return language.gettext(
@@ -240,10 +240,12 @@ def describe_own_part(order: OrderAnswer, reader: Reader) -> str:
 
     The reader is asked to confirm this share. Empty if they have none.
     """
-    language, part = reader.language, next((one for one in order.parts if one.who.membership == reader.me), None)
+    language = reader.language
+    part = next((one for one in order.parts if one.who.membership == reader.me), None)
     if part is None:
         return ""
-    paid, amount = language.money(order.whole, order.money), language.money(part.pays, order.money)
+    paid = language.money(order.whole, order.money)
+    amount = language.money(part.pays, order.money)
     return language.gettext(
         "%(name)s paid %(paid)s. Your share is %(amount)s.", name=order.by.name, paid=paid, amount=amount
     )

@@ -34,11 +34,10 @@ Members who leave within this time are reminded that this record is missing.
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     for order in list_active_orders(council):
-        title, participants = (
-            title_text(snapshot.service, council, order.id, order.terms.title),
-            list_participants(order),
-        )
-        item, organizer = PendingItem(format_operation_id(order.id), title=title), snapshot.members & {order.by}
+        title = title_text(snapshot.service, council, order.id, order.terms.title)
+        participants = list_participants(order)
+        item = PendingItem(format_operation_id(order.id), title=title)
+        organizer = snapshot.members & {order.by}
         missed = [
             ActionRequest("missed", [member], time, order.by, fresh=True)
             for member, request in order.late.items()
@@ -96,7 +95,8 @@ def _get_sent_time(order: Order) -> int:
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
     for order in list_active_orders(snapshot.council):
         title = title_text(snapshot.service, snapshot.council, order.id, order.terms.title) or ""
-        page, participants = f"orders/{format_operation_id(order.id)}", list_participants(order)
+        page = f"orders/{format_operation_id(order.id)}"
+        participants = list_participants(order)
         if order.sent is None:
             if participants:
                 yield Responsibility(

@@ -125,7 +125,8 @@ def _format_pack(size: PackSize) -> tuple[str, str]:
 def _parse_without_headings(rows: Sequence[Row]) -> list[ArticleInput]:
     """Parse a price list without headings. Its columns are name, price, pieces in a pack, unit and minimum order."""
     _check_headings(rows)
-    articles, empty = list[ArticleInput](), dict.fromkeys(HEADINGS, "")
+    articles = list[ArticleInput]()
+    empty = dict.fromkeys(HEADINGS, "")
     for _, row in rows:
         cells = empty | dict(zip(ArticleInput._fields, row, strict=False))
         if cells["name"] and any(map(str.isdecimal, cells["price"])):

@@ -107,7 +107,9 @@ def parse_pack_size(text: str) -> PackSize | None:
     match = _SIZE_PATTERN.fullmatch(cleaned)
     if match is None or not cleaned or (match["unit"] and normalize_words(match["unit"]) not in MEASURE_WORDS):
         return None
-    unit, quantity, count = match["unit"] or "", match["much"], int(match["count"] or 1)
+    unit = match["unit"] or ""
+    quantity = match["much"]
+    count = int(match["count"] or 1)
     if quantity is None:
         return PackSize(count, unit, count) if match["count"] or unit else None
     is_divisible = (

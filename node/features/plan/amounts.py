@@ -61,7 +61,8 @@ def parse_amount(typed: str, item: str, language: Language) -> int:
 
 def _is_unit_of(unit: str, item: str) -> bool:
     """Return whether an item is counted in this unit, as in "Care (hours)", "Care hours" or "Care in hours"."""
-    name, unit = item.casefold(), unit.casefold().rstrip(".")
+    name = item.casefold()
+    unit = unit.casefold().rstrip(".")
     brackets = re.findall(r"\(([^()]+)\)", name)
     words = re.findall(r"[\w'$]+|[/£¥\u20a0-\u20bf]", brackets[-1] if brackets else name)
     # In "Flour, 25 kg" and "Meals per day", the last word is not what is counted.

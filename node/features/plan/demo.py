@@ -15,7 +15,8 @@ _FIGURES: Final = {"Grace": [(3000, 0), (1200, 0)], "Omar": [(0, 1250), (0, 800)
 @hooks.add_demo_data.implement
 def add_demo_data(batch: OperationBatch, people: Mapping[str, Neighbour]) -> None:
     """Start a plan, which three neighbours answer."""
-    now, words = time.time_ns() // 1_000_000, ("Help at home next month", "Care (hours)\nCooked meals")
+    now = time.time_ns() // 1_000_000
+    words = ("Help at home next month", "Care (hours)\nCooked meals")
     plan = batch.sign_operation(people["Grace"], "plan.open", PlanOpen(0, 1, now + 14 * DAY_MS).data(), *words)
     for name, figures in _FIGURES.items():
         batch.sign_operation(people[name], "plan.say", PlanSay(plan, 1, figures, now).data(), needs=[plan])

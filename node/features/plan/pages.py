@@ -49,7 +49,8 @@ def show_plan_form(visit: VisitDependency) -> Response[str]:
 @get("/c/{council:str}/plans/{plan:str}", sync_to_thread=False)
 def show_plan(visit: VisitDependency, plan: FromPath[str]) -> Response[str]:
     """Show a plan's gap, the reader's figures, and her next steps."""
-    found, language = get_plan(visit.service, visit.council, plan), get_reader(visit).language
+    found = get_plan(visit.service, visit.council, plan)
+    language = get_reader(visit).language
     unsent = [found.above[seat].council.id for seat in found.list_unsent() if visit.me in found.list_delegates(seat)]
     below = find_represented_council(visit) if found.own else None
     return render_page(

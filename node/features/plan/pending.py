@@ -26,7 +26,8 @@ _NEWS: Final = gettext_noop("This plan has news for our communes. Pass it on.")
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     for plan in list_plans(snapshot.service, snapshot.council, snapshot.now - _FOLLOW_UP_MS):
-        allowed, until = plan.allowed, plan.highest.progress.until
+        allowed = plan.allowed
+        until = plan.highest.progress.until
         if not any(allowed.values()):
             continue
         is_asking = plan.is_open and not snapshot.has_passed(until)
@@ -50,7 +51,9 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _list_requests(snapshot: CouncilSnapshot, plan: Plan, is_asking: bool) -> Iterator[ActionRequest]:
-    own, top, progress = plan.own, plan.highest, plan.highest.progress
+    own = plan.own
+    top = plan.highest
+    progress = plan.highest.progress
     since = min(top.thread.asked_at or top.source.time, snapshot.now)
     if own is None:
         for seat, parent in plan.above.items() if is_asking else ():
@@ -81,7 +84,8 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
     for plan in list_plans(snapshot.service, snapshot.council, snapshot.now - _FOLLOW_UP_MS):
         if plan.own is None:
             continue
-        page, title = f"plans/{plan.id}", plan.highest.words.title
+        page = f"plans/{plan.id}"
+        title = plan.highest.words.title
         for member in sorted(plan.allowed.get("answer", NO_MEMBERS)):
             if member in plan.own.answers:
                 yield Responsibility(member, counts, page, title)

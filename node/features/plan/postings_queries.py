@@ -67,7 +67,8 @@ class PlanIndex(NamedTuple):
 @cached_by_subject(lambda council: council.postings)
 def index_plans(council: Council) -> PlanIndex:
     """Group a council's postings by plan. No attachment is read."""
-    postings, (by_key, by_id) = council.postings, PlanIndex({}, {})
+    postings = council.postings
+    (by_key, by_id) = PlanIndex({}, {})
     for opening in postings.list(PlanOpen):
         key = format_operation_id(opening.id)
         by_key[key] = by_id[opening.id] = PlanThread(

@@ -40,7 +40,8 @@ def list_source_plans(council: Council, proposal: bytes) -> list[bytes]:
     """List the plans on which a proposal builds."""
     if proposal not in council.talk.proposals:
         return []
-    dag, plans = council.dag, index_plans(council).by_id
+    dag = council.dag
+    plans = index_plans(council).by_id
     return [id for row in dag.deps(dag.rows[proposal]) if (id := dag.ids[row]) in plans]
 
 
@@ -74,7 +75,8 @@ def _list_written_figures(text: str, item: str) -> list[tuple[int, ...]]:
 
 
 def _find_state(service: CouncilSource, council: Council, proposal: Proposal) -> PlanState:
-    names, adopted = PeopleNames(service, council), council.head.adopted.get(proposal.id)
+    names = PeopleNames(service, council)
+    adopted = council.head.adopted.get(proposal.id)
     if adopted is None:
         statuses = ProposalStatuses(service, council, names)
         return "rejected" if statuses.is_rejected(proposal, statuses.arrange(proposal).text) else "proposed"

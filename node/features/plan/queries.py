@@ -66,7 +66,8 @@ class LoggedPlan:
 
     def list_former_answers(self) -> list[PlanReply]:
         """List the last answers of those who are no longer members, the latest departure first."""
-        former, replies = self.thread.answers.keys() - self.council.head.members.keys(), []
+        former = self.thread.answers.keys() - self.council.head.members.keys()
+        replies = []
         for number in range(self.council.head.number, -1, -1):
             if not former:
                 break
@@ -100,7 +101,8 @@ class LoggedPlan:
     @cached_property
     def progress(self) -> Progress:
         """Its progress, which outside the council that started it is only a report."""
-        body, thread = self.source.body, self.thread
+        body = self.source.body
+        thread = self.thread
         if isinstance(body, PlanPass):
             totals = PlanTotals(figures=body.figures, people=body.people)
             return Progress(body.round, min(body.until, LAST_CALENDAR_TIME), body.state, totals)
@@ -244,7 +246,8 @@ def list_plans(service: CouncilSource, council: Council, since: int = 0) -> list
 
 def get_plan(service: CouncilSource, council: Council, id: str) -> Plan:
     """Return a plan by its id here, in a parent, or in the council that started it. Raise `Refused` if there is none."""
-    operation, threads = parse_operation_id(id), list_threads(service, council)
+    operation = parse_operation_id(id)
+    threads = list_threads(service, council)
     named = [(log, one) for log, one in threads if index_plans(log).by_id.get(operation) is one]
     found = _iterate_plans(service, council, named or [(log, one) for log, one in threads if one.root == id])
     plans = list({plan.id: plan for plan in found}.values())
@@ -273,8 +276,10 @@ def _build_parent(own: LoggedPlan | None, parent: LoggedPlan, seat: Membership, 
 
 def build_plan_answer(plan: Plan) -> CommonPlanAnswer:
     """Describe a plan for the API and the pages."""
-    own, top = plan.own, plan.highest
-    names, items = PeopleNames(top.service, plan.council), top.words.items
+    own = plan.own
+    top = plan.highest
+    names = PeopleNames(top.service, plan.council)
+    items = top.words.items
     return CommonPlanAnswer(
         plan=plan.id,
         title=top.words.title,

@@ -21,7 +21,8 @@ def draft_step(service: CouncilSource, council: Council, me: Membership, asked: 
 
     council: for `send`, the council whose totals are sent if `asked.parent` is given, and otherwise its parent.
     """
-    language, until = audience_language(service), service.clock() + asked.days * DAY_MS
+    language = audience_language(service)
+    until = service.clock() + asked.days * DAY_MS
     if asked.step == "start":
         if (words := clean_words(asked.title, asked.items)) is None:
             problem = language.gettext(
@@ -32,10 +33,12 @@ def draft_step(service: CouncilSource, council: Council, me: Membership, asked: 
     if asked.step == "send":
         return _draft_totals(service, council, me, asked)
     plan = get_plan(service, council, asked.plan)
-    record, progress = plan.nearest, plan.highest.progress
+    record = plan.nearest
+    progress = plan.highest.progress
     if me not in plan.allowed.get(asked.step, ()):
         raise _refuse_step(plan)
-    seen, needs = min(asked.round or progress.round, progress.round), [record.thread.id]
+    seen = min(asked.round or progress.round, progress.round)
+    needs = [record.thread.id]
     match asked.step:
         case "answer":
             return _draft_answer(record, me, asked, seen)
@@ -64,7 +67,8 @@ def _refuse_step(plan: Plan) -> Refused:
 
 
 def _draft_pass(plan: Plan) -> PlanStepDraft:
-    words, progress = plan.highest.words, plan.highest.progress
+    words = plan.highest.words
+    progress = plan.highest.progress
     return _build_draft(
         plan.council,
         "plan.pass",
@@ -81,8 +85,11 @@ def _draft_pass(plan: Plan) -> PlanStepDraft:
 
 
 def _draft_answer(record: LoggedPlan, me: Membership, asked: PlanStepAsked, round: int) -> PlanStepDraft:
-    language, now, items = audience_language(record.service), record.service.clock(), record.words.items
-    earlier, at = record.answers.get(me), max(0, now - asked.age)
+    language = audience_language(record.service)
+    now = record.service.clock()
+    items = record.words.items
+    earlier = record.answers.get(me)
+    at = max(0, now - asked.age)
     if unknown := sorted(asked.figures.keys() - set(items)):
         raise Refused("plan-items", f"This plan has no item {unknown[0]!r}. Its items are: {', '.join(items)}.")
     # An answer that is dated in the future must not keep her from changing it.
@@ -104,7 +111,8 @@ def _draft_totals(service: CouncilSource, council: Council, me: Membership, aske
     for seat, parent in plan.above.items():
         is_hers = format_operation_id(parent.council.id) == asked.parent and me in plan.list_delegates(seat)
         if plan.own and plan.is_open and (is_hers or seat == me):
-            totals, round = plan.own.totals, parent.progress.round
+            totals = plan.own.totals
+            round = parent.progress.round
             return _draft_figures(
                 parent, seat, round=round, figures=totals.figures, people=totals.people, at=service.clock()
             )

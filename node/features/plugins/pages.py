@@ -61,7 +61,8 @@ def show_plugin_page(visit: VisitDependency, page: FromPath[str]) -> Response[st
     loaded = load_plugins().loaded.get(domain)
     if loaded is None or f"/{rest}" not in loaded.plugin.declarations.pages:
         raise NotFoundException
-    plugin, language = loaded.plugin, get_reader(visit).language
+    plugin = loaded.plugin
+    language = get_reader(visit).language
     template, function = plugin.declarations.pages[f"/{rest}"]
     view = CouncilView(visit.service, visit.council, plugin, language.zone)
     request = interface.Visit(view.get_member(visit.me), dict(visit.browser.query_params.items()), language.code)
@@ -74,7 +75,8 @@ def show_plugin_page(visit: VisitDependency, page: FromPath[str]) -> Response[st
         html = run_isolated(visit.service.faults, plugin, f"page /{rest}", render, interface.NotFound)
         status = 500 if html is None else 200
     except interface.NotFound:
-        html, status = None, 404
+        html = None
+        status = 404
     has_first_page = "/" in plugin.declarations.pages and bool(rest or request.query)
     heading = _HEADING.match(html or "")
     content = html[heading.end() :] if html and heading else html
@@ -97,7 +99,8 @@ def show_plugin_page(visit: VisitDependency, page: FromPath[str]) -> Response[st
 def check_plugin_form(visit: VisitDependency, data: JSONBody[FilledForm]) -> CheckedForm:
     """Convert what a member has entered into the fields of a plug-in's kind, if its class accepts them."""
     domain, _, name = data.kind.rpartition(".")
-    loaded, language = load_plugins().loaded.get(domain), get_reader(visit).language
+    loaded = load_plugins().loaded.get(domain)
+    language = get_reader(visit).language
     kind = None if loaded is None else loaded.plugin.declarations.kinds.get(name)
     failed = CheckedForm(problem=language.gettext("This tool does not work at the moment. Tell the administrator."))
     if loaded is None or kind is None:

@@ -67,7 +67,10 @@ class CouncilView:
     """
 
     def __init__(self, service: CouncilSource, council: Council, plugin: Plugin, zone: tzinfo | None = None) -> None:
-        self._service, self._council, self._plugin, self._zone = service, council, plugin, zone
+        self._service = service
+        self._council = council
+        self._plugin = plugin
+        self._zone = zone
         self._names = PeopleNames(service, council)
         self._members: dict[bytes, Member] = {}
         self.id = format_operation_id(council.id)
@@ -86,13 +89,15 @@ class CouncilView:
     def get_member(self, membership: bytes) -> Member:
         """Return a current or former member."""
         if membership not in self._members:
-            name, is_current = self._names.person(membership).name, membership in self._council.head.members
+            name = self._names.person(membership).name
+            is_current = membership in self._council.head.members
             self._members[membership] = Member(format_operation_id(membership), name, is_current)
         return self._members[membership]
 
     def entries(self, *kinds: type[Any]) -> list[Entry[Any]]:
         """Return the readable entries of these kinds, or of all, in log order."""
-        council, dag = self._council, self._council.dag
+        council = self._council
+        dag = self._council.dag
         if unknown := {*kinds} - {kind.body for kind in self._plugin.declarations.kinds.values()}:
             raise TypeError(f"{unknown.pop()!r} is not a class that this plug-in has registered as a kind.")
         entries = list[Entry[Any]]()
@@ -138,12 +143,11 @@ class CouncilView:
     def _load_body(self, record: _Record) -> object:
         council = self._council
         if council.talk.erased(record.id) or any((record.id, n) in council.head.erased for n in record.attachments):
-            record.body, record.is_read = None, False
+            record.body = None
+            record.is_read = False
         elif not record.is_read and (envelope := self._service.find_envelope(council.id, record.id)) is not None:
-            task, parse = (
-                f"checking an operation of the kind {record.kind.name}",
-                partial(_parse, record.kind, envelope),
-            )
+            task = f"checking an operation of the kind {record.kind.name}"
+            parse = partial(_parse, record.kind, envelope)
             record.body = run_isolated(self._service.faults, self._plugin, task, parse)
             record.is_read = None not in envelope.contents
         return record.body

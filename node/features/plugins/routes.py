@@ -20,7 +20,8 @@ def call_plugin(
 ) -> Response[Any]:
     """Return the JSON of a plug-in's route. `route` is its domain and its path, such as `org.example.seeds/offers`."""
     domain, _, rest = route.strip("/").partition("/")
-    state, loaded = local.get_council(council), load_plugins().loaded.get(domain)
+    state = local.get_council(council)
+    loaded = load_plugins().loaded.get(domain)
     if loaded is None:
         raise Refused("unknown-plugin", f"This node runs no plug-in {domain}. To list its plug-ins: moot node status")
     routes = loaded.plugin.declarations.routes

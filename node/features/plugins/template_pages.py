@@ -39,7 +39,9 @@ class TemplateFunctions:
     """The functions for rendering one page of a plug-in. docs/guides/plugins.md has their contracts."""
 
     def __init__(self, visit: Visit, plugin: Plugin, view: CouncilView) -> None:
-        self._visit, self._plugin, self._view = visit, plugin, view
+        self._visit = visit
+        self._plugin = plugin
+        self._view = view
         self._reader = get_reader(visit)
         self._form: tuple[Kind, str] | None = None
         """The kind and the key of the form that is being rendered."""
@@ -85,7 +87,8 @@ class TemplateFunctions:
     ) -> Markup:
         if self._form is None or name not in self._form[0].fields:
             raise ValueError(f"field({name!r}) must be inside the form of a kind that has this field.")
-        field, id = self._form[0].fields[name], f"{self._form[1]}-{name}"
+        field = self._form[0].fields[name]
+        id = f"{self._form[1]}-{name}"
         value = field.default if value is None else value
         if hint:
             label = Markup('{} <span class="hint">{}</span>').format(label, hint)
@@ -103,7 +106,8 @@ class TemplateFunctions:
             box = _render_checkbox(name, "true", label, is_checked=bool(value))
             return Markup("<div>{}{}</div>").format(_NOTHING_CHECKED.format(name=name), box)
         required = " required" if field.is_required and not field.is_nullable else ""
-        shared, shown = Markup('id="{}" name="{}"{}').format(id, name, required), _format_value(value)
+        shared = Markup('id="{}" name="{}"{}').format(id, name, required)
+        shown = _format_value(value)
         if has_options:
             rows = (
                 Markup('<option value="{}"{}>{}</option>').format(
@@ -123,7 +127,8 @@ class TemplateFunctions:
         return _FIELD.format(id=id, label=label, control=control)
 
     def _render_erase_button(self, entry: Entry[object]) -> Markup:
-        attachments, language = self._view.list_attachments(entry.id), self._reader.language
+        attachments = self._view.list_attachments(entry.id)
+        language = self._reader.language
         if entry.author.id != format_operation_id(self._visit.me):
             return Markup()
         return _ERASE.format(
@@ -134,7 +139,8 @@ class TemplateFunctions:
         )
 
     def _render_text(self, text: str | None) -> Markup:
-        hall, full_text = self._visit.hall, text or ""
+        hall = self._visit.hall
+        full_text = text or ""
         shown = full_text if len(full_text) <= MAX_TEXT_LENGTH else f"{full_text[:MAX_TEXT_LENGTH]}…"
         html = render_member_text(shown, hall.address.origin, hall.public_address.origin)
         return Markup('<div class="said" dir="auto">{}</div>').format(html) if shown else Markup()

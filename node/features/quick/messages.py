@@ -70,7 +70,8 @@ def describe_result(question: QuickAnswer, reader: Reader) -> str:
 
     If the possible answers are members, only say how many people have answered.
     """
-    language, best = reader.language, list_best_answers(question)
+    language = reader.language
+    best = list_best_answers(question)
     if question.of_people:
         number = question.people - len(question.missing)
         return language.gettext(

@@ -58,7 +58,8 @@ def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
             continue
         own_answer = reader.language.gettext("Your answer: %(answer)s", answer=describe_own_answers(question, reader))
         summary = own_answer if question.of_people else f"{describe_result(question, reader)}. {own_answer}"
-        address, missing = f"{visit.path}/quick/{question.ask}", len(question.missing)
+        address = f"{visit.path}/quick/{question.ask}"
+        missing = len(question.missing)
         yield AnsweredQuestion(
             question.until, question.title or "", summary, address, question.people - missing, question.people
         )
@@ -90,7 +91,8 @@ def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
         return None
     reader = get_reader(visit)
     question = build_question(visit.service, visit.council, parse_operation_id(id), visit.me, reader.now)
-    title, best = question.title or "", list_best_answers(question)
+    title = question.title or ""
+    best = list_best_answers(question)
     if what == "vote":
         return FormDefaults(
             title,
@@ -114,7 +116,8 @@ def list_links(visit: Visit, place: LinkPlace) -> Iterator[Link]:
     """Suggest first questions to a new group."""
     if place == "first question":
         language = get_reader(visit).language
-        meet, cook = language.gettext("When do we meet?"), language.gettext("Who cooks tomorrow?")
+        meet = language.gettext("When do we meet?")
+        cook = language.gettext("Who cooks tomorrow?")
         yield Link(f"quick?sort=days&title={quote(meet)}", meet)
         yield Link(f"quick?title={quote(cook)}", cook)
         yield Link("quick", language.gettext("Something else"))

@@ -79,7 +79,8 @@ def build_question_form(visit: Visit, title: str = "", kind: str = "yes") -> dic
 
 def _describe_day(day: date, reader: Reader) -> tuple[str, str, str]:
     """Return a day as an option of the form for a poll about dates: (ISO date, weekday, date without the year)."""
-    language, text = reader.language, day.isoformat()
+    language = reader.language
+    text = day.isoformat()
     return (
         text,
         language.get_weekday_name(day.weekday()),
@@ -90,7 +91,8 @@ def _describe_day(day: date, reader: Reader) -> tuple[str, str, str]:
 @get("/c/{council:str}/quick/{ask:str}", sync_to_thread=False)
 def show_quick_question(visit: VisitDependency, ask: FromPath[str]) -> Response[str]:
     """Show a question with its responses and comments."""
-    reader, id = get_reader(visit), parse_operation_id(ask)
+    reader = get_reader(visit)
+    id = parse_operation_id(ask)
     question = queries.build_question(visit.service, visit.council, id, visit.me, reader.now)
     return render_page(
         visit,

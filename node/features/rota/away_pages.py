@@ -39,7 +39,8 @@ def list_absences(visit: Visit) -> Iterator[tuple[Membership, date, date]]:
 @hooks.list_absence_fields.implement
 def list_absence_fields(visit: Visit) -> Iterator[AnswerForm]:
     """Yield the fields with the reader's periods of absence and their shifts."""
-    reader, wishes = get_reader(visit), visit.council.rota.wishes().get(visit.me)
+    reader = get_reader(visit)
+    wishes = visit.council.rota.wishes().get(visit.me)
     current_day = today(reader.now, reader.language.zone)
     periods = [
         (str(first), str(last)) for first, last in (() if wishes is None else wishes.away) if last >= current_day

@@ -82,7 +82,8 @@ def _print_shifts(shifts: Sequence[ShiftAnswer]) -> None:
 
     shifts: all shifts of that task on that day.
     """
-    day, task = shifts[0].day, one_line(shifts[0].task, 60)
+    day = shifts[0].day
+    task = one_line(shifts[0].task, 60)
     names = ["no one yet" if shift.who is None else shift.who.name for shift in shifts]
     print_lines(f"{day}  {clean_text(task)}: {clean_text(', '.join(names))}")
     for shift, name in zip(shifts, names, strict=True):

@@ -130,7 +130,8 @@ def describe_first_shifts(answer: NextShiftsAnswer, names: "PeopleNames", reader
 
     An example is `It begins on Thursday 24 December. Cooking: Ana`.
     """
-    language, first = reader.language, min((shift[0] for shift in answer.shifts), default=0)
+    language = reader.language
+    first = min((shift[0] for shift in answer.shifts), default=0)
     labels = [names.person(parse_operation_id(who)).name for who, _ in answer.people]
     day = (date.fromisoformat(answer.day) + timedelta(days=first)).isoformat()
     shifts = [
@@ -178,7 +179,8 @@ def build_list_text(first: date, shifts: Iterable[tuple[int, str, str | None]], 
     shifts: for each, how many days after `first` it is, the task, and the person's name, in ascending order. The name
         is None if no one can do it.
     """
-    language, lines = reader.language, []
+    language = reader.language
+    lines = []
     for day, day_shifts in groupby(shifts, lambda shift: shift[0]):
         heading = language.format_weekday_date((first + timedelta(days=day)).isoformat(), reader.now)
         items = [

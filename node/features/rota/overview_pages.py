@@ -21,7 +21,8 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
     council, reader = visit.council, get_reader(visit)
     if not council.rota.said:
         return
-    current_day, end = today(reader.now, reader.language.zone), first + timedelta(days=days)
+    current_day = today(reader.now, reader.language.zone)
+    end = first + timedelta(days=days)
     unrecorded = {
         (shift.of, shift.number)
         for shift in queries.list_unrecorded_shifts(visit.service, council, visit.me, current_day)
@@ -50,7 +51,8 @@ def _build_part(visit: Visit, shift: Shift) -> DayEntryDetail:
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the row for the rota on the page "Us", with the day of the reader's next shift."""
     reader = get_reader(visit)
-    language, current_day = reader.language, today(reader.now, reader.language.zone)
+    language = reader.language
+    current_day = today(reader.now, reader.language.zone)
     own = queries.list_own_shifts(visit.council, visit.me, current_day)
     summary = language.gettext("You have no shifts")
     if own:
@@ -110,7 +112,9 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
 
     id: the operation that last offered the shifts to others or, for unassigned shifts, the list that contains them.
     """
-    operation_id, council, reader = parse_operation_id(id), visit.council, get_reader(visit)
+    operation_id = parse_operation_id(id)
+    council = visit.council
+    reader = get_reader(visit)
     if operation_id not in council.rota.said:
         return None
     current_day = today(reader.now, reader.language.zone)

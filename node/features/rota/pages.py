@@ -116,10 +116,8 @@ async def show_next_list(
     day: its first day; by default the first day that no list covers yet.
     """
     reader = get_reader(visit)
-    current_day, default_start = (
-        today(reader.now, reader.language.zone),
-        given.find_next_start(visit.council, reader.now, reader.language.zone),
-    )
+    current_day = today(reader.now, reader.language.zone)
+    default_start = given.find_next_start(visit.council, reader.now, reader.language.zone)
     first = default_start if day is None or day < current_day else day
     try:
         draft = await given.draft_next_shifts(visit.council, visit.names, first, weeks, reader)

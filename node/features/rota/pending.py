@@ -173,14 +173,13 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
             decline = QuickAnswer(
                 gettext_noop("I can’t make it"), "rota.swap", {"list": shift.of, "shift": shift.number}, (shift.of,)
             )
-            template, answers = gettext_noop("This is your shift: %(words)s"), () if shift.offer else (decline,)
+            template = gettext_noop("This is your shift: %(words)s")
+            answers = () if shift.offer else (decline,)
             yield Responsibility(shift.who, template, "rota", shift.task, shift.day.isoformat(), answers=answers)
     for _, body in _list_current_proposals(snapshot):
         proposal = snapshot.council.talk.proposals[snapshot.council.talk.proposal_of[body.on]]
-        title, page = (
-            proposal_title(snapshot.service, snapshot.council, proposal) or "",
-            f"p/{format_operation_id(proposal.id)}",
-        )
+        title = proposal_title(snapshot.service, snapshot.council, proposal) or ""
+        page = f"p/{format_operation_id(proposal.id)}"
         for who, _ in body.people:
             yield Responsibility(
                 who, gettext_noop("You have shifts in a rota that we have not agreed on yet: %(words)s"), page, title

@@ -50,7 +50,8 @@ def get_usual_minutes(service: CouncilSource, council: Council) -> dict[str, int
 
     Only recent, confirmed accounting entries whose text is the task's name are used. Tasks without any are left out.
     """
-    durations, tasks = defaultdict[str, list[int]](list), {normalize_name(task): task for task in council.rota.tasks()}
+    durations = defaultdict[str, list[int]](list)
+    tasks = {normalize_name(task): task for task in council.rota.tasks()}
     for entry in list_common_hours(council)[-_MAX_ENTRIES:] if tasks else ():
         task = tasks.get(normalize_name((attachment_text(service, council, entry.id, entry.body.text) or "").strip()))
         if task is not None and council.book.counts(entry.id):

@@ -27,13 +27,16 @@ def hold_demo_vote(street: MillStreet, batch: OperationBatch) -> bytes:
     text = StreetTopics(batch, street.people).propose("Grace", _TITLE, format_terms(terms), 99, is_rule=True)
     street.decide(batch, Adopt(text, text), 98)
 
-    question, deadline = build_question(terms), choose_short_deadline(batch)
+    question = build_question(terms)
+    deadline = choose_short_deadline(batch)
     title = f"Assessment: {_TITLE}"
     ballot = street.open_ballot(batch, "Grace", title, question, deadline, committee=COMMITTEE, pins=[text])
     for name, grades in zip(COMMITTEE_MEMBERS, _GRADES, strict=True):
         street.cast_vote(batch, ballot, name, grades, ago=0)
 
-    treasurer, ours, till = street.people[TREASURER], (COMMON_ACCOUNT, b""), (PLACE_ACCOUNT, TILL)
+    treasurer = street.people[TREASURER]
+    ours = (COMMON_ACCOUNT, b"")
+    till = (PLACE_ACCOUNT, TILL)
     count = Entry(day.isoformat(), "EUR", make_entry_lines(ours, till, 1450_00), heading=COUNT_HEADING).data()
     payment = Entry(day.isoformat(), "EUR", make_entry_lines(till, ours, 450_00), text=0, on=text).data()
     batch.sign_operation(treasurer, "book.entry", count, ago=48)

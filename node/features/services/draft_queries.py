@@ -62,14 +62,16 @@ def draft_text(
     currency: the one to assume if neither the amount, the service nor the accounts have one.
     title: the one that is proposed with the text, if any. Assessors by lot are named after it.
     """
-    gettext, day = names.language.gettext, today(service.clock(), names.language.zone)
+    gettext = names.language.gettext
+    day = today(service.clock(), names.language.zone)
     base, old = (b"", None) if asked.proposal is None else get_base(service, council, asked.proposal)
     if old is None:
         code = asked.language if asked.language in LABELS else "en"
         books = load_language(code).gettext("The provider shows us its accounts for this service.")
         terms = Terms("", Money(0, ""), (), day, "", language=code, rest=books)
     else:
-        terms, title = old, title or find_title(service, council, base)
+        terms = old
+        title = title or find_title(service, council, base)
         if asked.action == "renew":
             history = read_history(service, council, base, old, day)
             terms = add_period(history, infer_period(history), day)
@@ -124,7 +126,8 @@ def _name_committee(service: CouncilSource, council: Council, title: str, langua
     """Return a name for the people drawn for the service `title` that no committee and no other service uses."""
     others = (find_terms_in_force(service, council, id) for id in list_service_ids(service, council))
     taken = {*council.head.committees, *(one.committee for one in others if one)}
-    word, title = load_language(language).gettext("Assessors"), to_line(title)
+    word = load_language(language).gettext("Assessors")
+    title = to_line(title)
     name = f"{word} · {title}"[: MAX_NAME - 5].strip() if title and reveal_controls(title) == title else word
     return next(one for number in count(1) if (one := name if number == 1 else f"{name} {number}") not in taken)
 
@@ -136,7 +139,8 @@ def draft_vote(
     terms = find_terms_in_force(service, council, parse_operation_id(it.proposal))
     assert terms is not None
     assert it.terms is not None
-    gettext, title = load_language(terms.language).gettext, (it.title or terms.provider)[:150]
+    gettext = load_language(terms.language).gettext
+    title = (it.title or terms.provider)[:150]
     if it.step != "draw":
         fields = {"question": msgspec.to_builtins(build_question(terms)), "committee": terms.committee}
         return f"{gettext('Assessment')}: {title}", fields

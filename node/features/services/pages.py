@@ -80,7 +80,8 @@ async def show_service_change(
 
 async def _render_renewal(visit: Visit, proposal: str, title: str, version: bytes, terms: Terms) -> Response[str]:
     """Ask for the period and the amount, suggesting the last ones. Go on to the preview if the address has them."""
-    typed, language = visit.browser.query_params, get_reader(visit).language
+    typed = visit.browser.query_params
+    language = get_reader(visit).language
     day = today(visit.service.clock(), language.zone)
     history = read_history(visit.service, visit.council, version, terms, day)
     if "months" not in typed:
@@ -98,7 +99,8 @@ async def _render_renewal(visit: Visit, proposal: str, title: str, version: byte
 
 
 def _parse_period(form: RenewalForm, language: Language) -> Period:
-    months, unit = form.months.strip(), form.terms.money.unit
+    months = form.months.strip()
+    unit = form.terms.money.unit
     if not re.fullmatch(r"\d{1,3}", months) or not int(months):
         raise Refused("service-review", language.gettext("Enter a whole number of months, such as 12."))
     cost = parse_amount(form.amount, unit)
@@ -115,11 +117,15 @@ def _format_money(money: Money) -> str:
 
 async def _render_form(visit: Visit, proposal: str | None, fields: dict[str, str]) -> Response[str]:
     """Render the form with `fields`, or with those in the address. Go on to the preview if these are in order."""
-    typed, head, error, warning = dict(visit.browser.query_params.items()), visit.council.head, "", ""
+    typed = dict(visit.browser.query_params.items())
+    head = visit.council.head
+    error = ""
+    warning = ""
     sizes = range(1, len(head.members) + 1) if len(head.members) <= MAX_POOL else ()
     lots = {str(size): size for size in sizes if size in (2, 3, 5, 7) or str(size) == fields.get("assessors")}
     if "provider" in typed:
-        fields, chosen = typed, typed.get("assessors", "")
+        fields = typed
+        chosen = typed.get("assessors", "")
         asked = ServiceAsked(
             proposal,
             provider=typed["provider"],
@@ -164,11 +170,13 @@ async def _render_preview(visit: Visit, proposal: str | None, title: str, draft:
 @hooks.list_decision_sections.implement
 def list_decision_sections(visit: Visit, proposal: bytes) -> Iterator[hooks.AnswerForm]:
     """Yield the grades and next steps for the text in force. A proposed change gets only the grades."""
-    service, council = visit.service, visit.council
+    service = visit.service
+    council = visit.council
     if (record := council.talk.proposals.get(proposal)) is None:
         return
     shown = get_version(record, visit.browser.query_params.get("text")) or find_current_text(council, record).version
-    version, terms = shown.id, read_terms(service, council, shown.id)
+    version = shown.id
+    terms = read_terms(service, council, shown.id)
     if terms is None and not is_service(visit.service, council, proposal):
         return
     values: dict[str, Any] = {"service": None, "vote": None, "graded": None}

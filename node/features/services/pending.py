@@ -16,7 +16,8 @@ _NO_ASSESSORS: Final = gettext_noop("This service is due for review, and needs a
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    service, council = snapshot.service, snapshot.council
+    service = snapshot.service
+    council = snapshot.council
     for id in list_service_ids(service, council):
         terms = find_terms_in_force(service, council, id)
         if terms is None or terms.is_ended or snapshot.day < terms.review:

@@ -40,7 +40,8 @@ class History(NamedTuple):
 
 def read_history(service: CouncilSource, council: Council, version: bytes, terms: Terms, day: date) -> History:
     """Return the history that ends with the last adopted version, which may not be in force yet. day: today."""
-    start, versions = day, []
+    start = day
+    versions = []
     for id, link in map_versions(council).get(council.talk.proposal_of[version], {}).items():
         if earlier := read_terms(service, council, id):
             start = min(start, today(council.time_of(link.operation)))
@@ -54,7 +55,8 @@ def infer_period(history: History) -> Period:
     for terms in history.versions:
         period = Period(_count_first_months(history.start, terms.review), terms.money.amount)
         for earlier, before in reversed(known):
-            days, added = (terms.review - earlier.review).days, terms.money.amount - earlier.money.amount
+            days = (terms.review - earlier.review).days
+            added = terms.money.amount - earlier.money.amount
             is_comparable = earlier.money.unit == terms.money.unit
             if is_comparable and days >= _SHORTEST_MONTH and added * _CORRECTION_DIVISOR >= before.cost:
                 period = Period(round(days / _DAYS_PER_MONTH), added)

@@ -64,10 +64,8 @@ def to_line(text: str) -> str:
 
 def format_terms(terms: Terms) -> str:
     """Return the text, with a paragraph for each term, so that each can be amended alone."""
-    labels, colon = (
-        dict(zip(_FIELDS, LABELS[terms.language], strict=True)),
-        "\u00a0:" if terms.language == "fr" else ":",
-    )
+    labels = dict(zip(_FIELDS, LABELS[terms.language], strict=True))
+    colon = "\u00a0:" if terms.language == "fr" else ":"
     amount = format_amount(*terms.money).replace(".", "." if terms.language in ("en", "ar") else ",")
     values = [
         ("p", terms.provider),
@@ -84,7 +82,8 @@ def format_terms(terms: Terms) -> str:
 
 def parse_terms(text: str) -> Terms | None:
     """Return the terms with which a text begins. None if one is missing, unclear, out of order, or repeated below."""
-    lines, end = text.splitlines(), 0
+    lines = text.splitlines()
+    end = 0
     found = list[tuple[str, str, str]]()
     is_below = False
     for number, line in enumerate(lines, 1):
@@ -105,7 +104,8 @@ def parse_terms(text: str) -> Terms | None:
         return None
     values = {field: value for field, _, value in found}
     promises = tuple(value for field, _, value in found if field == "n")
-    money, review = parse_amount(values["a"], None), parse_review(values["r"])
+    money = parse_amount(values["a"], None)
+    review = parse_review(values["r"])
     if (
         not isinstance(money, Money)
         or review is None
@@ -114,7 +114,8 @@ def parse_terms(text: str) -> Terms | None:
         or not re.fullmatch("[1-9][0-9]?", values.get("l", "1"))
     ):
         return None
-    lot, rest = int(values.get("l", 0)), "\n".join(lines[end:]).strip()
+    lot = int(values.get("l", 0))
+    rest = "\n".join(lines[end:]).strip()
     return Terms(values["p"], money, promises, review, values["c"], lot, "e" in values, found[0][1], rest)
 
 

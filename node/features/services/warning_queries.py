@@ -47,7 +47,8 @@ def is_service(service: CouncilSource, council: Council, proposal: bytes) -> boo
 def list_text_warnings(service: CouncilSource, council: Council, names: PeopleNames, version: bytes) -> Iterator[str]:
     """Warn of terms that the form would not have accepted, since anyone can write them by hand."""
     language = names.language
-    proposal, terms = council.talk.proposal_of[version], read_terms(service, council, version)
+    proposal = council.talk.proposal_of[version]
+    terms = read_terms(service, council, version)
     if terms is None:
         if is_service(service, council, proposal):
             yield language.gettext(

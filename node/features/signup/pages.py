@@ -114,7 +114,8 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
     """Yield the sign-up events that the reader organises or has a place in, for `days` days starting at `first`."""
     language = get_reader(visit).language
     for offer in _list_upcoming_offers(visit):
-        day, page = date.fromisoformat(offer.day), f"signup/{offer.id}"
+        day = date.fromisoformat(offer.day)
+        page = f"signup/{offer.id}"
         if not 0 <= (day - first).days < days:
             continue
         own_slots = [signup.slot for signup in offer.list_signups(visit.me) if signup.status == "place"]

@@ -22,7 +22,8 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     people = frozenset(who for who, member in council.head.members.items() if member.seat is None)
     for offer in list_coming_offers(snapshot.service, council, snapshot.day):
-        organiser, entrants = offer.source.by, frozenset(signup.entrant.member for signup in offer.list_signups())
+        organiser = offer.source.by
+        entrants = frozenset(signup.entrant.member for signup in offer.list_signups())
         day = snapshot.names.language.format_weekday_date(offer.day, snapshot.now)
         requests = list(_list_changes(offer, day))
         if offer.state == "open" and offer.free:
@@ -42,7 +43,8 @@ def _list_changes(offer: LoadedSignupList, day: str) -> Iterator[ActionRequest]:
 
     day: when the offer takes place, as text for the notice.
     """
-    organiser, has_left = offer.source.by, offer.state != offer.source.state
+    organiser = offer.source.by
+    has_left = offer.state != offer.source.state
     for signup in offer.list_signups():
         if signup.is_news and not (signup.status == "cancelled" and signup.entrant.member == organiser):
             template = _ORGANISER_LEFT if has_left else None
@@ -55,7 +57,8 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
     organises = gettext_noop("You organise this, and it is cancelled if you leave: %(words)s")
     has_place = gettext_noop("You have a place: %(words)s")
     for offer in list_coming_offers(snapshot.service, snapshot.council, snapshot.day):
-        page, language = _PAGE.format(id=offer.id), snapshot.names.language
+        page = _PAGE.format(id=offer.id)
+        language = snapshot.names.language
         if offer.state != "cancelled":
             yield Responsibility(offer.source.by, organises, page, offer.title or "", offer.day)
         for signup in offer.list_signups():

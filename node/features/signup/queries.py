@@ -43,7 +43,8 @@ def build_offer(service: CouncilSource, council: Council, source: SignupList) ->
 
     If there are several slots, those without a name get their number.
     """
-    members, count = council.head.members, len(source.places)
+    members = council.head.members
+    count = len(source.places)
     lines = (attachment_text(service, council, source.id, source.offer.names) or "").splitlines()
     slot_names = [" ".join(line.split()) for line in (lines + [""] * count)[:count]]
     return LoadedSignupList(

@@ -50,7 +50,8 @@ def survey_proof(
     The response is a CBOR list of the attachments, in order, for the operation `survey.sum` that publishes these
     totals. The request is refused if they cannot be published, for example because fewer than five people voted.
     """
-    parent, id = local.get_council(council), parse_operation_id(ballot)
+    parent = local.get_council(council)
+    id = parse_operation_id(ballot)
     statements = queries.read_statements(local.service, parent, queries.get_survey(parent, parse_operation_id(survey)))
     child = next((one for one in local.service.councils.values() if id in one.box.ballots), None)
     proof = (

@@ -146,16 +146,20 @@ def list_open_contributions(
     service: CouncilSource, council: Council, names: PeopleNames, me: Membership | None = None
 ) -> list[ContributionAnswer]:
     """List what households still have to pay: those of the member `me` first, then the oldest."""
-    groups, waiting = _group_open_charges(council), Counter[tuple[bytes | None, str]]()
+    groups = _group_open_charges(council)
+    waiting = Counter[tuple[bytes | None, str]]()
     for entry in council.book.waiting() if groups else ():
         for kind, name, amount in entry.body.lines:
             if kind == HOUSEHOLD_ACCOUNT and amount > 0 and not council.book.said(entry.id, no=True):
                 waiting[entry.body.on, normalize_name(name.decode())] += amount
-    own, answers = None if me is None else normalize_name(get_household_name(names, me)), []
+    own = None if me is None else normalize_name(get_household_name(names, me))
+    answers = []
     for charges in groups:
         first = charges[0]
-        ballot, household = council.box.ballots.get(first.ballot or b""), normalize_name(first.household)
-        on, is_secret = first.entry.id if ballot is None else ballot.id, ballot is not None and bool(ballot.secret)
+        ballot = council.box.ballots.get(first.ballot or b"")
+        household = normalize_name(first.household)
+        on = first.entry.id if ballot is None else ballot.id
+        is_secret = ballot is not None and bool(ballot.secret)
         answers.append(
             ContributionAnswer(
                 household=first.household,

@@ -48,7 +48,8 @@ def decisions(caller: CommandContext, title: str | None) -> None:
 
     JSON: the SpendingAnswer.
     """
-    client, language = connect_to_node(caller), terminal_language()
+    client = connect_to_node(caller)
+    language = terminal_language()
     council = pick_council(client, caller.council).council
     path = f"/v1/councils/{council}/spending"
     if title is None:

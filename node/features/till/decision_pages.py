@@ -24,7 +24,8 @@ def _get_address(visit: Visit, money: DecisionMoney) -> str:
 
 
 def _build_section(visit: Visit, decision: bytes, most: int | None) -> AnswerForm:
-    council, language = visit.council, get_reader(visit).language
+    council = visit.council
+    language = get_reader(visit).language
     money = build_decision_money(visit.service, council, visit.names, decision, most)
     values = {
         "money": money,

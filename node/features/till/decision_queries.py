@@ -70,7 +70,8 @@ def _sum_allocations(service: CouncilSource, council: Council, names: PeopleName
         if stated := hooks.find_allocation.find(service.faults, service, council, decision):
             sums[stated[1]] = stated[0]
     elif _is_budget(ballot) and (unit := find_usual_currency(council, place=TILL)):
-        result, question = build_result_line(council, names, ballot), ballot.body.question
+        result = build_result_line(council, names, ballot)
+        question = ballot.body.question
         if result is not None and result.is_decision and ballot.final is not None:
             winners = decode(ballot.final.record, len(ballot.final.record))["result"]["elected"]
             sums[unit] = _to_coins(sum(question.settings["costs"][index] for index in winners), unit)
@@ -101,7 +102,8 @@ def build_decision_money(
     ]
     allocated = _sum_allocations(service, council, names, decision)
     promised = {} if ballot is None else _sum_promises(council, ballot)
-    paid, received = _sum_by_unit(spending.paid.get(decision, ())), _sum_by_unit(part for part, _ in credits)
+    paid = _sum_by_unit(spending.paid.get(decision, ()))
+    received = _sum_by_unit(part for part, _ in credits)
     due = _sum_by_unit(Part(charge.entry, charge.due) for charge in charges)
     rows: list[tuple[Literal["paid", "apart", "received"], Part, str]] = []
     rows += (("paid", part, "") for part in spending.paid.get(decision, ()))
@@ -200,7 +202,8 @@ def _allows_spending(service: CouncilSource, council: Council, names: PeopleName
 
 def _compute_last_payments(council: Council) -> list[tuple[int, bytes]]:
     """List `(time in ms, decision)` for the last payment under each decision, the latest first."""
-    paid, confirmed_at = get_spending(council).paid, council.book.confirmed_at
+    paid = get_spending(council).paid
+    confirmed_at = council.book.confirmed_at
     return sorted(((max(confirmed_at(part.entry.id) for part in paid[id]), id) for id in paid if id), reverse=True)
 
 

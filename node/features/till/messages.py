@@ -34,7 +34,8 @@ def describe_keepers(answer: TillAnswer, reader: Reader) -> str:
 
 def describe_balance(answer: PurseAnswer, reader: Reader) -> list[str]:
     """Describe the common fund's balance: the total, the parts in cash and at the bank, and any unconfirmed amount."""
-    language, unit = reader.language, answer.unit
+    language = reader.language
+    unit = answer.unit
     if answer.there < 0:
         shortfall = language.money(-answer.there, unit)
         sentences = [
@@ -64,7 +65,8 @@ def describe_pot(answer: PotAnswer, unit: str, reader: Reader) -> str:
 
     unit: the currency.
     """
-    language, left = reader.language, answer.apart - answer.spent
+    language = reader.language
+    left = answer.apart - answer.spent
     values = {
         "name": answer.name,
         "apart": language.money(answer.apart, unit),
@@ -85,7 +87,8 @@ def describe_held_money(answer: HeldAnswer, unit: str, reader: Reader) -> str:
 
     unit: the currency.
     """
-    language, amount = reader.language, reader.language.money(abs(answer.amount), unit)
+    language = reader.language
+    amount = reader.language.money(abs(answer.amount), unit)
     if answer.amount < 0:
         return language.gettext("%(name)s got back %(amount)s more than we held.", name=answer.name, amount=amount)
     return language.gettext(
@@ -125,7 +128,8 @@ def describe_movement(answer: MoveAnswer, reader: Reader) -> str:
         return reader.language.gettext("Held for %(name)s: %(amount)s.", **held_values)
     if answer.gave or answer.had:
         return f"{describe_payment(answer, reader.language)}."
-    language, is_own = reader.language, answer.who is not None and answer.who.membership == reader.me
+    language = reader.language
+    is_own = answer.who is not None and answer.who.membership == reader.me
     values = {
         "amount": language.money(abs(answer.amount), answer.unit),
         "name": "" if answer.who is None else answer.who.name,

@@ -64,7 +64,8 @@ def _list_confirmations(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             if unconfirmed.needs_common_yes or unconfirmed.has_departed
             else NO_MEMBERS
         )
-        time, author = entry.time, entry.author
+        time = entry.time
+        author = entry.author
         if unconfirmed.has_departed and not unconfirmed.asked:
             # Someone who has left cannot answer. The author can undo the entry, or a treasurer can confirm it.
             request = ActionRequest("untold", snapshot.members & {author}, time, author, together=True)
@@ -114,7 +115,8 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
 
     `node/views/pending/motions.py` covers treasurers who were chosen.
     """
-    book, head = snapshot.council.book, snapshot.council.head
+    book = snapshot.council.book
+    head = snapshot.council.head
     has_treasurer = any(is_treasurer_office(office) and holders for office, holders in head.offices.items())
     if not has_treasurer and (
         any(map(is_money, book.units()))

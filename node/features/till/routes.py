@@ -26,7 +26,8 @@ def till(
 
     most: the maximum number of entries.
     """
-    loaded, me = local.get_council(council), Membership(parse_operation_id(membership))
+    loaded = local.get_council(council)
+    me = Membership(parse_operation_id(membership))
     return ours.build_common_fund(
         local.service, loaded, PeopleNames(local.service, loaded), me, None if most is None else max(0, most)
     )
@@ -70,7 +71,8 @@ def list_contributions(
 
     member: a membership whose own contributions come first.
     """
-    loaded, me = local.get_council(council), None if member is None else Membership(parse_operation_id(member))
+    loaded = local.get_council(council)
+    me = None if member is None else Membership(parse_operation_id(member))
     return list_open_contributions(local.service, loaded, PeopleNames(local.service, loaded), me)
 
 

@@ -86,7 +86,8 @@ def _compute_spending(council: Council) -> Spending:
             continue
         original = _find_original(council, entry)
         named = find_decision(council, original.body.on) or counted_under.get(original.id)
-        is_payment, is_transfer = _is_payment(original.body), len(lines) == len(entry.body.lines)
+        is_payment = _is_payment(original.body)
+        is_transfer = len(lines) == len(entry.body.lines)
         for kind, name, amount in lines:
             pot = pots[entry.body.unit, Account.of(kind, name)] if name else Counter()
             if is_payment and (amount < 0) == (original is entry):

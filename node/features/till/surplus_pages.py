@@ -43,8 +43,10 @@ def show_surplus(
     amount, unit: the surplus as typed, and its currency.
     since, until: the first and the last day whose hours count.
     """
-    reader, council = get_reader(visit), visit.council
-    effort, day = views.build_effort(visit.service, council, visit.names), today(reader.now, reader.language.zone)
+    reader = get_reader(visit)
+    council = visit.council
+    effort = views.build_effort(visit.service, council, visit.names)
+    day = today(reader.now, reader.language.zone)
     days = since or views.suggest_first_day(visit.service, council, effort, day), until or day
     deadlines, default_deadline = suggest_ballot_deadlines(visit)
     treasurers = council.book.keepers()
@@ -126,7 +128,8 @@ def _build_agreed_view(visit: Visit, agreed: AgreedAnswer, *, is_treasurer: bool
 
     is_treasurer: whether the reader is a treasurer. If so, `to_pay` in the result lists the payments they can make.
     """
-    me, language = format_operation_id(visit.me), get_reader(visit).language
+    me = format_operation_id(visit.me)
+    language = get_reader(visit).language
     return {
         "it": agreed,
         "parts": [words.describe_payment(part, agreed, language) for part in agreed.parts],

@@ -37,7 +37,8 @@ def share(
     since, until: the first and the last day whose hours count.
     """
     loaded = local.get_council(council)
-    names, reader = PeopleNames(local.service, loaded), Reader(local.clock())
+    names = PeopleNames(local.service, loaded)
+    reader = Reader(local.clock())
     return views.draft_share(local.service, loaded, names, reader, ballot, amount, unit, (since, until))
 
 

@@ -17,7 +17,8 @@ from node.features.year.schemas import EntryDraft, LoosePayment, NewEntriesAnswe
 
 
 def _sign_drafts(signer: Signer, path: str, **query: str | int | None) -> list[str]:
-    me, ids = signer.me.membership, []
+    me = signer.me.membership
+    ids = []
     if all(one.membership != me for one in signer.client.get(f"{signer.path}/till/{me}", TillAnswer, most=0).keepers):
         raise Refused("year-treasurer", "Only a treasurer can do this. To see who that is: moot till list")
     for draft in signer.client.get(f"{signer.path}/year/{path}", list[EntryDraft], **query):

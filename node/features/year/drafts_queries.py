@@ -112,7 +112,8 @@ def list_loose_payments(service: CouncilSource, council: Council, names: PeopleN
         earlier = [(one, name) for one, time, name in contributions if time <= entry.time and one.unit == body.unit]
         if not earlier or not can_assign(council, entry, "in"):
             continue
-        text, amount = attachment_text(service, council, entry.id, body.text), abs(body.lines[0][2])
+        text = attachment_text(service, council, entry.id, body.text)
+        amount = abs(body.lines[0][2])
         words = f" {normalize_words(text or '')} "
         # The author of an imported entry is the treasurer, not the payer.
         payer = "" if body.mark else f" {normalize_words(get_household_name(names, entry.author))} "

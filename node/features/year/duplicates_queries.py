@@ -98,7 +98,8 @@ def _has_all_requests(whole: SignedEntry[Entry], part: SignedEntry[Entry]) -> bo
 
     If the two requests are identical, only the earlier one in the log counts as including the other.
     """
-    in_whole, in_part = _list_household_amounts(whole), _list_household_amounts(part)
+    in_whole = _list_household_amounts(whole)
+    in_part = _list_household_amounts(part)
     return in_part <= in_whole and (in_part < in_whole or get_log_position(whole) < get_log_position(part))
 
 

@@ -117,17 +117,20 @@ def split_bank_line(payment: BankLineAnswer, accounts: PayerAccounts, *, by_name
         )
     if len(parts) > 1 and any(part.sort == SHARES for part in parts):
         raise Refused("bank-parts", "A payment for shares cannot be split. Choose one member's shares for all of it.")
-    total, equal_parts = abs(payment.amount), sum(part.amount is None for part in parts)
+    total = abs(payment.amount)
+    equal_parts = sum(part.amount is None for part in parts)
     remaining = total - sum(part.amount or 0 for part in parts)
     if parts and (remaining < equal_parts or (remaining and not equal_parts)):
         raise Refused(
             "bank-parts",
             f"The parts that you gave for {clean_text(payment.who)} do not add up to the payment on {payment.day}. Correct them.",
         )
-    shares, sign = list[LineShare](), 1 if payment.amount > 0 else -1
+    shares = list[LineShare]()
+    sign = 1 if payment.amount > 0 else -1
     for part in parts:
         share = part.amount if part.amount is not None else -(-remaining // equal_parts)
         if part.amount is None:
-            remaining, equal_parts = remaining - share, equal_parts - 1
+            remaining = remaining - share
+            equal_parts = equal_parts - 1
         shares.append(part._replace(amount=sign * share))
     return shares

@@ -71,7 +71,8 @@ def show_sample(
     year, unit: the year and the currency of the payments.
     count: the approximate size of the sample.
     """
-    reader, book = get_reader(visit), visit.council.book
+    reader = get_reader(visit)
+    book = visit.council.book
     units = [code for code in book.units() if is_money(code)]
     years = sorted({month[:4] for month in list_months(visit.council)}, reverse=True)
     chosen_year = year if year in years else today(reader.now, reader.language.zone).isoformat()[:4]

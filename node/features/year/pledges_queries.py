@@ -118,7 +118,8 @@ def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
 
     A household is left out if it pledged its amount in a ballot, and all of its members have left the council.
     """
-    last, members = get_last_contributions(council), council.head.members.keys()
+    last = get_last_contributions(council)
+    members = council.head.members.keys()
     departed = {get_household_name(names, member) for member in _list_pledgers(council) - members}
     if departed:
         departed -= {get_household_name(names, member) for member in members}
@@ -180,7 +181,8 @@ def list_anonymous_payers(
     lines: each payment in the statement, with its hash.
     accounts: the names of the anonymous accounts, for which no payer is recorded.
     """
-    imported, payers = council.book.marks(), dict[str, CounterAccount]()
+    imported = council.book.marks()
+    payers = dict[str, CounterAccount]()
     for payment, mark in lines:
         for id in imported.get(mark, ()):
             entry = council.book.entry(id)

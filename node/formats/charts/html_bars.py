@@ -72,7 +72,8 @@ def _build_rows(question: BallotQuestion, result: Mapping[str, Any] | None) -> l
     rounds = (result or {}).get("rounds") or [{"digest": ""}]
     if result is None or "refused" in result or "digest" in rounds[0] or get_rule(question).takes is Pool:
         return []
-    election_type, first = get_rule(question).takes, rounds[0]
+    election_type = get_rule(question).takes
+    first = rounds[0]
     if election_type is QuestionElection:
         return _build_answer_rows(first)
     if election_type is BudgetElection:
@@ -101,7 +102,8 @@ def _build_bar(parts: Sequence[tuple[Fraction, str]], line: Fraction | None = No
     parts: `(fraction of the width, CSS class)` for each segment, from left to right.
     line: the fraction of the width at which to draw a vertical line, such as the required majority; None for no line.
     """
-    shapes, offset = [], Fraction(0)
+    shapes = []
+    offset = Fraction(0)
     for share, css_class in parts:
         if share > 0:
             shapes.append(
@@ -185,7 +187,8 @@ def _build_grade_row(question: BallotQuestion, result: Mapping[str, Any], option
     """
     round = result["rounds"][0]
     grades = [Fraction(weight) for weight in round["grades"][option]]
-    whole, best = sum(grades, start=Fraction(0)), len(grades) - 1
+    whole = sum(grades, start=Fraction(0))
+    best = len(grades) - 1
     parts = [
         (_compute_share(grades[grade], whole), f"mark{_divide_rounding_up(5 * grade, best)}")
         for grade in range(best, -1, -1)
@@ -226,7 +229,8 @@ def _build_pair_rows(question: BallotQuestion, result: Mapping[str, Any]) -> lis
     for other in order:
         if other == winner:
             continue
-        in_favour, against = Fraction(wins[winner][other]), Fraction(wins[other][winner])
+        in_favour = Fraction(wins[winner][other])
+        against = Fraction(wins[other][winner])
         bar = _build_bar([(_compute_share(in_favour, in_favour + against), "won")])
         names = question.options[winner], question.options[other]
         rows.append(BarRow(names[0], Fraction(in_favour), names[1], Fraction(against), in_favour > against, bar))
@@ -258,7 +262,8 @@ def _build_budget_rows(question: BallotQuestion, result: Mapping[str, Any]) -> l
 
     The bar of an unfunded project shows what share of its cost its supporters could pay.
     """
-    costs, elected = question.settings["costs"], result["elected"]
+    costs = question.settings["costs"]
+    elected = result["elected"]
     funds = {round["project"]: Fraction(round["funds"]) for round in result["rounds"] if "funds" in round}
     share = {index: _compute_share(funds.get(index, Fraction(0)), Fraction(cost)) for index, cost in enumerate(costs)}
     others = sorted(share.keys() - set(elected), key=lambda index: (-share[index], index))

@@ -25,10 +25,8 @@ class NeededTurnout(NamedTuple):
 
 
 def _read_terms(certificate: Certificate) -> tuple[OpenItem, AssemblyRules]:
-    body, rules = (
-        parse_body(decode_envelope(certificate.opening).operation),
-        parse_charter(certificate.charter).assembly,
-    )
+    body = parse_body(decode_envelope(certificate.opening).operation)
+    rules = parse_charter(certificate.charter).assembly
     assert isinstance(body, OpenItem), "the certificate is a valid one of an assembly"
     assert rules is not None
     return body, rules
@@ -55,13 +53,15 @@ def count_needed_turnout(certificate: Certificate, votes: Sequence[AssemblyVote]
             continue
         if count := read_count(_read_terms(vote.certificate)[0], vote.certificate.fields()):
             earlier = ItemProgress(vote.agenda_item, get_turnout_share(vote.agenda_item, rules), (count,))
-            people, shares = max(people, earlier.needed_votes), max(shares, earlier.needed_shares)
+            people = max(people, earlier.needed_votes)
+            shares = max(shares, earlier.needed_shares)
     return NeededTurnout(people, shares)
 
 
 def is_withdrawn(certificate: Certificate) -> bool:
     """Return whether the tellers' lists in a certificate of an assembly show that they ended its vote early."""
-    record, deadline = certificate.fields(), _read_terms(certificate)[0].deadline
+    record = certificate.fields()
+    deadline = _read_terms(certificate)[0].deadline
     early = [data for data in certificate.closes or () if decode_envelope(data).operation.body["at"] < deadline]
     return record["outcome"] != "decided" and len(early) > parse_charter(certificate.charter).profile().f
 
@@ -72,7 +72,8 @@ def describe_invitation(certificate: Certificate) -> Iterator[str]:
     begins = decode_envelope(certificate.assembly.call).operation.body["begins"]
     known = max(decode_envelope(data).operation.time for data in certificate.assembly.noticed)
     notice = _read_terms(certificate)[1].notice
-    given, required = 1000 * add_clock_change((begins - known) // 1000, notice) // DAY_MS, -(-1000 * notice // DAY_MS)
+    given = 1000 * add_clock_change((begins - known) // 1000, notice) // DAY_MS
+    required = -(-1000 * notice // DAY_MS)
     yield f"Assembly on {format_long_time(begins)}"
     yield f"  Days of notice: {given}. Required under the council's rules: {required}."
 
@@ -82,7 +83,9 @@ def describe_conditions(certificate: Certificate, votes: Sequence[AssemblyVote] 
 
     The arguments are those of `count_needed_turnout`.
     """
-    body, record, needed = _read_terms(certificate)[0], certificate.fields(), count_needed_turnout(certificate, votes)
+    body = _read_terms(certificate)[0]
+    record = certificate.fields()
+    needed = count_needed_turnout(certificate, votes)
     if needed.people > 1 or not needed.shares:
         yield f"Members who had to take part: {needed.people}."
     if needed.shares:

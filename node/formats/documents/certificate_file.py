@@ -91,7 +91,8 @@ def read_certificate_file(data: bytes) -> Certificate:
     if is_election(question := get_question(certificate)):
         descriptions.append(describe_certificate(certificate, as_ranking=True))
     if description["words"] == ONLY_BY_WEIGHTS:
-        result, questions = certificate.fields()["result"], (question, _read_opening(certificate).question)
+        result = certificate.fields()["result"]
+        questions = (question, _read_opening(certificate).question)
         descriptions += [
             one | {"words": describe_outcome(asked, result)}
             for one, asked in zip(descriptions, questions, strict=False)
@@ -179,10 +180,12 @@ def describe_certificate(
 
 
 def _build_description(certificate: Certificate, as_ranking: bool, format_label: LabelFormat) -> dict[str, Any]:
-    fields, body = certificate.fields(), _read_opening(certificate)
+    fields = certificate.fields()
+    body = _read_opening(certificate)
     title, text = get_title_and_text(certificate)
     charter = parse_charter(certificate.charter)
-    question, profile = get_ballot_question(body, charter), TELLER_PROFILES[charter.tellers]
+    question = get_ballot_question(body, charter)
+    profile = TELLER_PROFILES[charter.tellers]
     if as_ranking:
         question = body.question
     question = format_options(question, format_label)
@@ -191,7 +194,8 @@ def _build_description(certificate: Certificate, as_ranking: bool, format_label:
     classes = format_classes(fields, format_label)
     if fields["outcome"] == "decided":
         check_results(question, fields)
-        result, equal = fields["result"], fields.get("equal")
+        result = fields["result"]
+        equal = fields.get("equal")
         summary = {
             "words": ONLY_BY_WEIGHTS
             if wins_only_by_chosen_weights(body, fields)

@@ -33,7 +33,8 @@ def are_extensions_capped(charter: Mapping[str, Any]) -> bool:
 
 def describe_extensions(charter: Mapping[str, Any]) -> str:
     """Say by how much and how often a ballot is extended if the tellers miss its end, without a full stop."""
-    most, span = charter["durations"]["extensions"], format_duration(charter["durations"]["extension"])
+    most = charter["durations"]["extensions"]
+    span = format_duration(charter["durations"]["extension"])
     if most == 0:
         return "a vote is never extended"
     if most > 1 and not are_extensions_capped(charter):

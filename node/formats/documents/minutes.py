@@ -136,7 +136,8 @@ class Minutes:
     @property
     def counted_by(self) -> str:
         """The sheet's line on how many tellers signed, such as `3 of the 4 counting computers signed this result`."""
-        signed, total = sum(teller.signature is not None for teller in self.signatures), len(self.signatures)
+        signed = sum(teller.signature is not None for teller in self.signatures)
+        total = len(self.signatures)
         if total == 1:
             return "The council's counting computer has signed this result."
         return f"{signed} of the {total} counting computers signed this result. {self.needed} had to agree."
@@ -338,7 +339,8 @@ def print_pdf(html: str, target: Path) -> None:
             "--html FILE and print it from any browser.",
         )
     with tempfile.TemporaryDirectory(prefix="folkmoot-minutes-") as folder:
-        source, pdf = Path(folder, "minutes.html"), Path(folder, "minutes.pdf")
+        source = Path(folder, "minutes.html")
+        pdf = Path(folder, "minutes.pdf")
         source.write_text(html, encoding="utf-8")
         stderr = _run_browser(program, folder, source, pdf)
         if not pdf.exists():

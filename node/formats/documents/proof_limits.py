@@ -56,10 +56,8 @@ def list_unseated_winners(certificate: Certificate, seated: Collection[bytes]) -
     """List the names of the winners in a valid certificate who are not among those who took office."""
     body = parse_body(decode_envelope(certificate.opening).operation)
     assert isinstance(body, OpenBallot)
-    candidates, elected = (
-        (body.effect or {}).get("candidates"),
-        certificate.fields().get("result", {}).get("elected", ()),
-    )
+    candidates = (body.effect or {}).get("candidates")
+    elected = certificate.fields().get("result", {}).get("elected", ())
     return [body.question.options[one] for one in elected if candidates and candidates[one] not in (None, *seated)]
 
 

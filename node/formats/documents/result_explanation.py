@@ -324,7 +324,9 @@ def _explain_exclusion(
 
 
 def _explain_schulze(question: BallotQuestion, round: Data) -> list[str]:
-    names, wins, paths = question.options, round["pairwise"], round["paths"]
+    names = question.options
+    wins = round["pairwise"]
+    paths = round["paths"]
     lines = []
     pairs = [(a, b) for a in range(len(names)) for b in range(a + 1, len(names))]
     for a, b in pairs[: 2 * _MAX_LINES]:
@@ -350,7 +352,8 @@ def _explain_schulze(question: BallotQuestion, round: Data) -> list[str]:
 
 
 def _explain_stage(question: BallotQuestion, number: int, stages: Sequence[Data]) -> str:
-    names, stage = question.options, stages[number]
+    names = question.options
+    stage = stages[number]
     votes = ", ".join(f"{name} {format_votes(int(v))}" for name, v in zip(names, stage["votes"], strict=True) if int(v))
     exhausted = f", no further choice {format_votes(int(stage['exhausted']))}" if int(stage["exhausted"]) else ""
     lost = f", {format_votes(int(stage['lost']))} lost in rounding" if int(stage["lost"]) else ""
@@ -370,7 +373,8 @@ def _explain_stage(question: BallotQuestion, number: int, stages: Sequence[Data]
 
 def _explain_draw(question: BallotQuestion, draw: Data) -> str:
     names = [question.options[number] for number in draw["order"]]
-    seated, others = names[: draw["seats"]], names[draw["seats"] :]
+    seated = names[: draw["seats"]]
+    others = names[draw["seats"] :]
     rest = f"; after them {', '.join(others)}" if others else ""
     prefix = f"{draw['name']}, {draw['share']} of the seats: " if draw["name"] else ""
     return f"{prefix}{', '.join(seated) or 'no one'}{rest}."
@@ -404,7 +408,8 @@ _LOT_SENTENCES: Final[dict[str, Callable[[str, str, int], str]]] = {
 
 def _explain_lot(question: BallotQuestion, lot: Data) -> str:
     tied = _format_names(question, lot["among"])
-    name, round = question.options[lot["chosen"]], lot["round"] + 1
+    name = question.options[lot["chosen"]]
+    round = lot["round"] + 1
     if get_rule(question).takes is BudgetElection:
         return f"{tied} were tied. {name} was bought first, by lot."
     template = _LOT_SENTENCES.get(lot["purpose"])

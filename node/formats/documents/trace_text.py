@@ -118,20 +118,22 @@ def _summarize_step(
     title = words = figure = None
     answers: list[tuple[str, str]] = []
     if step.shown is not None and step.opening is not None:
-        body, record = _read_opening(step), read_decision(step.shown.record)
+        body = _read_opening(step)
+        record = read_decision(step.shown.record)
         content = step.opening.contents[body.title]
         title = None if content is None else " ".join(content.data.decode("utf-8", "replace").split())
         if record["outcome"] == "decided":
-            result, question = record["result"], _read_question(step, format_label)
+            result = record["result"]
+            question = _read_question(step, format_label)
             check_results(question, record)
-            words, figure = (
+            words = (
                 ONLY_BY_WEIGHTS
                 if wins_only_by_chosen_weights(body, record)
                 else describe_outcome(
                     question, result, format_classes(record, format_label), get_required_result_by_heads(record)
-                ),
-                format_result(question, result),
+                )
             )
+            figure = format_result(question, result)
             first = (result.get("rounds") or [{}])[0]
             answers = [(str(answer), str(weight)) for answer, weight in first.get("answers", [])]
         else:

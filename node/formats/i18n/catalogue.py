@@ -26,7 +26,8 @@ def load_catalogue(file: Path) -> tuple["Translations", str]:
 
     source = read_own_bytes(file)
     cache_path = file.parent / "__pycache__" / f"{file.stem}.mo"
-    cache_key, compiled = __version__.encode() + source, b""
+    cache_key = __version__.encode() + source
+    compiled = b""
     with suppress(OSError):
         cached = cache_path.read_bytes()
         if cached[:_DIGEST_SIZE] == sha256(cache_key + cached[_DIGEST_SIZE:]).digest():

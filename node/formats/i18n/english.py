@@ -123,7 +123,8 @@ class Language:
     def _isolate(self, text: str) -> str:
         if (self.direction == "ltr" and text.isascii()) or "://" in text:
             return text  # Programs that detect URLs in a mail would treat the marks as part of the URL.
-        opposite_classes, depth = _RTL_LETTERS if self.direction == "ltr" else _LTR_LETTERS, 0
+        opposite_classes = _RTL_LETTERS if self.direction == "ltr" else _LTR_LETTERS
+        depth = 0
         for char in text:
             # Words that are isolated already, such as a name in a list, do not affect the direction.
             depth += (char == _ISOLATE_START) - (char == _ISOLATE_END)
@@ -185,7 +186,8 @@ class Language:
 
         amount: in the smallest unit of the currency.
         """
-        minus, digits = "-" if amount < 0 else "", f"{to_decimal(abs(amount), unit):,f}"
+        minus = "-" if amount < 0 else ""
+        digits = f"{to_decimal(abs(amount), unit):,f}"
         sign = next((sign for sign, currency in CURRENCY_SIGNS.items() if currency == unit), None)
         return f"{minus}{unit}\u00a0{digits}" if sign is None else f"{minus}{sign}{digits}"
 
@@ -269,7 +271,8 @@ class Language:
         """
         if self.has_numeric_times:
             return self.gettext("on %(date)s", date=self.date(at, now))
-        then, today = self._get_local_time(at), self._get_local_time(now)
+        then = self._get_local_time(at)
+        today = self._get_local_time(now)
         days = (today.date() - then.date()).days
         if days == 0:
             return self.gettext("today")

@@ -50,7 +50,8 @@ def build_words_script(texts: Iterable[ScriptText], language: Language, *, adds:
 
     adds: whether an earlier script of the page has such a line, to whose translations these are added.
     """
-    plain, plurals = {}, {}
+    plain = {}
+    plurals = {}
     for text in texts:
         if isinstance(text, str):
             plain[text] = language.gettext(text)

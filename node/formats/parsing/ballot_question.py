@@ -127,7 +127,8 @@ def _parse_whole_money(text: str) -> int:
 
 def list_unaffordable(options: Sequence[str], settings: Mapping[str, Any]) -> list[str]:
     """List the options that cost more than the whole budget, which are probably typing errors."""
-    budget, costs = settings.get("budget"), settings.get("costs", ())
+    budget = settings.get("budget")
+    costs = settings.get("costs", ())
     return [option for option, cost in zip(options, costs, strict=False) if budget is not None and cost > budget]
 
 

@@ -63,7 +63,8 @@ def list_ambiguous_numbers(question: BallotQuestion, value: object) -> list[tupl
 
     Each is given as the index of the option that it chooses, and that of the first other one.
     """
-    rule, names = get_rule(question), [normalized_name(option) for option in question.options]
+    rule = get_rule(question)
+    names = [normalized_name(option) for option in question.options]
     if rule.answers or read_pledge_question(question) is not None:
         return []
     pairs = []
@@ -79,7 +80,8 @@ def _list_option_words(question: BallotQuestion, value: object) -> list[str]:
     if isinstance(value, Mapping | list | tuple):
         items = [one for item in value for one in (item if isinstance(item, list | tuple) else [item])]
         return [item for item in items if isinstance(item, str)]
-    text, takes = str(value), get_rule(question).takes
+    text = str(value)
+    takes = get_rule(question).takes
     tiers = _split_options(question, text, ">") if takes is RankedElection else []
     if len(tiers) > is_election(question):
         return [word for tier in tiers for word in _split_options(question, tier, "=")]
@@ -159,7 +161,8 @@ def _require_valid(question: BallotQuestion, choice: Any) -> Any:
 
 def _parse_ticks(question: BallotQuestion, text: str) -> list[list[int]]:
     """Parse the candidates whom a voter wants, `none` or `abstain`. An empty text abstains."""
-    word, options = normalized_name(text), len(question.options)
+    word = normalized_name(text)
+    options = len(question.options)
     if word not in map(normalized_name, question.options):
         if word in ("", "abstain", "abstention"):
             return []
@@ -169,7 +172,8 @@ def _parse_ticks(question: BallotQuestion, text: str) -> list[list[int]]:
 
 
 def _build_ticks(question: BallotQuestion, names: Sequence[str]) -> list[list[int]]:
-    ticked, options = {_find_option(question, name) for name in names}, len(question.options)
+    ticked = {_find_option(question, name) for name in names}
+    options = len(question.options)
     if options - 1 in ticked and len(ticked) > 1:
         raise Refused("choice", f"Name candidates or no one, not both. Write: {describe_answer_format(question)}")
     return build_election_choice(options - 1, ticked - {options - 1})
@@ -285,7 +289,8 @@ def _trim_repeated(amounts: list[int]) -> list[int]:
 
 def format_choice(question: BallotQuestion, choice: Any) -> str:
     """Format the stored choice of a valid vote as a voter would type it, such as `yes`, `B > A` or `A=3, B=5`."""
-    rule, options = get_rule(question), question.options
+    rule = get_rule(question)
+    options = question.options
     if rule.answers:
         return str(choice)
     if (pledge := read_pledge_question(question)) is not None:
@@ -295,15 +300,16 @@ def format_choice(question: BallotQuestion, choice: Any) -> str:
     if is_election(question) and (ticked := read_ticks(choice, len(options))) is not None:
         return ", ".join(options[number] for number in ticked) or options[-1]
     if rule.takes is RankedElection:
-        text, blank = " > ".join(" = ".join(options[number] for number in tier) for tier in choice), "nobody"
+        text = " > ".join(" = ".join(options[number] for number in tier) for tier in choice)
+        blank = "nobody"
     elif rule.takes is ApprovalElection:
-        text, blank = ", ".join(options[number] for number in choice), "none"
+        text = ", ".join(options[number] for number in choice)
+        blank = "none"
     elif rule.takes is ScoreElection:
-        text, blank = ", ".join(f"{options[n]}={grade}" for n, grade in enumerate(choice) if grade is not None), "none"
+        text = ", ".join(f"{options[n]}={grade}" for n, grade in enumerate(choice) if grade is not None)
+        blank = "none"
     else:
         is_unweighted = all(points == 1 for _, points in choice)
-        text, blank = (
-            ", ".join(options[n] if is_unweighted else f"{options[n]}={points}" for n, points in choice),
-            "nothing",
-        )
+        text = ", ".join(options[n] if is_unweighted else f"{options[n]}={points}" for n, points in choice)
+        blank = "nothing"
     return text or _get_blank_word(question, blank)

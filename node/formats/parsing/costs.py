@@ -49,7 +49,8 @@ def split_cost(line: str) -> tuple[str, str] | CostProblem:
     Returns `CostProblem` if there is no amount, or if it is unclear where the amount begins.
     """
     for separator in reversed(list(_SEPARATORS.finditer(line))):
-        name, amount = line[: separator.start()].strip(), line[separator.end() :].strip()
+        name = line[: separator.start()].strip()
+        amount = line[separator.end() :].strip()
         if name and _is_amount(amount):
             return " ".join(name.split()), amount
     words = line.split()

@@ -30,7 +30,8 @@ def parse_future_day(text: str, now: int) -> str:
 
     Raises `Refused` if it is not a date, or has passed.
     """
-    current, typed = today(now), " ".join(text.split())
+    current = today(now)
+    typed = " ".join(text.split())
     day = _parse_days_ahead(typed, current) or parse_named_day(typed, now)
     if day < current:
         raise Refused("day-over", f"{day.isoformat()} has passed. Name a day in the future.")
@@ -42,7 +43,8 @@ def parse_month(text: str, now: int) -> str:
 
     Raises `Refused` if it is not a month.
     """
-    typed, current = " ".join(text.split()), today(now)
+    typed = " ".join(text.split())
+    current = today(now)
     if re.fullmatch(r"[1-9]\d{3}-(0[1-9]|1[0-2])", typed, re.ASCII):
         return typed
     try:

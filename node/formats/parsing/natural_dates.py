@@ -190,7 +190,8 @@ def _take_hour(unread: _UnreadText) -> tuple[int, int] | None:
     if unread.take("@midnight"):
         return _MIDNIGHT, 0
     # In some languages the part of the day comes first: "akşam 8".
-    evening, unread.text = "@evening" in unread.text, unread.text.replace("@evening", "@pm")
+    evening = "@evening" in unread.text
+    unread.text = unread.text.replace("@evening", "@pm")
     unread.text = re.sub(r"(?<!\d )(@pm|@am) (?:@at )?(\d{1,2}(?::\d\d)?)(?![\d./-])", r"\2 \1", unread.text)
     meridiem = "(?: ?(@am|@pm))?"
     match = (
@@ -203,7 +204,8 @@ def _take_hour(unread: _UnreadText) -> tuple[int, int] | None:
     )
     if match is None:
         return (EVENING, 0) if evening and unread.take("@pm") else None
-    hour, minute = int(match[1]), int(match[2] or 0)
+    hour = int(match[1])
+    minute = int(match[2] or 0)
     pm, am = unread.take("@pm"), unread.take("@am")  # "20:00 tomorrow in the evening"
     unread.typed_hour = f"{match[1]}:{match[2]}" if match[2] else match[1]
     unread.has_day_part = bool(pm or am or match[3] in ("@am", "@pm"))
@@ -223,7 +225,8 @@ def _take_hour_with_point(unread: _UnreadText) -> re.Match[str] | None:
     Return None if there is none, or if it can be a date: `8.10` alone is in October.
     """
     for match in reversed([*re.finditer(r"(?<![\w@.])(?:@at )?(\d{1,2})\.([0-5]\d)()(?!\w|\.\d)", unread.text)]):
-        before, after = unread.text[: match.start()], unread.text[match.end() :]
+        before = unread.text[: match.start()]
+        after = unread.text[match.end() :]
         follows_day = re.search(r"\d|@today|@tomorrow|@after", before)
         has_day = re.search(
             rf"\d|@today|@tomorrow|@after|(?<![\w@])(?:{_build_word_pattern('days')})(?!\w)", before + after
@@ -274,7 +277,9 @@ def _take_date(unread: _UnreadText, now: datetime, text: str) -> date | None:
         return _build_date(now, text, match[2], str(months[match[1]]), match[3])
     if (match := unread.take(r"(\d{1,2})([/-])(\d{1,2})(?:\2(\d{4}|\d\d))?")) is None:
         return None
-    first, second, year = match[1], match[3], match[4]
+    first = match[1]
+    second = match[3]
+    year = match[4]
     if int(first) != int(second) and max(int(first), int(second)) <= _NOON:  # Either could be the month.
         one, other = (_build_date(now, text, day, month, year) for day, month in ((first, second), (second, first)))
         raise Refused(

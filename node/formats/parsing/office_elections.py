@@ -18,7 +18,8 @@ def build_ticked_question(
     candidates: Sequence[str], seats: int, people: int, *, for_command: bool = True
 ) -> BallotQuestion:
     """Build the question of an election in which a candidate needs more yes than no, as on the pages."""
-    options, settings = [*candidates, NO_ONE], [f"status_quo={NO_ONE}"]
+    options = [*candidates, NO_ONE]
+    settings = [f"status_quo={NO_ONE}"]
     return parse_question(ELECTION_RULE, options, seats, settings, people, for_command=for_command)
 
 

@@ -36,7 +36,8 @@ def wins_only_by_chosen_weights(body: OpenBallot, record: Mapping[str, Any]) -> 
     """
     if "equal" not in record or not has_chosen_weights(body):
         return False
-    weighted, equal = record["result"]["elected"], record["equal"]["elected"]
+    weighted = record["result"]["elected"]
+    equal = record["equal"]["elected"]
     is_ordered = isinstance(read_effect(body.effect), ElectDelegates)
     return bool(weighted and (weighted != equal if is_ordered else set(weighted) != set(equal)))
 
@@ -46,7 +47,8 @@ def opens_election(body: OpenBallot) -> bool:
     if body.question.rule != ELECTION_RULE or len(body.question.options) < 2:
         return False
     is_ticked = isinstance(body, OpenItem) or body.question.options[-1] == NO_ONE
-    candidates, last = list_candidates(body), len(body.question.options) - 1
+    candidates = list_candidates(body)
+    last = len(body.question.options) - 1
     no_one = [option for option, candidate in enumerate(candidates) if candidate is None]
     if body.committee is not None:  # Its ballots have no effect, so only the options name the candidates.
         no_one = [last]

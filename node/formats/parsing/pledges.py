@@ -229,7 +229,8 @@ def parse_pledge_settings(question: QuestionLike) -> PledgeQuestion | None:
     """
     settings = question.settings
     budget, costs, shares = (settings.get(name) for name in ("budget", "costs", "shares"))
-    totals, best = budget if isinstance(budget, list) else [budget], settings.get("best", 0)
+    totals = budget if isinstance(budget, list) else [budget]
+    best = settings.get("best", 0)
     numbers = [best, *totals, *(costs if isinstance(costs, list) else [None]), 1 if shares is None else shares]
     if not all(type(number) is int and number > 0 for number in numbers):
         return None
@@ -282,7 +283,8 @@ def sum_pledges(question: QuestionLike, result: Mapping[str, Any] | None) -> lis
 
     result: the ballot's result, as the tellers signed it.
     """
-    pledge, rounds = read_pledge_question(question), (result or {}).get("rounds")
+    pledge = read_pledge_question(question)
+    rounds = (result or {}).get("rounds")
     if pledge is None or not rounds or "sums" not in rounds[0]:
         return []
     return [

@@ -77,7 +77,8 @@ def list_changes(before: str, after: str, *, words: bool = True) -> list[Change]
 
     words: False leaves their `parts` empty, which take the most time.
     """
-    before, after = normalize_line_breaks(before), normalize_line_breaks(after)
+    before = normalize_line_breaks(before)
+    after = normalize_line_breaks(after)
     if before == after:
         return []
     return list(_list_differences(before, after, list_paragraphs(before), list_paragraphs(after), words))
@@ -155,7 +156,8 @@ class _Placer:
         index: that of the paragraph in the later text.
         by_old, by_new: the change that touches each paragraph of the earlier and the later text, if any does.
         """
-        was, now = self._was[pairs[index]], self._now[index]
+        was = self._was[pairs[index]]
+        now = self._now[index]
         if was.key == now.key:
             return []
         gone = [a for a in was.parents if a not in map(pairs.get, now.parents)]
@@ -173,17 +175,21 @@ class _Placer:
 
     def _pair(self, changes: Sequence[Change]) -> tuple[dict[int, int], list[Change]]:
         """Return new index -> old index for the paragraphs that both texts have, and the changes other than moves."""
-        old, new = self._old, self._new
+        old = self._old
+        new = self._new
         left = sorted(set(range(len(old))).difference(*(one.old for one in changes)))
         right = sorted(set(range(len(new))).difference(*(one.new for one in changes)))
-        pairs, gone, kept = dict(zip(right, left, strict=True)), defaultdict[str, list[int]](list), list[Change]()
+        pairs = dict(zip(right, left, strict=True))
+        gone = defaultdict[str, list[int]](list)
+        kept = list[Change]()
         reworded = [one for one in changes if [old[a] for a in one.old] != [new[b] for b in one.new]]
         for a in reversed([a for one in reworded for a in one.old]):
             gone[old[a]].append(a)
         pairs |= {b: gone[new[b]].pop() for one in reworded for b in one.new if gone[new[b]]}
         paired = set(pairs.values())
         for one in changes:
-            removed, added = [a for a in one.old if a not in paired], [b for b in one.new if b not in pairs]
+            removed = [a for a in one.old if a not in paired]
+            added = [b for b in one.new if b not in pairs]
             keys = {self._was[a].key for a in removed} | {self._now[b].key for b in added}
             is_whole = (len(removed), len(added)) == (len(one.old), len(one.new))
             if is_whole and len(removed) == len(added) == 1:
@@ -199,7 +205,8 @@ class _Placer:
     def _locate(self, change: Change) -> Change:
         """Add the place, and as much context as tells the changed sentence from an equal one."""
         place = self._now[change.new.start] if change.new else self._was[change.old.start] if change.old else Place()
-        text, parts = self._old[change.old.start] if change.old else "", change.parts
+        text = self._old[change.old.start] if change.old else ""
+        parts = change.parts
         first, *rest = [text[start:end] for start, end in list_sentence_spans(text)]
         is_unclear = not place.heading or any(self._sentences[one] > 1 for one in rest)
         if rest and is_unclear and change.new and self._new[change.new.start].startswith(first):
@@ -209,7 +216,8 @@ class _Placer:
         return change._replace(parts=parts, place=place._replace(after="") if is_clear else place)
 
     def _move(self, old: range, new: range) -> Change:
-        before, after = "\n".join(self._old[old.start : old.stop]), "\n".join(self._new[new.start : new.stop])
+        before = "\n".join(self._old[old.start : old.stop])
+        after = "\n".join(self._new[new.start : new.stop])
         whole: list[DiffPart] = [("gone", reveal_invisible(before)), ("new", reveal_invisible(after))]
         parts = whole if before == after else _reveal(diff_texts(before, after))
         places = [self._now[new.start], self._was[old.start]]
@@ -237,7 +245,8 @@ def _list_differences(
             if before[gaps[0] : start] != after[gaps[1] : new_start]:
                 start, new_start = gaps
         if is_pair and (left.stop, right.stop) == (len(old), len(new)) and before[end:] != after[new_end:]:
-            end, new_end = len(before), len(after)
+            end = len(before)
+            new_end = len(after)
         if before[start:end] != after[new_start:new_end]:
             parts = _reveal(_keep_changed(diff_texts(before[start:end], after[new_start:new_end]))) if words else []
             yield Change(left, right, parts)
@@ -271,12 +280,15 @@ def _list_stretches(
             yield range(left, a), range(right, b), False, False
         if (a, b) != ends:
             yield range(a, a + 1), range(b, b + 1), True, is_adjacent
-        left, right = a + 1, b + 1
+        left = a + 1
+        right = b + 1
 
 
 def _pair_paragraphs(old: list[str], new: list[str]) -> Iterator[tuple[int, int]]:
     """Yield the pairs of `pair_up`, except where paragraphs were only split or joined."""
-    left, right, reworded = 0, 0, list[tuple[int, int]]()
+    left = 0
+    right = 0
+    reworded = list[tuple[int, int]]()
     for a, b in [*pair_up(old, new), (len(old), len(new))]:
         if a < len(old) and old[a] != new[b]:
             reworded.append((a, b))
@@ -285,7 +297,9 @@ def _pair_paragraphs(old: list[str], new: list[str]) -> Iterator[tuple[int, int]
             yield from reworded
         if a < len(old):
             yield a, b
-        left, right, reworded = a + 1, b + 1, []
+        left = a + 1
+        right = b + 1
+        reworded = []
 
 
 def _find_span(paragraphs: Sequence[Paragraph], indexes: range) -> tuple[int, int]:
@@ -302,9 +316,12 @@ def _keep_changed(parts: list[DiffPart]) -> list[DiffPart]:
 
     def find_sentences(index: int) -> tuple[int, int]:
         """Return the offsets of the sentences that a changed part touches. White space touches both neighbours."""
-        text, start, end = parts[index][1], offsets[index], offsets[index + 1]
+        text = parts[index][1]
+        start = offsets[index]
+        end = offsets[index + 1]
         if text.isspace():
-            start, end = max(start - 1, 0), min(end + 1, len(whole))
+            start = max(start - 1, 0)
+            end = min(end + 1, len(whole))
         else:
             start, end = end - len(text.lstrip()), start + len(text.rstrip())
         return starts[bisect_right(starts, start) - 1], ends[bisect_left(ends, end)]
@@ -336,7 +353,8 @@ def _reveal(parts: list[DiffPart]) -> list[DiffPart]:
 
 def format_parts(parts: Sequence[DiffPart]) -> str:
     """Put the marks around each line of a changed passage, so that every line can be read alone."""
-    pieces, previous = list[str](), "same"
+    pieces = list[str]()
+    previous = "same"
     for kind, text in parts:
         if kind != "same":
             opening, closing = _MARKS[kind]

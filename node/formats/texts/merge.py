@@ -63,7 +63,9 @@ def merge_changes(
 
     answers: the wording for each `Question.key`. An empty one removes the passage.
     """
-    text, renumbered, interview = normalize_line_breaks(text), False, _Interview(answers)
+    text = normalize_line_breaks(text)
+    renumbered = False
+    interview = _Interview(answers)
     for index, (raw_base, raw_changed) in enumerate(changes):
         base = None if raw_base is None else normalize_line_breaks(raw_base)
         changed = normalize_line_breaks(raw_changed)

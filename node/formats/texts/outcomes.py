@@ -29,7 +29,8 @@ class OutcomeFinder:
     """Finds the outcomes of changes that were made to `base` and are to be applied to `text`."""
 
     def __init__(self, base: str, text: str) -> None:
-        self._base, self._text = base, text
+        self._base = base
+        self._text = text
         self._old, self._now = ([one.text for one in list_paragraphs(whole)] for whole in (base, text))
         self._pairs = {} if base == text else dict(pair_up(self._old, self._now))
 

@@ -20,8 +20,11 @@ def pair_up(old: Sequence[str], new: Sequence[str]) -> list[tuple[int, int]]:
     equal = [(a, b) for a, b in align_items(old, new) if a is not None and b is not None]
     if max(len(old), len(new)) > MAX_LINES:
         return equal
-    old_set, new_set = set(old), set(new)
-    pairs, left, right = list[tuple[int, int]](), 0, 0
+    old_set = set(old)
+    new_set = set(new)
+    pairs = list[tuple[int, int]]()
+    left = 0
+    right = 0
     for a, b in [*equal, (len(old), len(new))]:
         if left < a and right < b:
             # An item that is still there in full has moved, so a similar one is not its new wording.
@@ -29,7 +32,8 @@ def pair_up(old: Sequence[str], new: Sequence[str]) -> list[tuple[int, int]]:
             added = {index: new[index] for index in range(right, b) if new[index] not in old_set}
             pairs += [(left, right)] if gone and added and a - left == b - right == 1 else _pair_similar(gone, added)
         pairs.append((a, b))
-        left, right = a + 1, b + 1
+        left = a + 1
+        right = b + 1
     return pairs[:-1]
 
 

@@ -75,7 +75,9 @@ def is_continued(line: str, next_line: str) -> bool:
 def list_paragraphs(text: str) -> list[Paragraph]:
     """Return the paragraphs of a text. Only line breaks and blank lines lie between them."""
     text = normalize_line_breaks(text)
-    spans, offset, previous = list[list[int]](), 0, ""
+    spans = list[list[int]]()
+    offset = 0
+    previous = ""
     for number, line in enumerate(text.split("\n"), 1):
         end = offset + len(line)
         if not line or line.isspace():
@@ -84,13 +86,15 @@ def list_paragraphs(text: str) -> list[Paragraph]:
             spans[-1][1] = end
         else:
             spans.append([offset, end, number])
-        offset, previous = end + 1, line
+        offset = end + 1
+        previous = line
     return [Paragraph(start, end, number, text[start:end]) for start, end, number in spans]
 
 
 def list_sentence_spans(paragraph: str) -> list[tuple[int, int]]:
     """Return `(start, end)` for each sentence. If in doubt, two sentences stay together."""
-    spans, start = list[tuple[int, int]](), 0
+    spans = list[tuple[int, int]]()
+    start = 0
     for match in _SENTENCE_END.finditer(paragraph):
         if not paragraph[match.end()].islower():
             spans.append((start, match.start() + 1))
@@ -118,7 +122,8 @@ class QuoteIndex:
 
     def __init__(self, paragraphs: Sequence[Paragraph]) -> None:
         entries = sorted((_shorten(paragraph.text), index) for index, paragraph in enumerate(paragraphs))
-        self._starts, self._indexes = [start for start, _ in entries], [index for _, index in entries]
+        self._starts = [start for start, _ in entries]
+        self._indexes = [index for _, index in entries]
 
     def find(self, quote: str) -> int | None:
         """Return the index of the first paragraph that begins with `quote`, ignoring the kind and amount of white space.

@@ -63,7 +63,8 @@ def list_places(paragraphs: Sequence[Paragraph]) -> list[Place]:
     for paragraph, (style, level, label, words, name) in zip(paragraphs, parsed, strict=True):
         if style == "heading":
             level = level or "####"
-            headings, intros = [one for one in headings if len(one.level) < len(level)], []
+            headings = [one for one in headings if len(one.level) < len(level)]
+            intros = []
         elif style == "item":
             intros = _list_parents(intros, level)
         else:  # Paragraphs without signs are a list too, if they follow a colon.
@@ -71,7 +72,8 @@ def list_places(paragraphs: Sequence[Paragraph]) -> list[Place]:
             intros = [one for one in intros[:1] if is_listed and one.key.endswith(_COLONS)]
         heading, intro = (" › ".join(one.label for one in parents) for parents in (headings, intros))
         above = [*headings, *intros]
-        keys, positions = tuple(one.key for one in above), tuple(one.position for one in above)
+        keys = tuple(one.key for one in above)
+        positions = tuple(one.position for one in above)
         places.append(Place(heading, intro, after, keys, positions))
         is_unique = counts[name] == 1
         key = name if is_unique or (style == "heading" and name == words) else paragraph.text.strip()
@@ -88,7 +90,8 @@ def is_prose(text: str) -> bool:
 def _parse(text: str) -> tuple[str, str, str, str, str]:
     """Return a paragraph's style, level and label, and its words with and without a section number."""
     style, sign = ("heading", "") if _SECTION_TITLE.fullmatch(text) else find_style(text)
-    words, level = text[len(sign) :].strip(), re.sub(r"\d+", "1", re.sub(r"[^\W\d]+", "a", sign.rstrip()))
+    words = text[len(sign) :].strip()
+    level = re.sub(r"\d+", "1", re.sub(r"[^\W\d]+", "a", sign.rstrip()))
     return style, level, shorten(words if style == "heading" else text), words, _SECTION_NUMBER.sub("", words)
 
 
@@ -97,7 +100,8 @@ _parse_cached = lru_cache(maxsize=512)(_parse)
 
 def _list_parents(candidates: Sequence[_Parent], level: str) -> list[_Parent]:
     """Return the paragraphs under which an item stands: those before the first that is its sibling, or indented more."""
-    parents, indent = list[_Parent](), len(level) - len(level.lstrip())
+    parents = list[_Parent]()
+    indent = len(level) - len(level.lstrip())
     for one in candidates[:_MAX_DEPTH]:
         if one.level == level or len(one.level) - len(one.level.lstrip()) > indent:
             break
@@ -107,7 +111,8 @@ def _list_parents(candidates: Sequence[_Parent], level: str) -> list[_Parent]:
 
 def shorten(text: str) -> str:
     """Return a paragraph on one line, without its middle if it is long."""
-    line, half = " ".join(text.split()), _MAX_LABEL // 2
+    line = " ".join(text.split())
+    half = _MAX_LABEL // 2
     if len(line) > _MAX_LABEL:
         line = f"{line[:half].rsplit(' ', 1)[0]} … {line[-half:].split(' ', 1)[-1]}"
     return reveal_invisible(line)

@@ -20,19 +20,22 @@ def limit_stacked_marks(html: str) -> str:
 
     html: has `<` and `>` only as the ends of tags.
     """
-    position, in_tag = 0, False
+    position = 0
+    in_tag = False
 
     def limit(run: re.Match[str]) -> str:
         nonlocal position, in_tag
         opened, closed = (html.rfind(char, position, run.start()) for char in "<>")
-        position, in_tag = run.end(), in_tag if opened == closed else opened > closed
+        position = run.end()
+        in_tag = in_tag if opened == closed else opened > closed
         return run[0] if in_tag else _limit_run(run[0])
 
     return _compile_runs().sub(limit, html)
 
 
 def _limit_run(run: str) -> str:
-    kept, counts = list[str](), Counter[int]()
+    kept = list[str]()
+    counts = Counter[int]()
     for char in run:
         if category(char) in _MARKS:
             place = combining(char)

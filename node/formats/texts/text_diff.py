@@ -41,7 +41,8 @@ def diff_texts(before: str, after: str) -> list[DiffPart]:
 
     The parts that are not new add up to exactly `before`, and those that are not gone to `after`.
     """
-    old, new = _WORD_PATTERN.findall(before), _WORD_PATTERN.findall(after)
+    old = _WORD_PATTERN.findall(before)
+    new = _WORD_PATTERN.findall(after)
     if len(old) + len(new) > _MAX_WORDS:
         return _diff_ends(old, new)
     parts, same, gone, added = list[DiffPart](), list[str](), list[str](), list[str]()
@@ -52,17 +53,21 @@ def diff_texts(before: str, after: str) -> list[DiffPart]:
         space = _find_common_start(*(text[len(text.rstrip()) :][::-1] for text in (removed, inserted)))[::-1]
         texts = "".join(same), removed.removesuffix(space), inserted.removesuffix(space)
         parts.extend((kind, text) for kind, text in zip(_KINDS, texts, strict=True) if text)
-        same[:], gone[:], added[:] = [space], [], []
+        same[:] = [space]
+        gone[:] = []
+        added[:] = []
 
     pairs = list(align_items([word.strip() for word in old], [word.strip() for word in new]))
     for index, (left, right) in enumerate(pairs):
-        old_word, new_word = "" if left is None else old[left], "" if right is None else new[right]
+        old_word = "" if left is None else old[left]
+        new_word = "" if right is None else new[right]
         if old_word and new_word and not _is_isolated(pairs, index, new_word):
             common = _find_common_start(old_word, new_word)
             if common and (gone or added):
                 flush()
             same.append(common)
-            old_word, new_word = old_word[len(common) :], new_word[len(common) :]
+            old_word = old_word[len(common) :]
+            new_word = new_word[len(common) :]
         if old_word or new_word:
             gone.append(old_word)
             added.append(new_word)
@@ -109,7 +114,8 @@ def _align_words(old: Sequence[str], new: Sequence[str]) -> Iterator[tuple[int |
         (start, end), (new_start, _) = lines[0][old_line], lines[1][new_line]
         yield from _align_in_parts(old, new, (left, start), (right, new_start))
         yield from ((index, new_start + index - start) for index in range(start, end))
-        left, right = end, new_start + end - start
+        left = end
+        right = new_start + end - start
     yield from _align_in_parts(old, new, (left, len(old)), (right, len(new)))
 
 
@@ -193,7 +199,8 @@ def _compute_common_rows(old: Sequence[str], new: Sequence[str]) -> list[int]:
     for index, item in enumerate(old):
         masks[item] = masks.get(item, 0) | 1 << index
     all_bits = (1 << len(old)) - 1
-    row, rows = all_bits, [all_bits]
+    row = all_bits
+    rows = [all_bits]
     for item in new:
         common = row & masks.get(item, 0)
         row = ((row + common) | (row - common)) & all_bits

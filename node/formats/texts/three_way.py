@@ -166,7 +166,8 @@ def _merge(
             kept[index] = Piece(_choose_gap(gap, our_gap, their_gap), words)
     edits = _list_edits(kept, ours, pairs[0], 0) + _list_edits(kept, theirs, pairs[1], 1)
     groups, contested = _sort_out(base, edits)
-    parts, done = list[_Part](), 0
+    parts = list[_Part]()
+    done = 0
     for number, group in enumerate(groups):
         start, end = group[0].start, max(edit.end for edit in group)
         parts += kept[done:start]
@@ -187,13 +188,16 @@ def _merge(
 
 
 def _list_edits(base: list[Piece], changed: list[Piece], pairs: dict[int, int], side: int) -> list[_Edit]:
-    edits, left, right = list[_Edit](), 0, 0
+    edits = list[_Edit]()
+    left = 0
+    right = 0
     for a, b in [*pairs.items(), (len(base), len(changed))]:
         if left != a or right != b:
             edits.append(_Edit(left, a, side, tuple(changed[right:b]), right if right < b else -1))
         if a < len(base) and base[a].words != changed[b].words:
             edits.append(_Edit(a, a + 1, side, (Piece(base[a].gap, changed[b].words),)))
-        left, right = a + 1, b + 1
+        left = a + 1
+        right = b + 1
     return edits
 
 
@@ -232,7 +236,8 @@ def _find_included(edits: list[_Edit]) -> dict[_Edit, _Edit]:
 
 def _group_edits(edits: list[_Edit]) -> list[list[_Edit]]:
     """Group edits that share a piece of the base, or add something at the same place. Neighbours stay apart."""
-    groups, end = list[list[_Edit]](), -1
+    groups = list[list[_Edit]]()
+    end = -1
     for edit in sorted(edits):
         if groups and (edit.start < end or edit[:2] == groups[-1][-1][:2]):
             groups[-1].append(edit)

@@ -45,7 +45,8 @@ def play_ferry_story(village: DemoNetwork, tell: Callable[[str], None]) -> dict[
     village: has no nodes yet.
     tell: called with each line of the story.
     """
-    telling, stretch = Narrator(tell), 1
+    telling = Narrator(tell)
+    stretch = 1
     while True:
         try:
             return FerryStory(village, telling, stretch).play()
@@ -118,7 +119,8 @@ class FerryStory:
         self.telling.say(f"Ben, the delegate of Mill, takes her text up to the {VALLEY}, word for word.")
         self.village["Quay"].moot_as("Gil", "comment", self.proposal, "--text", _ARGUMENT, "--pass", "-c", "Quay")
         self.telling.say(f"Gil is no delegate. He comments at home in Quay, and chooses to tell the {VALLEY} too.")
-        reader, path = self._read("Barn", "Barn"), f"/asked/{self.proposal}"
+        reader = self._read("Barn", "Barn")
+        path = f"/asked/{self.proposal}"
         self.village.wait_until(barn, self.valley, lambda: bool(reader.get(path, AskedItem).arguments))
         self.telling.say("His argument travels without his name. The members of Barn read:")
         self.telling.show(barn.moot_text("show", self.proposal, "-c", "Barn"))
@@ -133,14 +135,16 @@ class FerryStory:
 
     def _wait_until_open(self, ballot: str, deadline: Deadline) -> None:
         """Wait until every node knows that the tellers have accepted a ballot, which Mill's node has opened."""
-        mill, path = self._read("Mill"), f"/ballots/{ballot}"
+        mill = self._read("Mill")
+        path = f"/ballots/{ballot}"
         deadline.wait_until(self.village["Mill"], self.valley, lambda: mill.get(path, BallotAnswer).state == "open")
         self.village.wait_until_synced(self.valley)
         deadline.check()
 
     def _wait_until_counted(self, node: str, ballot: str, deadline: Deadline) -> BallotAnswer:
         """Return a ballot once a node has its final result. Raise `TimeoutError` if the tellers extend it instead."""
-        reader, path = self._read(node), f"/ballots/{ballot}"
+        reader = self._read(node)
+        path = f"/ballots/{ballot}"
 
         def has_ended() -> bool:
             answer = reader.get(path, BallotAnswer)
@@ -152,7 +156,8 @@ class FerryStory:
         return answer
 
     def _vote(self) -> None:
-        ben, seconds = self.village["Mill"].open_person("Ben").at(VALLEY), self._compute_duration(_SKIPPING_SECONDS)
+        ben = self.village["Mill"].open_person("Ben").at(VALLEY)
+        seconds = self._compute_duration(_SKIPPING_SECONDS)
         with keep_deadline(seconds) as deadline:
             self.ballot = ben.open_ballot("Shall we have a ferry?", lasts=f"{seconds}s", adopts=self.proposal)
             self._wait_until_open(self.ballot, deadline)
@@ -183,7 +188,8 @@ class FerryStory:
         )
         deadline.check()
         self.telling.say("Mill decides to vote yes, and Quay decides to vote no. Barn lets its delegate Eva choose.")
-        barn, path = self._read("Barn"), f"/ballots/{self.ballot}"
+        barn = self._read("Barn")
+        path = f"/ballots/{self.ballot}"
         deadline.wait_until(
             self.village["Barn"], self.valley, lambda: barn.get(path, BallotAnswer).voted == len(choices)
         )
@@ -232,7 +238,8 @@ class FerryStory:
 
     def _endorse(self) -> None:
         self.telling.chapter("The communes have the last word")
-        mill, seconds = self.village["Mill"], self._compute_duration()
+        mill = self.village["Mill"]
+        seconds = self._compute_duration()
         ben = mill.open_person("Ben").at(VALLEY)
         with keep_deadline(seconds) as deadline:
             ballot = ben.ask_councils(self.proposal, lasts=f"{seconds}s")
@@ -286,7 +293,8 @@ class FerryStory:
     def _trace(self) -> None:
         """Let Cleo check the trace that leads from the decision to the vote that she signed."""
         self.telling.chapter("Can we trust this result?")
-        mill, file = self.village["Mill"], self.village.folder / "ferry.trace"
+        mill = self.village["Mill"]
+        file = self.village.folder / "ferry.trace"
         trace = mill.moot_unsigned("--as", "Cleo", "trace", self.ballot, "--file", str(file), "--force")
         self.facts["trace"] = {"steps": len(trace["steps"]), "bytes": trace["bytes"], "mine": trace["mine"]}
         seal = self._read("Mill").get(f"/ballots/{self.ballot}", BallotAnswer).seal
@@ -301,10 +309,8 @@ class FerryStory:
         self.telling.say(
             f"So {signed['signatures']} of the {VALLEY}'s {signed['tellers']} computers have counted {signed['result']}, and signed that. No one can change this alone."
         )
-        certificate, file = (
-            read_certificate(self._read("Quay").certificate(self.ballot)),
-            self.village.folder / "forged",
-        )
+        certificate = read_certificate(self._read("Quay").certificate(self.ballot))
+        file = self.village.folder / "forged"
         record = certificate.fields()
         forged = {**record, "result": {**record["result"], "elected": []}}
         file.write_bytes(replace(certificate, record=encode(forged)).encode())

@@ -86,7 +86,8 @@ class HostedGroup:
 
     def lose_server(self) -> str:
         """Delete the server, and let the group's phones carry on at another. Return the link for moving a browser."""
-        narrator, copies = Narrator(self.tell), [PhoneCopy(phone) for phone in self.phones]
+        narrator = Narrator(self.tell)
+        copies = [PhoneCopy(phone) for phone in self.phones]
         for copy in copies:
             copy.update()
         old = self.village.homes.pop(self._server)
@@ -157,7 +158,8 @@ class HostedGroup:
 
 def _write_certificate(folder: Path, domain: str) -> None:
     """Create a certificate for a domain and all names below it. Only phones of this story accept it."""
-    key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
+    key = ec.generate_private_key(ec.SECP256R1())
+    now = datetime.now(UTC)
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, domain)])
     names = x509.SubjectAlternativeName([x509.DNSName(domain), x509.DNSName(f"*.{domain}")])
     certificate = (

@@ -67,7 +67,8 @@ class HostedPhone:
         return decode(self._request("POST", path, body, kind, origin), _MAX_REPLY_BYTES)
 
     def _request(self, method: str, path: str, body: bytes | None, content_type: str, origin: str = "") -> bytes:
-        name, port = urlsplit(self.address).hostname or "", urlsplit(self.address).port or 443
+        name = urlsplit(self.address).hostname or ""
+        port = urlsplit(self.address).port or 443
         tls_context = create_unverified_context()  # The demonstration's certificate is self-signed.
         connection = http.client.HTTPSConnection(name, port, context=tls_context)
         connection.sock = tls_context.wrap_socket(socket.create_connection((self.ip, port)), server_hostname=name)
@@ -119,7 +120,8 @@ class HostedPhone:
     def found(self, group: str) -> None:
         """Found a council with the name `group`. The server has already created an empty data folder for it."""
         drafted = self.send("/begin/draft", {"name": group})
-        nonce, device = bytes.fromhex(drafted["nonce"]), derive_public_key(self.who.phone)
+        nonce = bytes.fromhex(drafted["nonce"])
+        device = derive_public_key(self.who.phone)
         body = {
             **decode(bytes.fromhex(drafted["body"]), MAX_ENVELOPE),
             "person": derive_public_key(self.who.seed),

@@ -158,7 +158,8 @@ class MillStreet:
 
     def _add_decisions(self, batch: OperationBatch) -> Adopt:
         """Fill two offices, form a committee, and decide to buy a stove. Return the decision on the stove."""
-        memberships, topics = batch.memberships(), StreetTopics(batch, self.people)
+        memberships = batch.memberships()
+        topics = StreetTopics(batch, self.people)
         batch.load_draft()
         committee = Form(COMMITTEE, "The stairs and the yard.", [memberships[name] for name in COMMITTEE_MEMBERS])
         topics.agree(_FOUNDERS[3:16], Move(committee), [], 90)
@@ -262,7 +263,8 @@ class MillStreet:
             rest = sorted(set(range(5)) - {option for tier in order for option in tier})
             self.cast_vote(batch, money, name, [*order, rest], ago=1 + index / 2)
         batch.submit()
-        topics, text = StreetTopics(batch, self.people), _STOVE.replace("900", "1200").replace("Omar", "A fitter")
+        topics = StreetTopics(batch, self.people)
+        text = _STOVE.replace("900", "1200").replace("Omar", "A fitter")
         dearer = topics.amend("Omar", stove, text, "The insurance insists on a fitter.", 31)
         batch.submit()
         deadline = get_next_evening(datetime.now().astimezone(), days=9)  # after the ferry, which thus comes first

@@ -64,7 +64,8 @@ def found_council(founder: Neighbour, charter: Charter, home: Client, hall: Clie
     home: the founder's own node.
     hall: the node that counts the votes, which may be the same.
     """
-    nonce, keys = secrets.token_bytes(32), Secrets(founder.seed, founder.phone)
+    nonce = secrets.token_bytes(32)
+    keys = Secrets(founder.seed, founder.phone)
     tellers = [build_teller(get_node_proofs(hall, nonce))]
     founding = build_founding(keys, founder.name, charter, nonce, tellers, get_node_proofs(home, nonce))
     return parse_operation_id(submit_founding(home, keys, *founding))
@@ -136,7 +137,8 @@ class OperationBatch:
 
         They are sent at once, so that the node accepts them before its teller acts on the first one.
         """
-        signed, self._signed = self._signed, []
+        signed = self._signed
+        self._signed = []
         result = self.client.send(f"{self.path}/operations", encode(signed), BundleTaken)
         if result.accepted != len(signed):
             reason = next(
@@ -187,8 +189,10 @@ class BrowserSignIn:
         knock = self.client.post("/v1/hall/knocks", KnockAsked(url=address), KnockAnswer)
         if knock.device is None:
             return False
-        batch, name = OperationBatch(self.client, self.council), self.who.name
-        membership, device = batch.memberships()[name], parse_did_key(knock.device)
+        batch = OperationBatch(self.client, self.council)
+        name = self.who.name
+        membership = batch.memberships()[name]
+        device = parse_did_key(knock.device)
         possession = knock.proofs.get(format_operation_id(membership))
         if possession is not None and device not in batch.devices(name):
             body = EnrolDevice(membership, device, self.who.grant(membership, device), bytes.fromhex(possession))

@@ -46,8 +46,10 @@ class PhoneCopy:
         reply = self._ask(address, agreement=sign_replacement(self.phone.who.phone, digest(record)))
         if reply["signatures"] is None:
             return int(reply["signed"])
-        fields, parts = decode(record, MAX_PARTS), (Content(b"", record), Content(b"", reply["signatures"]))
-        body, key = {"number": fields["number"], "record": 0, "signatures": 1}, derive_public_key(self.phone.who.phone)
+        fields = decode(record, MAX_PARTS)
+        parts = (Content(b"", record), Content(b"", reply["signatures"]))
+        body = {"number": fields["number"], "record": 0, "signatures": 1}
+        key = derive_public_key(self.phone.who.phone)
         position = (reply["depth"], tuple(fields["basis"]), time.time_ns() // 1_000_000)
         epoch = Draft(self.phone.council, key, *position, "council.epoch", body, parts)
         self._ask(address, envelopes=[epoch.signed(self.phone.who.phone).encode()])
@@ -56,7 +58,9 @@ class PhoneCopy:
     def sign_link(self, address: str) -> str:
         """Return the link with which this computer's browser, which uses http, moves to the new address."""
         old, new = (text.replace("https://", "http://") for text in (self.phone.address, address))
-        seed, council, now = self.phone.who.phone, self.phone.council, time.time_ns() // 1_000_000
+        seed = self.phone.who.phone
+        council = self.phone.council
+        now = time.time_ns() // 1_000_000
         signature = sign(seed, _RESCUE_DOMAIN, encode([council, new, now])).hex()
         fields = {"to": new, "council": format_operation_id(council), "by": derive_public_key(seed).hex(), "at": now}
         return f"{old}/rescue#{urlencode(fields | {'signature': signature})}"
@@ -76,7 +80,8 @@ class PhoneCopy:
             self._ask(address, **{name: [one.encode() for one in envelopes[start : start + _SENT_AT_ONCE]]})
 
     def _ask(self, address: str, **fields: Any) -> Any:
-        seed, council = self.phone.who.phone, self.phone.council
+        seed = self.phone.who.phone
+        council = self.phone.council
         challenge = self._post(address, "challenge", {})["challenge"]
         signature = sign(seed, SESSION_DOMAIN, encode([address, bytes.fromhex(challenge)])).hex()
         proof = {"key": derive_public_key(seed), "challenge": challenge, "signature": signature}

@@ -55,12 +55,14 @@ class StreetFederation:
 
     def _join_commune(self, name: str, invitation: str) -> None:
         delegate, other, _ = self._open_people(name)
-        first, second = delegate.at(name), other.at(name)
+        first = delegate.at(name)
+        second = other.at(name)
         second.wait_for(second.assent(first.federate(invitation)))
         second.assent(first.mandate(delegate.stand(name, invitation), term=_TERM))
 
     def _join_street(self, invitation: str) -> None:
-        ana, street = self.village["Ana"].open_person("Ana"), format_operation_id(self.batch.council)
+        ana = self.village["Ana"].open_person("Ana")
+        street = format_operation_id(self.batch.council)
         self.village.wait_until_synced(street, ["Hall", "Ana"])
         member = ana.at(street)
         member.wait_for(self._agree(member.federate(invitation), 16))
@@ -79,7 +81,8 @@ class StreetFederation:
     def _ask(self, valley: str) -> None:
         """Let two delegates put a text from Quay to the communes. Quay agrees, and Mill Street lacks Nina's yes."""
         gil, hana, idris = self._open_people("Quay")
-        ana, draft = self.village["Ana"].open_person("Ana"), hana.at("Quay").propose(TITLE, _TEXT)
+        ana = self.village["Ana"].open_person("Ana")
+        draft = hana.at("Quay").propose(TITLE, _TEXT)
         hana.at("Quay").propose_up(draft)
         proposal = gil.at(VALLEY).propose_up(draft)
         ana.at(VALLEY).assent(proposal)

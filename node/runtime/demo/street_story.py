@@ -57,7 +57,8 @@ class StreetStory:
         return self._collect_results()
 
     def _found_council(self) -> None:
-        hall, ana = self.village[HALL], self.village["Ana"]
+        hall = self.village[HALL]
+        ana = self.village["Ana"]
         nonce = ana.moot("council", "nonce")["nonce"]
         offer = hall.moot("node", "teller", nonce)["offer"]
         options = ("--template", "working-group", "--min", "4", "--max", "24", "--reason", "a demonstration")

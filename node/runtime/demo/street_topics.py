@@ -41,17 +41,16 @@ class StreetTopics:
 
     def propose(self, name: str, title: str, text: str, ago: float, *, is_rule: bool) -> bytes:
         """Open a proposal without agreeing to it, and return its id."""
-        sign, author = self.batch.sign_operation, self.people[name]
+        sign = self.batch.sign_operation
+        author = self.people[name]
         proposal = sign(author, "proposal.open", {"title": 0, "text": 1}, title, text, ago=ago)
         sign(author, "talk.rule", {"on": proposal, "rule": is_rule}, needs=[proposal], ago=ago)
         return proposal
 
     def amend(self, name: str, old: Adopt, text: str, reason: str, ago: float) -> Adopt:
         """Write a new version of a decided text, and return the effect that would adopt it."""
-        body, needs = (
-            {"proposal": old.proposal, "replaces": old.version, "text": 0, "note": 1},
-            [old.proposal, old.version],
-        )
+        body = {"proposal": old.proposal, "replaces": old.version, "text": 0, "note": 1}
+        needs = [old.proposal, old.version]
         new = self.batch.sign_operation(self.people[name], "proposal.amend", body, text, reason, needs=needs, ago=ago)
         return Adopt(old.proposal, new, old.version)
 
@@ -84,7 +83,8 @@ class StreetTopics:
 
     def add_draft_and_talk(self) -> None:
         """Add Nina's draft and a talk. Call it last: what follows her last message is new to her."""
-        sign, people = self.batch.sign_operation, self.people
+        sign = self.batch.sign_operation
+        people = self.people
         draft = self.propose("Nina", "Guest room rules", _GUEST_ROOM, 3, is_rule=True)
         sign(people["Nina"], "talk.draft", {"on": draft, "draft": True}, needs=[draft], ago=3)
         self.say("Ben", draft, f"{quote_paragraph(_CLEANING)}\n\nThe next day is soon enough, surely?", 2.5)
@@ -97,7 +97,8 @@ class StreetTopics:
             ("Finn", "14", "21", "My parents come from far away."),
             ("Grace", "10 euros", "10 euros, with linen", "Linen should be included."),
         ):
-            body, text = {"on": draft, "text": 0, "note": 1}, _GUEST_ROOM.replace(old, new)
+            body = {"on": draft, "text": 0, "note": 1}
+            text = _GUEST_ROOM.replace(old, new)
             sign(people[name], "proposal.suggest", body, text, reason, needs=[draft], ago=0.7)
         self.say("Ana", question, "New in spring.", 0.5)
         self.say("Finn", talk, "I can look after it. 🔧", 0.4)

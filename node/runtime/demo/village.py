@@ -58,7 +58,8 @@ def free_ports(count: int) -> list[int]:
     ports: list[int] = []
     with contextlib.ExitStack() as stack:
         while len(ports) < count:
-            probe, port = stack.enter_context(socket.socket()), next(_iterate_ports(os.getpid()))
+            probe = stack.enter_context(socket.socket())
+            port = next(_iterate_ports(os.getpid()))
             with contextlib.suppress(OSError):  # Another program uses the port.
                 probe.bind(("127.0.0.1", port))
                 ports.append(port)
@@ -175,7 +176,8 @@ class Home:
             process.terminate()
 
     def _end(self, ask: "Callable[[subprocess.Popen[str]], None]") -> None:
-        process, self.process = self.process, None
+        process = self.process
+        self.process = None
         if process is not None:
             ask(process)
             try:

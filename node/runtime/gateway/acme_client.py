@@ -43,7 +43,9 @@ class AcmeClient:
             "x": _encode_base64(point.x.to_bytes(32)),
             "y": _encode_base64(point.y.to_bytes(32)),
         }
-        self._key, self._account, self._nonce = key, "", ""
+        self._key = key
+        self._account = ""
+        self._nonce = ""
         self._directory: dict[str, Any] = _parse_object(self._send(urllib.request.Request(directory))[0])
         self._account = self._post_signed(self._get_endpoint("newAccount"), {"termsOfServiceAgreed": True})[1]
 
@@ -98,7 +100,8 @@ class AcmeClient:
         An order that names the certificate that it replaces is exempt from rate limits. The authority refuses such an
         order if that certificate has another account or name, or was replaced before. An ordinary order follows then.
         """
-        url, order = self._get_endpoint("newOrder"), {"identifiers": [{"type": "dns", "value": name}]}
+        url = self._get_endpoint("newOrder")
+        order = {"identifiers": [{"type": "dns", "value": name}]}
         if replaces and "renewalInfo" in self._directory:
             try:
                 return self._post_signed(url, {**order, "replaces": replaces})
@@ -111,7 +114,8 @@ class AcmeClient:
 
         Raises `Refused` if it becomes invalid, or if the authority takes too long.
         """
-        delay, deadline = 0.25, time.monotonic() + _DECISION_SECONDS
+        delay = 0.25
+        deadline = time.monotonic() + _DECISION_SECONDS
         while time.monotonic() < deadline:
             resource = _parse_object(self._post_signed(url)[0])
             if resource.get("status") == "valid":
@@ -146,7 +150,8 @@ class AcmeClient:
                 "payload": body,
                 "signature": _encode_base64(r.to_bytes(32) + s.to_bytes(32)),
             }
-            data, self._nonce = json.dumps(signed).encode(), ""
+            data = json.dumps(signed).encode()
+            self._nonce = ""
             try:
                 return self._send(urllib.request.Request(url, data, {"Content-Type": "application/jose+json"}))
             except _AcmeProblem as problem:

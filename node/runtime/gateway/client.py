@@ -80,7 +80,10 @@ class GatewayClient:
         self.changed = trio.Event()
         """Set at the next change of a name or its certificate, and then replaced by a new event."""
         self._saved: Final = DatabaseBackedFile(config.hall_path / "gate.json", metadata, "hall's gate", _SavedLeases)
-        self._host, self._neighbours, self._config, self._faults = host, neighbours, config, faults
+        self._host = host
+        self._neighbours = neighbours
+        self._config = config
+        self._faults = faults
         self._account = AcmeAccount(config.settings.hall_authority, secret)
         self._node_arrivals = 0
         self._fetches: Counter[bytes] = Counter()
@@ -242,7 +245,8 @@ class GatewayClient:
         return None
 
     def _leave_meeting_point(self, name: str) -> str:
-        own, host = self._select_names(meeting=True), name.lower().partition(":")[0]
+        own = self._select_names(meeting=True)
+        host = name.lower().partition(":")[0]
         hosts = [*own, *(lease.host for lease in self._shared.list_leases())]
         if host not in hosts:
             hint = f" It uses: {', '.join(hosts)}" if hosts else ""

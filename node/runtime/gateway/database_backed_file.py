@@ -41,8 +41,12 @@ class DatabaseBackedFile(Generic[T]):
         fact: the value's name in the database.
         kind: the value's type.
         """
-        self._path, self._metadata, self._fact, self._kind = path, metadata, fact, kind
-        in_file, in_database = self._read_file(), self._decode(metadata.load_fact(fact))
+        self._path = path
+        self._metadata = metadata
+        self._fact = fact
+        self._kind = kind
+        in_file = self._read_file()
+        in_database = self._decode(metadata.load_fact(fact))
         latest = max(filter(None, (in_file, in_database)), key=lambda copy: copy.edition, default=None)
         self.is_unreadable = latest is None and os.path.lexists(path)
         """True if a file exists but neither copy can be read. The file is kept, in case it can be repaired."""

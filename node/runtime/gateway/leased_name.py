@@ -49,7 +49,9 @@ class LeasedName:
         """Why there is no new certificate, as a sentence to show. Empty if there is no problem."""
         self.renewal_scope = trio.CancelScope()
         """The scope of the task that renews the certificate."""
-        self._account, self._host, self._on_change = account, host, changed
+        self._account = account
+        self._host = host
+        self._on_change = changed
         self._phone_sender, self._phones = trio.open_memory_channel[PhoneConnection](0)
         self._phone_count = 0
         self._challenge_context: ssl.SSLContext | None = None

@@ -72,7 +72,9 @@ class OfferExchange:
     def __init__(self, host: Host, tasks: IsolatedNursery, on_change: Callable[[], None]) -> None:
         self.received: Final[dict[bytes, list[Offer]]] = {}
         """Each peer's latest offers. Those of connected strangers are included, since a roll may list them soon."""
-        self._host, self._tasks, self._on_change = host, tasks, on_change
+        self._host = host
+        self._tasks = tasks
+        self._on_change = on_change
         self._sent: dict[bytes, list[Offer]] = {}
         host.handle(MEET_PROTOCOL, self._receive, timeout=60)
         host.watch_connections(self._handle_connection)

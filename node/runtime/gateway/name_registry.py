@@ -154,7 +154,8 @@ class NameRegistry:
                 "gate-lent",
                 f"{label} already belongs to a hall, whose phones store their keys under that name. Choose another name for another hall. If the same hall has a new computer: moot gate invite {label} --move",
             )
-        secret, until = secrets.token_bytes(16), int(self._now()) + INVITATION_DAYS * DAY_SECONDS
+        secret = secrets.token_bytes(16)
+        until = int(self._now()) + INVITATION_DAYS * DAY_SECONDS
         self._save_name(
             label,
             msgspec.structs.replace(record, invited=sha256(secret).digest(), until=until, move=move or not record.hall),

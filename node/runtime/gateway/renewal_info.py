@@ -62,7 +62,8 @@ def update_renewal_time(folder: Path, directory: str, now: float | None = None) 
     now = time.time() if now is None else now
     if (certificate := load_certificate(folder)) is None:
         return
-    certificate_id, previous = get_certificate_id(certificate), _load_renewal_info(folder)
+    certificate_id = get_certificate_id(certificate)
+    previous = _load_renewal_info(folder)
     if not certificate_id or (
         previous is not None and previous.certificate == certificate_id and abs(now - previous.asked) < _ASK_INTERVAL
     ):

@@ -163,7 +163,9 @@ class GatewayServer:
         self.rooms: Final = rooms
         self.port_error = ""
         """Why phones cannot connect, as a sentence to show. Empty if there is no problem."""
-        self._names, self._host, self._faults = names, host, faults
+        self._names = names
+        self._host = host
+        self._faults = faults
         self._listen = [parse_address(text) for text in listen]
         self._visits: Counter[str] = Counter()
         self._relayed_bytes: Counter[str] = Counter()
@@ -376,7 +378,8 @@ class GatewayServer:
             case bytes(ticket):
                 await self._accept_hall_connection(phone, ticket)
             case (ClientHello() as hello, bytes(received)):
-                name, keeper = hello.name, self._find_keeper(hello)
+                name = hello.name
+                keeper = self._find_keeper(hello)
                 node_slot = (
                     self._node_limits.reserve_slot(f"{token} {name} {keeper!r}")
                     if NODE_PROTOCOL in hello.protocols
@@ -483,7 +486,8 @@ class GatewayServer:
             self._awaited_halls.discard(label)
 
         while True:
-            changed, connected = self._host.peers_changed, self._host.list_direct_peers()
+            changed = self._host.peers_changed
+            connected = self._host.list_direct_peers()
             for label in [
                 label for label, calls in self._calls_by_label.items() if calls and label not in self._awaited_halls
             ]:

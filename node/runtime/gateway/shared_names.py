@@ -105,8 +105,13 @@ class SharedNames:
     ) -> None:
         self.old_gates: Final[set[bytes]] = set()
         """The gateways of this node's own names that do not know how to share them."""
-        self._host, self._service, self._metadata, self._keeps = host, service, metadata, keeps
-        self._list_own, self._is_reached_at, self._on_change = list_own, is_reached_at, on_change
+        self._host = host
+        self._service = service
+        self._metadata = metadata
+        self._keeps = keeps
+        self._list_own = list_own
+        self._is_reached_at = is_reached_at
+        self._on_change = on_change
         try:
             self._saved = msgspec.json.decode(metadata.load_fact(_FACT_NAME) or b"{}", type=_Saved)
         except msgspec.MsgspecError as error:
@@ -193,9 +198,11 @@ class SharedNames:
                 await self._outdated.wait()
 
     def _read_rolls(self) -> None:
-        before, self._rolls = self._rolls, {}
+        before = self._rolls
+        self._rolls = {}
         for id, council in sorted(self._service.councils.items()):
-            circle, head = derive_circle(id), council.head
+            circle = derive_circle(id)
+            head = council.head
             roll = before.get(circle)
             if roll is None or roll.digest != head.digest:
                 roll = _Roll(head.digest, list_keepers(head), map_owners(head), bool(head.seats))
@@ -208,7 +215,8 @@ class SharedNames:
 
     def _list_own_offers(self) -> list[Offer]:
         """List the circles to open at this node's names. One that it has left stays, to vote for the new keepers."""
-        node, joined = self._host.peer, {offer.circle for offer in self._shares}
+        node = self._host.peer
+        joined = {offer.circle for offer in self._shares}
         circles = [
             circle
             for circle, roll in sorted(self._rolls.items(), key=lambda item: not item[1].is_common)
@@ -231,8 +239,10 @@ class SharedNames:
         ]
 
     def _choose_names(self) -> None:
-        own, received = self._list_own_offers(), self._list_received_offers()
-        own_hosts, offered = {lease.host for lease in self._list_own()}, {offer for offer, _ in received}
+        own = self._list_own_offers()
+        received = self._list_received_offers()
+        own_hosts = {lease.host for lease in self._list_own()}
+        offered = {offer for offer, _ in received}
         for offer, share in list(self._shares.items()):
             is_usable = offer.lease.host not in own_hosts and (share.worked_at or offer in offered)
             if not (is_usable if share.source else offer in own):

@@ -73,7 +73,8 @@ def find_renewal_time(folder: Path, name: str) -> float:
         return 0.0
     if name not in names.get_values_for_type(x509.DNSName) or key.public_key() != certificate.public_key():
         return 0.0
-    start, end = certificate.not_valid_before_utc.timestamp(), certificate.not_valid_after_utc.timestamp()
+    start = certificate.not_valid_before_utc.timestamp()
+    end = certificate.not_valid_after_utc.timestamp()
     default = start + (end - start) * 2 / 3
     return min(default, get_requested_renewal(folder, certificate) or default)
 
@@ -234,7 +235,8 @@ def _build_challenge_context(name: str, proof: str) -> ssl.SSLContext:
 
     proof: the key authorization that the authority expects (RFC 8737).
     """
-    key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
+    key = ec.generate_private_key(ec.SECP256R1())
+    now = datetime.now(UTC)
     subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "acme")])
     certificate = (
         x509.CertificateBuilder()

@@ -57,7 +57,8 @@ class ClientHelloParser:
         return None if len(self.received) < self._wanted else self._parse_records()
 
     def _parse_records(self) -> ClientHello | None:
-        data, missing = self.received, 0
+        data = self.received
+        missing = 0
         while len(data) >= self._parsed + _RECORD_HEADER_BYTES:
             start = self._parsed + _RECORD_HEADER_BYTES
             size = int.from_bytes(data[start - 2 : start])
@@ -68,7 +69,8 @@ class ClientHelloParser:
                 break
             self._message += data[start : start + size]
             self._parsed = start + size
-        message, message_size = self._message, _MESSAGE_HEADER_BYTES
+        message = self._message
+        message_size = _MESSAGE_HEADER_BYTES
         if message and message[0] != _CLIENT_HELLO:
             raise _build_not_tls_error()
         if len(message) >= _MESSAGE_HEADER_BYTES:
@@ -127,10 +129,12 @@ def _read_hello(message: _ByteReader) -> ClientHello:
     message.take(2 + 32)  # Skip the legacy version and the random value.
     for size in (1, 2, 1):  # Skip the session id, cipher suites and compression methods.
         message.vector(size)
-    name, protocols = "", []
+    name = ""
+    protocols = []
     extensions = message.vector(2) if message else _ByteReader(b"")
     while extensions:
-        kind, body = extensions.number(2), extensions.vector(2)
+        kind = extensions.number(2)
+        body = extensions.vector(2)
         if kind == _SERVER_NAME_EXTENSION:
             names = body.vector(2)
             while names:

@@ -60,7 +60,8 @@ class HostAdministration:
     """
 
     def __init__(self, node: Node, rooms: Rooms) -> None:
-        self._node, self._rooms = node, rooms
+        self._node = node
+        self._rooms = rooms
         self.most: Final = node.config.settings.rooms
         self._link = StartLink(node.store)
         self.is_start_secret: Final = self._link.matches
@@ -115,7 +116,9 @@ class HostAdministration:
 
         The most urgent comes first.
         """
-        config, registry, now = self._node.config, self._rooms.registry, self._node.clock() / 1000
+        config = self._node.config
+        registry = self._rooms.registry
+        now = self._node.clock() / 1000
         late = len(self._rooms.list_overdue())
         doubt = self._node.clock.find_doubt()
         problems = [

@@ -21,7 +21,8 @@ class CountingDuty:
     """Determines whether this server still counts the votes of its hosted council, and serves the pages only then."""
 
     def __init__(self, node: Node, exchange: PeerExchange) -> None:
-        self._node, self._exchange = node, exchange
+        self._node = node
+        self._exchange = exchange
         self._serving = trio.CancelScope()
         self.is_counting = True
         """True as long as this server counts the votes, or no council was founded here yet."""

@@ -40,7 +40,8 @@ def find_certificate_problem(folder: Path, now: float) -> str:
 
     if (certificate := load_certificate(folder)) is None:
         return "There is no certificate, so no one can open a page."
-    start, end = certificate.not_valid_before_utc.timestamp(), certificate.not_valid_after_utc.timestamp()
+    start = certificate.not_valid_before_utc.timestamp()
+    end = certificate.not_valid_after_utc.timestamp()
     days = int((end - now) // DAY_SECONDS)
     if days < 0:
         return "The certificate has expired, so no one can open a page."

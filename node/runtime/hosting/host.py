@@ -39,7 +39,8 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
         become_user(owner, [Capability.NET_BIND_SERVICE])
 
     def open_rooms(node: Node) -> Rooms:
-        settings, faults = config.settings, node.arrival_counts.faults
+        settings = config.settings
+        faults = node.arrival_counts.faults
         notice, domain = (
             HostNotice(settings.host_name, settings.host_address, settings.host_mail),
             settings.gate.lower(),

@@ -120,7 +120,8 @@ class OutgoingConnections:
     async def _connect_counted(self, ip: str, port: int) -> trio.SocketStream:
         """Connect to an IP address, and count that as a failure until the expected node has answered."""
         await self._attached.wait()
-        peer, address = dialled_peer.get(), _format_address(ip, port)
+        peer = dialled_peer.get()
+        address = _format_address(ip, port)
         if address not in self._record.proven:
             self._count_attempt(peer, address)
         return await self._connect(ip, port)

@@ -141,7 +141,8 @@ class PeerExchange:
 
         Return whether any of them is connected or may still answer.
         """
-        connected, waiting = self._node.host.list_connected_peers(), False
+        connected = self._node.host.list_connected_peers()
+        waiting = False
         for peer in self._connections.list_unequal_peers():
             if peer in connected:
                 waiting = True

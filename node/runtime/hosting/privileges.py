@@ -31,7 +31,8 @@ SEPARATING: Final = frozenset({Capability.CHOWN, Capability.DAC_OVERRIDE, Capabi
 If one is missing, all hosted councils run as the server's own user.
 """
 
-_KEEP_CAPABILITIES, _NO_NEW_PRIVILEGES = 8, 38
+_KEEP_CAPABILITIES = 8
+_NO_NEW_PRIVILEGES = 38
 _CAPSET_VERSION: Final = 0x20080522
 """The version number of the structures that the system call `capset` takes (capabilities(7))."""
 _USER_RANGES: Final = (0x7000_0000, 30_000)
@@ -99,7 +100,8 @@ def become_user(user: int, keep: Collection[Capability] = ()) -> None:
     os.setresgid(user, user, user)
     os.setresuid(user, user, user)
     # A process that changes its user keeps its capabilities until they are dropped here.
-    header, sets = struct.pack("Ii", _CAPSET_VERSION, 0), struct.pack("6I", mask, mask, 0, 0, 0, 0)
+    header = struct.pack("Ii", _CAPSET_VERSION, 0)
+    sets = struct.pack("6I", mask, mask, 0, 0, 0, 0)
     _check(libc.capset(header, sets))
     _check(libc.prctl(_NO_NEW_PRIVILEGES, 1, 0, 0, 0))
 

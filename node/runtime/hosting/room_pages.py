@@ -56,7 +56,8 @@ class RoomPages:
     """The web server for the pages of one hosted council, which records when someone last used them."""
 
     def __init__(self, node: Node, room: HostedRoom) -> None:
-        address, links = HallAddress(room.address.removeprefix("https://")), SignInLinks()
+        address = HallAddress(room.address.removeprefix("https://"))
+        links = SignInLinks()
         links.outside = address.origin
         local = replace(node.build_context(0), hall=links)
         self.hall: Final = Hall(local, address, links)

@@ -165,7 +165,9 @@ class DeadlineObserver(OperationObserver):
     """
 
     def __init__(self, home: Path, tasks: RoomTasks, duty: CountingDuty) -> None:
-        self._home, self._tasks, self._duty = home, tasks, duty
+        self._home = home
+        self._tasks = tasks
+        self._duty = duty
         self._saved_end: int | None = None
         self.last_saved = 0.0
         """When something new was last stored (s, trio's clock)."""
@@ -261,7 +263,8 @@ async def _run(
             if not start.about.closed:
                 phones.accept_node = partial(_accept_node, tasks, background, node)
                 background.keep_running(exchange.run)
-            answer, refuse = partial(pages.serve, phones, certificate), partial(_refuse_phones, phones)
+            answer = partial(pages.serve, phones, certificate)
+            refuse = partial(_refuse_phones, phones)
             background.keep_running(duty.serve, answer, refuse)
             if await _wait_until_unneeded(phones, pages, tasks, exchange, observer, duty):
                 await pages.postpone_listening()
@@ -328,7 +331,9 @@ async def _wait_until_unneeded(
     observer: has the time at which the last operation arrived.
     duty: reports whether the council has moved to another computer.
     """
-    started, state, has_asked = trio.current_time(), None, False
+    started = trio.current_time()
+    state = None
+    has_asked = False
     while not phones.is_ended:
         tasks.used = max(tasks.used, pages.used)
         people, day, moved = tasks.count_people(), tasks.used // DAY_SECONDS, await duty.has_moved()

@@ -36,7 +36,9 @@ class RoomTasks:
     """Determines when a hosted council has something to do, and when it has to be deleted."""
 
     def __init__(self, node: Node, hall: Hall, start: StartRoom) -> None:
-        self._node, self._hall, self._start = node, hall, start
+        self._node = node
+        self._hall = hall
+        self._start = start
         self.used = start.used
         """When a member last used the council (s)."""
 
@@ -53,7 +55,8 @@ class RoomTasks:
 
     def prepare_rescue(self) -> None:
         """Wait for the copies of phones, within the host's limits, if the folder was created for that."""
-        about, rescue = self._start.about, self._hall.storage.rescue
+        about = self._start.about
+        rescue = self._hall.storage.rescue
         seconds = _RESCUE_SECONDS * max(1.0, about.rescue_megabytes / _RESCUE_MEGABYTES)
         rescue.limits = RescueLimits(about.rescue_megabytes * 10**6, seconds)
         if about.rescue and not self._node.service.councils and not self.is_rescuing():

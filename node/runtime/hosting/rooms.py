@@ -140,8 +140,13 @@ class Rooms:
         self.shared_user = ""
         """Why all hosted councils use the same Unix user, as a clause to show. Empty if each has its own."""
         launcher.setblocking(False)
-        self._launcher, self._home, self._notice, self._max_rooms, self._now = launcher, home, notice, max_rooms, now
-        self._domain, self._port = entrance.domain, "" if entrance.port == 443 else f":{entrance.port}"
+        self._launcher = launcher
+        self._home = home
+        self._notice = notice
+        self._max_rooms = max_rooms
+        self._now = now
+        self._domain = entrance.domain
+        self._port = "" if entrance.port == 443 else f":{entrance.port}"
         self._entrance = entrance
         self._faults = faults
         self._awake: dict[str, RoomProcessHandle] = {}

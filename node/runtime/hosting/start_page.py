@@ -51,7 +51,9 @@ class StartPage:
         faults: FaultCounter,
     ) -> None:
         self.administration: Final = administration
-        self._application, self._certificate, self._faults = application, certificate, faults
+        self._application = application
+        self._certificate = certificate
+        self._faults = faults
         self._phone_sender, self._phones = trio.open_memory_channel[PhoneConnection](0)
 
     async def accept_phone(self, phone: trio.SocketStream, token: str, received: bytes) -> None:

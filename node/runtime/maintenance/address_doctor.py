@@ -23,7 +23,9 @@ def examine_ways(answer: WaysAnswer) -> Iterator[Finding]:
     """Yield what would stop a council, and which of its ways in have failed."""
     if answer.state == "local":
         return
-    message, failures, advice = describe_single_points(answer), describe_failed_ways(answer), advise_on_ways(answer)
+    message = describe_single_points(answer)
+    failures = describe_failed_ways(answer)
+    advice = advise_on_ways(answer)
     if answer.state == "stopped":
         yield build_note_finding("ways", message)
         if failures:

@@ -133,7 +133,8 @@ def create_backup(
 
 
 def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None) -> Backup:
-    key_problem, keystore = check_node_keys(config), Keystore(config.keys_dir)
+    key_problem = check_node_keys(config)
+    keystore = Keystore(config.keys_dir)
     damaged = [problem for problem in (key_problem, *keystore.list_problems()) if problem is not None]
     if (
         refusal := check_database_present(config) or (damaged[0] if damaged and os.path.exists(file) else None)

@@ -86,7 +86,9 @@ def write_archive(
 
 def _make_tar_info(name: str, size: int, seconds: int) -> tarfile.TarInfo:
     entry = tarfile.TarInfo(name)
-    entry.size, entry.mode, entry.mtime = size, 0o600, seconds
+    entry.size = size
+    entry.mode = 0o600
+    entry.mtime = seconds
     return entry
 
 

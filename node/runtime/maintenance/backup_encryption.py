@@ -51,12 +51,16 @@ class EncryptingWriter(io.RawIOBase):
     """A stream that encrypts what is written to it into `out`. The result can only be read after `finish`."""
 
     def __init__(self, out: BinaryIO, passphrase: bytes) -> None:
-        file_key, salt, nonce = os.urandom(16), os.urandom(16), os.urandom(16)
+        file_key = os.urandom(16)
+        salt = os.urandom(16)
+        nonce = os.urandom(16)
         wrapped = _derive_wrapper(passphrase, salt, WORK_FACTOR).encrypt(bytes(12), file_key, None)
         signed = b"%sv1\n-> scrypt %s %d\n%s\n---" % (_MAGIC, _encode(salt), WORK_FACTOR, _encode(wrapped))
         out.write(b"%s %s\n%s" % (signed, _sign_header(file_key, signed), nonce))
-        self._out, self._cipher = out, ChaCha20Poly1305(_expand_key(file_key, nonce, b"payload"))
-        self._pending, self._index = bytearray(), 0
+        self._out = out
+        self._cipher = ChaCha20Poly1305(_expand_key(file_key, nonce, b"payload"))
+        self._pending = bytearray()
+        self._index = 0
 
     def write(self, data: Any, /) -> int:
         """Encrypt `data`, a bytes-like object, and return its length."""
@@ -89,7 +93,8 @@ class DecryptingReader(io.RawIOBase):
     """
 
     def __init__(self, source: BinaryIO, passphrase: bytes, name: str, max_work: int = _MAX_WORK_FACTOR) -> None:
-        self._source, self._name = source, name
+        self._source = source
+        self._name = name
         start = source.read(_MAX_HEADER_BYTES)
         header = _HEADER.match(start)
         if header is None or int(header["work"]) > max_work:
@@ -112,7 +117,8 @@ class DecryptingReader(io.RawIOBase):
         if not hmac.compare_digest(_sign_header(file_key, header["signed"]), header["mac"]):
             raise make_damaged_refusal(self._name)
         self._cipher = ChaCha20Poly1305(_expand_key(file_key, header["nonce"], b"payload"))
-        self._start, self._position = header.end(), 0
+        self._start = header.end()
+        self._position = 0
         self._last = max(0, source.seek(0, os.SEEK_END) - self._start - 1) // _SEALED_BYTES
         self._index, self._chunk = self._last, self._read_chunk(self._last)
         self._size = self._last * _CHUNK_BYTES + len(self._chunk)

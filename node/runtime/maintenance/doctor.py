@@ -282,7 +282,8 @@ def _probe_port(host: str, port: int) -> int | None:
 
 def _examine_running_node(config: Config, client: Client) -> Iterator[Finding]:
     answer = client.get("/v1/node", NodeAnswer)
-    running, installed = format_build(answer.version, answer.commit), format_build(get_version(), COMMIT)
+    running = format_build(answer.version, answer.commit)
+    installed = format_build(get_version(), COMMIT)
     if running != installed:
         yield build_problem_finding(
             "version",
@@ -339,7 +340,8 @@ def _examine_running_node(config: Config, client: Client) -> Iterator[Finding]:
 
 
 def _examine_backup(config: Config) -> Finding:
-    made_at, advice = find_last_backup_time(config), "Make one, and keep it elsewhere: moot backup FILE"
+    made_at = find_last_backup_time(config)
+    advice = "Make one, and keep it elsewhere: moot backup FILE"
     if made_at is None:
         return build_note_finding("backup", "No backup of this computer is recorded.", advice)
     message = f"The last backup is from {datetime.fromtimestamp(made_at / 1000, UTC).astimezone():%Y-%m-%d}."
@@ -353,7 +355,8 @@ def _examine_reach(reach: ReachAnswer, *, is_announced: bool) -> Finding:
 
     is_announced: whether the settings name a public address.
     """
-    message, advice = describe_reach(reach, format_check_time(reach)), advise_on_reach(reach)
+    message = describe_reach(reach, format_check_time(reach))
+    advice = advise_on_reach(reach)
     if reach.state == "reachable":
         return build_ok_finding("addresses", message)
     has_failed = (reach.state == "blocked" and reach.witnesses > 1 and (is_announced or reach.way == "router")) or (

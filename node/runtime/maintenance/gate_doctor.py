@@ -30,7 +30,8 @@ def examine_gate_connection(status: LookAnswer, ip: str = "") -> Iterator[Findin
     if status.meeting:
         yield _examine_meeting_point(status)
         return
-    name, qualifier = status.name, " from elsewhere" if status.led and status.indoors else ""
+    name = status.name
+    qualifier = " from elsewhere" if status.led and status.indoors else ""
     if status.answers == "another":
         yield build_problem_finding(
             "gate",

@@ -51,9 +51,12 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     # Back up the host first. It can find a council that its list lacks, but not one that the disk lacks.
     create_backup(config, folder / f"{_HOST}{_SUFFIX}", now)
-    written, unchanged, failed = 0, 0, dict[str, str]()
+    written = 0
+    unchanged = 0
+    failed = dict[str, str]()
     for home in _list_rooms(config):
-        file, changed_ns = folder / f"{home.name}{_SUFFIX}", _find_last_change(home)
+        file = folder / f"{home.name}{_SUFFIX}"
+        changed_ns = _find_last_change(home)
         if changed_ns is None:
             continue  # No council has been founded there yet.
         if file.exists() and file.stat().st_mtime_ns == changed_ns:

@@ -40,7 +40,8 @@ class HostSetup:
 
         A DNS service that `lego` cannot use is refused first. Its token is next, since getting one takes longest.
         """
-        domain, service = self.certificate.name, self.certificate.service
+        domain = self.certificate.name
+        service = self.certificate.service
         check_provider(service)
         if not TOKEN_FILE.exists():
             line = "DESEC_TOKEN=..." if service == "desec" else f"that 'lego dnshelp -c {service}' describes"
@@ -105,7 +106,8 @@ def build_host_setup(
     name, address, mail: the name, postal address and email address of the people who run it.
     service: the DNS provider, as `lego dnshelp` calls it.
     """
-    settings, unit = config.settings, find_shared_unit()
+    settings = config.settings
+    unit = find_shared_unit()
     domain = gate_setup.parse_gate_domain(config, domain)
     mail = settings.host_mail if mail is None else encode_host(mail.strip())
     certificate = LegoCertificate(

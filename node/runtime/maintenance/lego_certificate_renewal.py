@@ -70,7 +70,8 @@ class LegoCertificate:
                 *("--path", _KEPT),
             ]
         )
-        source, target = f"{_KEPT}/certificates/{self.name}", shlex.quote(str(self.folder))
+        source = f"{_KEPT}/certificates/{self.name}"
+        target = shlex.quote(str(self.folder))
         folders = shlex.join([*([str(self.folder.parent)] if self.wildcard else []), str(self.folder)])
         # Not every user has a group of the same name.
         owner = f'-o {shlex.quote(self.user)} -g "$(id -g {shlex.quote(self.user)})"'

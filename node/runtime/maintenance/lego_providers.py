@@ -121,8 +121,10 @@ def _write_certificate(path: Path) -> None:
     from cryptography.hazmat.primitives.asymmetric import ec
     from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
-    key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
-    name, day = x509.Name.from_rfc4514_string("CN=folkmoot"), timedelta(days=1)
+    key = ec.generate_private_key(ec.SECP256R1())
+    now = datetime.now(UTC)
+    name = x509.Name.from_rfc4514_string("CN=folkmoot")
+    day = timedelta(days=1)
     builder = x509.CertificateBuilder(name, name, key.public_key(), x509.random_serial_number(), now - day, now + day)
     names = x509.SubjectAlternativeName([x509.IPAddress(ip_address(_LOOPBACK))])
     certificate = builder.add_extension(names, critical=False).sign(key, hashes.SHA256())

@@ -296,7 +296,8 @@ class _DatabaseRepair:
         self._batch = StoreBatch()
 
     def _salvage_attachments(self) -> None:
-        result, present_keys = self._result, set()
+        result = self._result
+        present_keys = set()
         for key, salt, data in self._reader.list_attachments():
             row, index = divmod(key, KEYS_PER_OPERATION)
             place = AttachmentLocation(row, index)

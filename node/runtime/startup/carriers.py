@@ -47,7 +47,9 @@ class Carriers:
     def __init__(
         self, state: StoredState, host: Host, connections: PeerConnections, intervals: RetryIntervals, *, rests: bool
     ) -> None:
-        service, keys, waits = state.service, state.keys, state.teller.recovery.is_waiting
+        service = state.service
+        keys = state.keys
+        waits = state.teller.recovery.is_waiting
         self._faults = faults = state.arrival_counts.faults
         self.epochs = EpochCarrier(service, keys.host_seed, keys.teller_seed, intervals.carry, faults)
         self._decisions = DecisionCarrier(service, keys.teller_seed, intervals.carry, faults, waits=waits)

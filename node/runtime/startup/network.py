@@ -81,7 +81,10 @@ class PeerProtocols:
         chance: random.Random,
         intervals: RetryIntervals,
     ) -> None:
-        service, store, teller, faults = state.service, state.store, state.teller, state.arrival_counts.faults
+        service = state.service
+        store = state.store
+        teller = state.teller
+        faults = state.arrival_counts.faults
         run_clock = read_run_clock if clock is read_wall_clock else clock
         self.steady_peers = SteadyPeers(
             host, service, store, run_clock, connections.is_resting, teller.received, teller.wake, faults

@@ -135,8 +135,10 @@ def open_snapshot_state(
     if not config.node_key_path.exists():
         raise NeedsWriting("node-key-lost", f"{config.node_key_path} is missing.")
     with contextlib.closing(SnapshotStore(config.database_path)) as store:
-        keys, counts = load_node_keys(config, store), ArrivalCounts()
-        node_key, teller_key = derive_public_key(keys.host_seed), derive_public_key(keys.teller_seed)
+        keys = load_node_keys(config, store)
+        counts = ArrivalCounts()
+        node_key = derive_public_key(keys.host_seed)
+        teller_key = derive_public_key(keys.teller_seed)
         node_clock = Clock(store, clock, read_steady_clock if clock is read_wall_clock else clock, saves=False)
         pool = SignaturePool(0, faults=counts.faults)
         service = CouncilService(store, clock, node_key, teller_key, examining=pool, faults=counts.faults)

@@ -27,14 +27,26 @@ kernel.GetTickCount64.restype = ctypes.c_uint64
 
 _LOCKED_BYTE: Final = 1 << 30
 """Windows lets no one else read locked bytes, so the lock is on one far beyond the end of the file."""
-_LOCKFILE_FAIL_IMMEDIATELY, _LOCKFILE_EXCLUSIVE_LOCK = 1, 2
-_ERROR_SHARING_VIOLATION, _ERROR_LOCK_VIOLATION, _ERROR_INSUFFICIENT_BUFFER = 32, 33, 122
-_DELETE, _GENERIC_WRITE, _FILE_READ_ATTRIBUTES = 0x1_0000, 0x4000_0000, 0x80
-_FILE_SHARE_ALL, _OPEN_EXISTING, _FILE_FLAG_BACKUP_SEMANTICS = 7, 3, 0x0200_0000
-_EVENT_MODIFY_STATE, _INFINITE = 2, 0xFFFF_FFFF
-_PROCESS_QUERY_LIMITED_INFORMATION, _TOKEN_QUERY, _TOKEN_USER = 0x1000, 8, 1
-_TCP_TABLE_OWNER_PID_CONNECTIONS, _TCP_ESTABLISHED = 4, 5
-_WM_ENDSESSION, _GWLP_WNDPROC = 0x16, -4
+_LOCKFILE_FAIL_IMMEDIATELY = 1
+_LOCKFILE_EXCLUSIVE_LOCK = 2
+_ERROR_SHARING_VIOLATION = 32
+_ERROR_LOCK_VIOLATION = 33
+_ERROR_INSUFFICIENT_BUFFER = 122
+_DELETE = 0x1_0000
+_GENERIC_WRITE = 0x4000_0000
+_FILE_READ_ATTRIBUTES = 0x80
+_FILE_SHARE_ALL = 7
+_OPEN_EXISTING = 3
+_FILE_FLAG_BACKUP_SEMANTICS = 0x0200_0000
+_EVENT_MODIFY_STATE = 2
+_INFINITE = 0xFFFF_FFFF
+_PROCESS_QUERY_LIMITED_INFORMATION = 0x1000
+_TOKEN_QUERY = 8
+_TOKEN_USER = 1
+_TCP_TABLE_OWNER_PID_CONNECTIONS = 4
+_TCP_ESTABLISHED = 5
+_WM_ENDSESSION = 0x16
+_GWLP_WNDPROC = -4
 
 
 def check_call(succeeded: object) -> None:
@@ -179,7 +191,8 @@ def _list_connections() -> Iterator[tuple[list[tuple[bytes, int]], int]]:
 
 
 def _read_tcp_table(family: int, row: str) -> Iterator[tuple[Any, ...]]:
-    read, size = ctypes.WinDLL("iphlpapi").GetExtendedTcpTable, DWORD(1 << 16)
+    read = ctypes.WinDLL("iphlpapi").GetExtendedTcpTable
+    size = DWORD(1 << 16)
     while True:
         table = ctypes.create_string_buffer(size.value)
         result = read(table, byref(size), False, int(family), _TCP_TABLE_OWNER_PID_CONNECTIONS, 0)

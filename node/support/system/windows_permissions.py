@@ -23,7 +23,9 @@ _APP_PREFIX: Final = "S-1-15-"
 """Rights of sandboxed apps apply only if the app's user has them too."""
 _HARMLESS_RIGHTS: Final = 0x0012_00A8  # SYNCHRONIZE, READ_CONTROL, FILE_READ_ATTRIBUTES, FILE_TRAVERSE, FILE_READ_EA
 _ALLOWING_TYPES: Final = (0, 9)  # ACCESS_ALLOWED_ACE_TYPE, and the same with a condition
-_SE_FILE_OBJECT, _OWNER_AND_DACL, _SDDL_REVISION = 1, 5, 1
+_SE_FILE_OBJECT = 1
+_OWNER_AND_DACL = 5
+_SDDL_REVISION = 1
 
 
 @cache
@@ -37,7 +39,8 @@ def create_folder(path: Path) -> None:
     # `os.mkdir` ignores the mode before Python 3.11.10 and 3.12.4. Later it names only the owner, which in an
     # administrator's terminal is not the user.
     rules = "D:P" + "".join(f"(A;OICI;FA;;;{account})" for account in (get_own_account(), "SY", "BA"))
-    descriptor, parse = c_void_p(), windows.security.ConvertStringSecurityDescriptorToSecurityDescriptorW
+    descriptor = c_void_p()
+    parse = windows.security.ConvertStringSecurityDescriptorToSecurityDescriptorW
     windows.check_call(parse(rules, _SDDL_REVISION, byref(descriptor), None))
     try:
         layout = struct.Struct("IPi0P")  # SECURITY_ATTRIBUTES
@@ -66,7 +69,9 @@ def list_other_accounts(path: Path) -> list[str]:
 
     Raise `OSError` if its permissions cannot be read.
     """
-    owner, rules, descriptor = c_void_p(), c_void_p(), c_void_p()
+    owner = c_void_p()
+    rules = c_void_p()
+    descriptor = c_void_p()
     if error := windows.security.GetNamedSecurityInfoW(
         str(path), _SE_FILE_OBJECT, _OWNER_AND_DACL, byref(owner), None, byref(rules), None, byref(descriptor)
     ):

@@ -33,10 +33,12 @@ class _RedirectedFile(io.FileIO):
 def prepare_streams() -> None:
     """Turn on colours in a console. Give pipes and files UTF-8 and plain line feeds, instead of an old code page."""
     for descriptor, name in enumerate(("stdin", "stdout", "stderr")):
-        stream, is_output = getattr(sys, name), name != "stdin"
+        stream = getattr(sys, name)
+        is_output = name != "stdin"
         if stream is not getattr(sys, f"__{name}__"):  # The calling program has replaced it.
             continue
-        handle, mode = HANDLE(msvcrt.get_osfhandle(descriptor)), DWORD()
+        handle = HANDLE(msvcrt.get_osfhandle(descriptor))
+        mode = DWORD()
         if not windows.kernel.GetConsoleMode(handle, byref(mode)):
             file = _RedirectedFile(descriptor, "w" if is_output else "r", closefd=False)
             file.name = stream.name

@@ -120,7 +120,9 @@ def _describe_text(service: CouncilSource, council: Council, names: PeopleNames,
 
     effect: that change, as plain data.
     """
-    language, kind, version = names.language, effect["kind"], get_version(effect)
+    language = names.language
+    kind = effect["kind"]
+    version = get_version(effect)
     if kind == "charter":
         return language.gettext("new rules were approved, and come into force once enough of our communes agree")
     if kind == "returned" and version not in council.talk.proposal_of:
@@ -136,7 +138,8 @@ def _describe_text(service: CouncilSource, council: Council, names: PeopleNames,
 
 
 def _describe_vote(service: CouncilSource, council: Council, names: PeopleNames, effect: DecisionEntry) -> str:
-    language, vote = names.language, describe_ballot(service, council, council.box.ballots.get(effect["ballot"]))
+    language = names.language
+    vote = describe_ballot(service, council, council.box.ballots.get(effect["ballot"]))
     if "committee" in effect:
         committee = format_committee_name(effect["committee"], language)
         return language.gettext("%(vote)s was decided by %(committee)s", vote=vote, committee=committee)

@@ -54,7 +54,8 @@ def describe_decision(answer: DecidedAnswer, reader: Reader) -> StatusText:
 
     It names the council above or the committee that decided, and says if it is only a report.
     """
-    status, body = _describe_outcome(answer, reader), _name_deciding_body(answer, reader.language)
+    status = _describe_outcome(answer, reader)
+    body = _name_deciding_body(answer, reader.language)
     # A council that only passed on an answer has decided nothing, and its sentence names it.
     words = status.words if body is None or status.name == "answered" else f"{body}: {status.words}"
     if answer.reported_by is not None:
@@ -168,7 +169,8 @@ def describe_news(answer: NewsAnswer, reader: Reader) -> str:
 
 def _describe_discussion(answer: NewsAnswer, names: str, language: Language) -> str:
     """Describe what the people with these `names` wrote in a discussion, without quoting it."""
-    number, title = len(answer.people), answer.title
+    number = len(answer.people)
+    title = answer.title
     match answer.kind, title:
         case "mentioned", None:
             return language.ngettext(

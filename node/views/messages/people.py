@@ -93,8 +93,10 @@ def format_distinct_name(name: str, qualifier: str) -> str:
 
     qualifier: the distinguishing words, which people may type with or without the name itself.
     """
-    name, qualifier = " ".join(name.split()), " ".join(qualifier.split())
-    name_words, qualifier_words = normalize_appearance(name).split(), normalize_appearance(qualifier).split()
+    name = " ".join(name.split())
+    qualifier = " ".join(qualifier.split())
+    name_words = normalize_appearance(name).split()
+    qualifier_words = normalize_appearance(qualifier).split()
     includes_name = name_words in (qualifier_words[: len(name_words)], qualifier_words[-len(name_words) :])
     return qualifier if includes_name else f"{name} {qualifier}".strip()
 
@@ -154,7 +156,8 @@ class PeopleNames:
         """The number of members who would be shown under each name, or under one that looks like it."""
         if self._petnames:
             return self._count_names()
-        cache, head = _NAME_COUNT_CACHE.setdefault(self._service.changed, {}), self._council.head
+        cache = _NAME_COUNT_CACHE.setdefault(self._service.changed, {})
+        head = self._council.head
         if cache.get(self._council.id, (None,))[0] is not head:
             cache[self._council.id] = head, self._count_names()
         return cache[self._council.id][1]
@@ -168,7 +171,8 @@ class PeopleNames:
     @cached_property
     def _former_name_counts(self) -> Counter[str]:
         """The number of people who have left under each name. Old minutes still have to tell them apart."""
-        branch, present = self._council.branch, self._council.head.members
+        branch = self._council.branch
+        present = self._council.head.members
         former = {branch.persons.first(id): id for id, one in branch.people.items() if not (id in present or one.seat)}
         return Counter(normalize_appearance(self.own_name(id) or "") for id in former.values())
 
@@ -473,7 +477,8 @@ class PeopleNames:
 
         child: the id of the member council to search; None for all.
         """
-        id, head = self._council.id, self._council.head
+        id = self._council.id
+        head = self._council.head
         seats = None if child is None else self._council.branch.seats_of(child)
         for link in reversed(self._council.branch.links):
             for seat in sorted(link.seats if seats is None else (one for one in seats if one in link.seats)):

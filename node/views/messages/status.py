@@ -97,7 +97,8 @@ def describe_proposal_status(answer: ProposalAnswer | ProposalLine, reader: Read
 
 
 def _describe_proposal(answer: ProposalAnswer | ProposalLine, reader: Reader) -> StatusText:
-    standing, language = answer.standing, reader.language
+    standing = answer.standing
+    language = reader.language
     assert standing is not None, "a node of this version says how a proposal stands"
     day = "" if standing.settled is None else language.day(standing.settled, reader.now)
     if answer.state == "withdrawn":
@@ -227,7 +228,9 @@ def _describe_open_proposal(
     Usually the sentence says how many members agree. Special cases come first, such as a text that was deleted, or
     changed after the reader agreed.
     """
-    language, agree, needed = reader.language, len(status.agree), status.needed
+    language = reader.language
+    agree = len(status.agree)
+    needed = status.needed
     if isinstance(answer, ProposalAnswer) and answer.current is not None and answer.current.why == "erased":
         return StatusText("erased", language.gettext("This was deleted."), ("propose-else",))
     if reader.me in status.agreed:

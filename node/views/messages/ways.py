@@ -52,7 +52,8 @@ def describe_failed_ways(answer: WaysAnswer, language: Language = TERMINAL_LANGU
     for way in answer.ways:
         if not way.works:
             failed.setdefault(way.host, {})[way.home] = None
-    answering, parts = {way.host for way in answer.ways if way.answers}, []
+    answering = {way.host for way in answer.ways if way.answers}
+    parts = []
     for host, homes in failed.items():
         names = join_names(list(homes), language)
         parts.append(

@@ -73,7 +73,8 @@ def _build_decision_item(snapshot: CouncilSnapshot, decision: bytes) -> PendingI
 
     Any member can volunteer for it or report progress, and can amend it if it is a text.
     """
-    service, council = snapshot.service, snapshot.council
+    service = snapshot.service
+    council = snapshot.council
     ballot = council.box.ballots.get(decision)
     if ballot is not None:
         can = {"talk.deed": snapshot.members}

@@ -56,7 +56,8 @@ def list_allowed_openers(council: Council) -> MemberSet:
 
     Some charters require several supporters, or reserve this for the holders of an office.
     """
-    rules, head = council.charter.ballots, council.head
+    rules = council.charter.ballots
+    head = council.head
     if rules.supporters > 1:
         return NO_MEMBERS
     holders = head.offices.get(rules.openers, ()) if rules.openers else ()
@@ -108,8 +109,10 @@ def _list_proxy_requests(facts: BallotFacts) -> Iterator[ActionRequest]:
 
 
 def _get_voter_statuses(facts: BallotFacts, *voters: bytes) -> dict[bytes, _VoterStatus]:
-    council, ballot = facts.council, facts.ballot
-    roll, statuses = facts.roll, dict[bytes, _VoterStatus]()
+    council = facts.council
+    ballot = facts.ballot
+    roll = facts.roll
+    statuses = dict[bytes, _VoterStatus]()
     unseen = map_unseen_annotations(council, ballot)
     for who, casts in map_own_votes(ballot, map(Membership, voters)).items():
         voter = roll.get(who)
@@ -148,13 +151,15 @@ def _get_voter_statuses(facts: BallotFacts, *voters: bytes) -> dict[bytes, _Vote
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    service, council = snapshot.service, snapshot.council
+    service = snapshot.service
+    council = snapshot.council
     for ballot in council.box.running.values():
         if ballot.drawn or ballot.endorsing or is_part_of_question(service, council, ballot):
             continue
         if find_original_question(service, council, ballot) is not None:
             continue
-        title, standing = find_ballot_title(service, council, ballot), find_standing(service, council, ballot)
+        title = find_ballot_title(service, council, ballot)
+        standing = find_standing(service, council, ballot)
         until = standing.end
         if standing.never_opened:
             # The page of an assembly offers its chairs the item again.
@@ -234,7 +239,8 @@ def _build_unopened_item(snapshot: CouncilSnapshot, ballot: Ballot, end: int) ->
 
 def _build_lost_item(snapshot: CouncilSnapshot, ballot: Ballot) -> PendingItem:
     """Ask the opener of a secret ballot whose keys are lost to repeat it, and tell its voters, until someone has."""
-    council, dag = snapshot.council, snapshot.council.dag
+    council = snapshot.council
+    dag = snapshot.council.dag
     later = (
         one for one in council.box.ballots.values() if dag.depth[dag.rows[one.id]] > dag.depth[dag.rows[ballot.id]]
     )

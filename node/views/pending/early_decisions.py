@@ -18,7 +18,8 @@ _SENTENCE: Final = gettext_noop("Its records say: %(words)s.")
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    service, council = snapshot.service, snapshot.council
+    service = snapshot.service
+    council = snapshot.council
     others = [one for one in service.councils.values() if one is not council]
     if not others:
         return

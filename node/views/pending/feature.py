@@ -38,7 +38,10 @@ class CouncilSnapshot:
     ) -> None:
         if isinstance(service, VisitorView):
             service = service.with_home(council.id)  # Items are cached for all members, whoever asked first.
-        self.service, self.council, self.zone, self.me = service, council, zone, me
+        self.service = service
+        self.council = council
+        self.zone = zone
+        self.me = me
         self.now = service.clock()
         self._lag = self.now - service.earliest_clock()
         self.day: date = today(self.now, zone)

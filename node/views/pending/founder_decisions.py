@@ -55,7 +55,8 @@ def _find_first_signature(parent: Council, seat: bytes) -> int | None:
 
     The founder chooses the times of her own operations, and could date the warning back until it has expired.
     """
-    last, dag = list_lone_decisions(parent)[-1], parent.dag
+    last = list_lone_decisions(parent)[-1]
+    dag = parent.dag
     number = next(link.number for link in reversed(parent.branch.links) if last in link.effects)
     rows = (row for id, row in dag.rows.items() if dag.epoch[row] >= number and parent.membership_of(id) == seat)
     return next((dag.time[row] for row in rows), None)

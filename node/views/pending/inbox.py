@@ -39,7 +39,8 @@ def list_inbox_items(
     only: restrict the list to these kinds (`ItemKind`).
     each: list every item that needs a command of its own. Otherwise, the first item on a page stands for all there.
     """
-    names, now = PeopleNames(service, council), service.clock()
+    names = PeopleNames(service, council)
+    now = service.clock()
     items, cached = find_open_requests(service, council, seen, zone, only)
     pairs = [(item, request) for item in items for request in _find_request(item, me, seen)]
     last_id_by_kind = {request.kind: item.id for item, request in pairs}

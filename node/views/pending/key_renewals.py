@@ -36,7 +36,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     }
     for key in snapshot.service.list_unlisted_keys(snapshot.council):
         owner = snapshot.members & {key.membership}
-        others, id = snapshot.members - owner, format_operation_id(key.device)
+        others = snapshot.members - owner
+        id = format_operation_id(key.device)
         if not key.person:
             own, other = (_OWN_NEW_COMPUTER, _NEW_COMPUTER) if key.is_computer else (_OWN_NEW_PHONE, _NEW_PHONE)
             requests = (

@@ -39,7 +39,8 @@ def list_unsettled_items(
 
     Their responsibilities, such as tasks, come first, sorted by date. Then follows what they owe and are owed.
     """
-    language, now = names.language, service.clock()
+    language = names.language
+    now = service.clock()
     items = []
     for duty in sorted(list_responsibilities(service, council, zone), key=lambda duty: (duty.day or "", duty.words)):
         if duty.who == me:

@@ -80,11 +80,13 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
                 NO_MEMBERS.union(*(counts[id].yes for id in ids if id in counts and groups.is_variant(id))),
                 frozenset(list_objections(snapshot.service, council, subjects)),
             )
-        count, alike = counts[motion.id], shared[ids[0]]
+        count = counts[motion.id]
+        alike = shared[ids[0]]
         asked = NO_MEMBERS if groups.is_variant(motion.id) else _list_possible_supporters(snapshot, motion, count)
         item = _build_item(snapshot, motion, count, asked, prior_votes, alike)
         if isinstance(motion.effect, Resume):  # Only the repair offers it, together with the repetitions.
-            item, asked = item._replace(can={"comment.write": snapshot.members}), NO_MEMBERS
+            item = item._replace(can={"comment.write": snapshot.members})
+            asked = NO_MEMBERS
         elif repair is not None and motion.effect in repair.effects:
             asked = NO_MEMBERS
         yield item if asked else item._replace(requests=(), is_optional=True)
@@ -137,7 +139,8 @@ def _build_item(
     prior_votes: PriorVotes,
     alike: _Alike,
 ) -> PendingItem:
-    council, concerned = snapshot.council, _find_subject_member(motion)
+    council = snapshot.council
+    concerned = _find_subject_member(motion)
     answered = prior_votes.voters_since(motion.id, motion.effect) | alike.objectors | count.done
     if (first := find_prior_join_motion(council, motion)) is not None:
         answered |= council.count(first).yes  # They have answered both, and this motion waits for the first.
@@ -214,7 +217,8 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
     It has a sentence that tells the member so, and a link to its page, so that it can be handed over if they leave.
     """
     for office, holders in snapshot.council.head.offices.items():
-        page, task_name = f"tasks?task={quote(office)}", format_task(office, snapshot.names.language)
+        page = f"tasks?task={quote(office)}"
+        task_name = format_task(office, snapshot.names.language)
         for member in holders:
             if (sentence := hooks.describe_office_duty.ask(office, len(holders))) is not None:
                 yield Responsibility(member, sentence, page)

@@ -21,7 +21,8 @@ class NoticeExpiry:
     """Decides which of one member's notices have expired."""
 
     def __init__(self, snapshot: CouncilSnapshot, member: bytes) -> None:
-        self._snapshot, self._member = snapshot, member
+        self._snapshot = snapshot
+        self._member = member
 
     def has_expired(self, time: int, operations: Collection[bytes] = ()) -> bool:
         """Return whether she signed something after an event, and has had three days since. True after 90 days anyway.
@@ -31,7 +32,8 @@ class NoticeExpiry:
         """
         if self._snapshot.has_passed(time + LONGEST_NOTICE_MS):
             return True
-        dag, signed = self._snapshot.council.dag, self._signed_row
+        dag = self._snapshot.council.dag
+        signed = self._signed_row
         if signed is None or dag.time[signed] < time:
             return False
         # What her epoch includes needs no search.
@@ -41,7 +43,8 @@ class NoticeExpiry:
     @cached_property
     def _signed_row(self) -> int | None:
         """The row of her latest operation that is three days old. Those of her programs do not count."""
-        dag, standings = self._snapshot.council.dag, self._snapshot.council.standings.all
+        dag = self._snapshot.council.dag
+        standings = self._snapshot.council.standings.all
         for row in reversed(range(len(dag.ids))[-_SEARCHED_ROWS:]):
             author = standings[dag.standing[row]]
             is_hers = author.membership == self._member and author.role == "device"

@@ -18,11 +18,13 @@ _OVERLAP_MS: Final = 30 * DAY_MS
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    service, council = snapshot.service, snapshot.council
+    service = snapshot.service
+    council = snapshot.council
     for change in list_overtaken_changes(council):
         if change.successor is not None or not (supporters := list_supporters(service, council, change)):
             continue  # A successor has an item of its own.
-        id, since = change.motions[0], _find_start(snapshot, change.motions[-1])
+        id = change.motions[0]
+        since = _find_start(snapshot, change.motions[-1])
         if change.merged is None and snapshot.has_passed(since + _OVERLAP_MS):
             continue
         kind = "rules-carried" if change.merged else "rules-overlap"
@@ -37,7 +39,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 def _find_start(snapshot: CouncilSnapshot, motion: bytes) -> int:
     """Return since when (ms) both a motion and the present charter exist."""
-    council, fact = snapshot.council, snapshot.council.motions[motion]
+    council = snapshot.council
+    fact = snapshot.council.motions[motion]
     links = (
         one for one in council.branch.links[fact.epoch :] if council.charters[one.number] == council.coming().charter
     )

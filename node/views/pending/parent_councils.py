@@ -79,7 +79,8 @@ _DELEGATE_PHONE_LOST: Final = gettext_noop(
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    service, council = snapshot.service, snapshot.council
+    service = snapshot.service
+    council = snapshot.council
     yield from _list_missing_delegates(snapshot)
     yield from list_tier_items(snapshot)
     for id in sorted(council.head.parents & service.councils.keys()):
@@ -146,7 +147,8 @@ def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
     There is no item if a new delegate has been proposed already.
     """
-    service, council = snapshot.service, snapshot.council
+    service = snapshot.service
+    council = snapshot.council
     # Ignore motions that were superseded, that no one supports any more, or whose mandate would be over.
     handled = {
         motion.effect.parent
@@ -163,7 +165,8 @@ def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         if isinstance(effect, Mandated | ElectDelegates) and is_open(service, council, ballot):
             handled.add(effect.parent)
     for mandate in list_mandates(service, council) if council.head.parents - handled else ():
-        parent, can = parse_operation_id(mandate.parent), {"motion.move": snapshot.members}
+        parent = parse_operation_id(mandate.parent)
+        can = {"motion.move": snapshot.members}
         is_running = (
             mandate.state == "running"
             and not mandate.void
@@ -223,7 +226,8 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
     The item asks members how their council should vote, or only informs them if the votes are hidden. Ballots that draw
     lots or ask for an endorsement are left out.
     """
-    service, council = snapshot.service, snapshot.council
+    service = snapshot.service
+    council = snapshot.council
     for ballot, standing in list_running(service, parent):
         seat = find_voting_seat(council, ballot)
         if seat is None or ballot.drawn or ballot.endorsing:
@@ -293,7 +297,8 @@ def _build_hidden_vote_item(snapshot: CouncilSnapshot, parent: Council, ballot: 
     """
     readers = snapshot.members - _list_voting_delegates(snapshot, parent, vote)
     says = _VOTE_MISSING if vote.delegate is None else None
-    time, name = signed_at(snapshot.service, parent, ballot.id), snapshot.names.council(parent.id)
+    time = signed_at(snapshot.service, parent, ballot.id)
+    name = snapshot.names.council(parent.id)
     return PendingItem(
         format_operation_id(ballot.id),
         (ActionRequest("unseen", readers, time, words=name, fresh=True, says=says),),

@@ -55,7 +55,8 @@ _MAX_ASKED: Final = 3
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    council, statuses = snapshot.council, ProposalStatuses(snapshot.service, snapshot.council, snapshot.names)
+    council = snapshot.council
+    statuses = ProposalStatuses(snapshot.service, snapshot.council, snapshot.names)
     quiet = _QuietProposals(snapshot, statuses)
     # If both tiers adopted a text, the communes would have to endorse it twice.
     upward = list_current_proposals(snapshot.service, council, snapshot.now) if council.head.refers else ()
@@ -107,7 +108,9 @@ def _add_carried(
     item: PendingItem | None,
 ) -> PendingItem:
     """Ask the supporters of surviving amendments again, or tell them of an overlap. item: that of the open versions."""
-    council, first, last = snapshot.council, list[ActionRequest](), list[ActionRequest]()
+    council = snapshot.council
+    first = list[ActionRequest]()
+    last = list[ActionRequest]()
     item = item or PendingItem(
         format_operation_id(proposal.id),
         title=proposal_title(snapshot.service, council, proposal),
@@ -167,7 +170,8 @@ class _QuietProposals:
     """
 
     def __init__(self, snapshot: CouncilSnapshot, statuses: ProposalStatuses) -> None:
-        self._snapshot, self._council = snapshot, snapshot.council
+        self._snapshot = snapshot
+        self._council = snapshot.council
         head = self._council.head
         self._erased = self._council.talk.erasures.keys() | {operation for operation, _ in head.erased}
         adopted = snapshot.council.coming().adopted.keys() | snapshot.council.head.adopted.keys()
@@ -197,7 +201,8 @@ class _QuietProposals:
         Return None if the proposal needs the slower general code, for example because it has several versions, or a
         member has agreed or objected.
         """
-        id, council = proposal.id, self._council
+        id = proposal.id
+        council = self._council
         if id in self._erased or id in self._active or len(proposal.versions) > 1 or proposal.withdrawn:
             return None
         if id in council.beside.suggested or council.box.adopting.get(id) or self._needed <= 1:
@@ -230,9 +235,13 @@ def _build_item(
     snapshot: CouncilSnapshot, statuses: ProposalStatuses, proposal: Proposal, wordings: Sequence[Wording]
 ) -> PendingItem:
     """Build the item of a proposal. Its figures are those of the first of the open `wordings`."""
-    council, asked, best = snapshot.council, wordings[0], wordings[0].best
-    is_final, is_in_force = _is_final(council, proposal), proposal.id in council.head.adopted
-    ballot, answered = statuses.find_ballot(proposal, asked), _list_answered(snapshot, asked)
+    council = snapshot.council
+    asked = wordings[0]
+    best = wordings[0].best
+    is_final = _is_final(council, proposal)
+    is_in_force = proposal.id in council.head.adopted
+    ballot = statuses.find_ballot(proposal, asked)
+    answered = _list_answered(snapshot, asked)
     if ballot is not None and not _ends_soon(snapshot, ballot):
         ballot = None
     offered = [] if is_final else [one for one in wordings if not _is_in_vote(snapshot, one)]
@@ -338,7 +347,9 @@ def _ask_about_text(
     snapshot: CouncilSnapshot, statuses: ProposalStatuses, item: PendingItem, proposal: Proposal, text: Wording
 ) -> Iterator[ActionRequest]:
     """Yield the requests to agree to the proposer's text. Members who reacted to an earlier one are told so."""
-    awaited, by, time = snapshot.voters - item.answered, text.version.author, text.version.time
+    awaited = snapshot.voters - item.answered
+    by = text.version.author
+    time = text.version.time
     if not item.decides and _is_author_silent(snapshot.council, statuses, proposal, text.version):
         awaited -= {by}
     agreed = (awaited - text.yes) & {member for earlier in statuses.arrange(proposal).earlier for member in earlier.yes}
@@ -365,7 +376,9 @@ def _ask_about_alternative(
     snapshot: CouncilSnapshot, statuses: ProposalStatuses, proposal: Proposal, wording: Wording
 ) -> ActionRequest:
     """Tell members of an alternative, or ask them about it once it has enough supporters or lacks only one."""
-    council, version, count = snapshot.council, wording.version, wording.best
+    council = snapshot.council
+    version = wording.version
+    count = wording.best
     decides = wording.agree + 1 >= statuses.get_needed(wording)
     awaited = snapshot.voters - _list_answered(snapshot, wording)
     if not decides and _is_author_silent(council, statuses, proposal, version):

@@ -150,12 +150,10 @@ def find_open_requests(
 
 
 def _load_items(service: CouncilSource, council: Council, zone: tzinfo | None) -> _CachedItems:
-    by_key, now, size, language = (
-        _ITEM_CACHE.setdefault(service.changed, {}),
-        service.clock(),
-        len(council),
-        audience_language(service),
-    )
+    by_key = _ITEM_CACHE.setdefault(service.changed, {})
+    now = service.clock()
+    size = len(council)
+    language = audience_language(service)
     # In a precise language, texts contain the names that this node's users have given people.
     # Items that were built for a delegate may quote logs that only she may read.
     key = (council.id, zone, language.code, language.is_precise, frozenset(service.councils))
@@ -163,7 +161,9 @@ def _load_items(service: CouncilSource, council: Council, zone: tzinfo | None) -
     if cached is None or cached.size != size or not cached.since <= now < cached.until:
         snapshot = CouncilSnapshot(service, council, zone)
         items = tuple(_collect(snapshot, "list_items"))
-        fresh, asking, by_kind = list[tuple[int, int]](), list[int](), defaultdict[str, list[int]](list)
+        fresh = list[tuple[int, int]]()
+        asking = list[int]()
+        by_kind = defaultdict[str, list[int]](list)
         by_id = defaultdict[str, list[int]](list)
         for index, item in enumerate(items):
             by_id[item.id].append(index)

@@ -49,13 +49,15 @@ def list_tier_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 def _is_settled(question: TierQuestion) -> bool:
     """Return whether the delegates have decided on an answer, which may wait for the communes."""
-    middle, above = question.middle, question.above
+    middle = question.middle
+    above = question.above
     waiting = (one.effect.ballot for one in middle.head.pending.values() if isinstance(one.effect, Instruct))
     return above.id in waiting or own_instruction(middle, above.council, above.id) is not None
 
 
 def _ask_delegates(snapshot: CouncilSnapshot, question: TierQuestion, voters: frozenset[bytes]) -> ActionRequest:
-    council, above = snapshot.council, question.above
+    council = snapshot.council
+    above = question.above
     if question.running:
         asked = voters - question.list_answered()
     elif _is_settled(question):
@@ -66,7 +68,9 @@ def _ask_delegates(snapshot: CouncilSnapshot, question: TierQuestion, voters: fr
 
 
 def _ask_members(snapshot: CouncilSnapshot, question: TierQuestion, voters: frozenset[bytes]) -> ActionRequest:
-    home, middle, above = snapshot.council, question.middle, question.above
+    home = snapshot.council
+    middle = question.middle
+    above = question.above
     delegate = find_acting_person(middle, find_seat(middle, home.id), snapshot.now)
     asked = voters - {home.head.persons().get(delegate or b"")}
     if question.list_contrary(home):

@@ -32,7 +32,8 @@ from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 def _list_fates(snapshot: CouncilSnapshot) -> Iterator[tuple[bytes, AssentFate, str]]:
     """Yield `(member, fate, her line)` for the answers that need a request or a note."""
-    service, council = snapshot.service, snapshot.council
+    service = snapshot.service
+    council = snapshot.council
     for motion, member in list_changed_answers(council):
         if snapshot.me in (None, member) and member in snapshot.members:
             found = find_assent_fate(service, council, motion, member)
@@ -98,13 +99,16 @@ def list_assent_notes(service: CouncilSource, council: Council, me: bytes) -> li
 
 def _describe_question(snapshot: CouncilSnapshot, motion: bytes) -> tuple[str, PendingItem]:
     """Return the kind of request that asks again about a motion, and an item with its title and page."""
-    service, council, id = snapshot.service, snapshot.council, format_operation_id(motion)
+    service = snapshot.service
+    council = snapshot.council
+    id = format_operation_id(motion)
     effect = get_effect(council, motion)
     parent = (
         find_asking_council(service.councils, effect.parent, effect.ballot) if isinstance(effect, Instruct) else None
     )
     if isinstance(effect, Instruct) and parent is not None and (ballot := parent.box.ballots.get(effect.ballot)):
-        id, end = format_operation_id(ballot.id), find_standing(service, parent, ballot).end
+        id = format_operation_id(ballot.id)
+        end = find_standing(service, parent, ballot).end
         item = PendingItem(id, until=None if snapshot.has_passed(end) else end, page=f"question/{id}")
         if ballot.endorsing:
             return "endorse-again", item._replace(title=get_endorsement_title(service, parent, ballot))

@@ -24,7 +24,9 @@ _RECENT_BALLOTS: Final = 100
 
 
 def _list_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
-    service, home, me = snapshot.service, snapshot.council, snapshot.me
+    service = snapshot.service
+    home = snapshot.council
+    me = snapshot.me
     assert me is not None
     expiry = NoticeExpiry(snapshot, me)
     for origin, answering in list_tiers_above(service, home):
@@ -42,7 +44,10 @@ def _build_note(
     snapshot: CouncilSnapshot, expiry: NoticeExpiry, parent: Council, ballot: Ballot
 ) -> Iterator[AnswerNote]:
     """Yield at most one note. parent: the council in which the delegate votes, which can be below the ballot's."""
-    service, home, me, language = snapshot.service, snapshot.council, snapshot.me, snapshot.names.language
+    service = snapshot.service
+    home = snapshot.council
+    me = snapshot.me
+    language = snapshot.names.language
     assert me is not None
     tier = find_tier_question(service, home, ballot.id)
     has_answered = me in map_member_answers(service, home, ballot, snapshot.now) or (

@@ -28,7 +28,8 @@ _RECHECK_MS: Final = DAY_MS
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     yield from _list_own_items(snapshot)
-    council, names = snapshot.council, snapshot.names
+    council = snapshot.council
+    names = snapshot.names
     margins = {parent.id: margin for parent, margin in list_federations(snapshot.service, council)}
     yield from _list_shortages(snapshot, margins.values())
     for seat, link in sorted(council.head.seats.items()):
@@ -66,7 +67,8 @@ def _list_shortages(snapshot: CouncilSnapshot, margins: Iterable[FederationMargi
 
 
 def _list_own_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    council, names = snapshot.council, snapshot.names
+    council = snapshot.council
+    names = snapshot.names
     repair, unbelieving = find_repair(snapshot.service, council), list_unbelieving_parents(snapshot.service, council)
     if repair is not None and (repair.effects or repair.obstacle or not unbelieving):
         snapshot.has_passed(repair.quiet_at)

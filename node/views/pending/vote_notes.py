@@ -120,17 +120,20 @@ def _list_recent_ballots(snapshot: CouncilSnapshot, council: Council, expiry: No
 
 def _list_former_delegate_doubts(snapshot: CouncilSnapshot, me: Membership, expiry: NoticeExpiry) -> Iterator[_Doubt]:
     """Yield the votes that ended with her term. She reads of them in her own council, having no seat in the parent."""
-    service, council = snapshot.service, snapshot.council
+    service = snapshot.service
+    council = snapshot.council
     for parent in map(service.councils.get, sorted(council.head.parents)):
         if parent is None or (found := find_seat(parent, council.id)) is None:
             continue
-        seat, person = Membership(found), council.head.members[me].person
+        seat = Membership(found)
+        person = council.head.members[me].person
         keys = {key for key, (holder, _) in list_seat_delegates(parent, seat).items() if holder == person}
         for ballot in _list_recent_ballots(snapshot, parent, expiry) if keys else ():
             votes = [vote for vote in ballot.own(seat) if vote.device in keys]
             if not votes or seat not in ballot.roll or find_delegate_key(parent, ballot, seat) in keys:
                 continue
-            facts, id = BallotFacts(service, parent, ballot), format_operation_id(ballot.id)
+            facts = BallotFacts(service, parent, ballot)
+            id = format_operation_id(ballot.id)
             if (last := build_last_answer(facts, seat, votes)) is not None and last.why == "term":
                 yield _Doubt(facts, last, f"question/{id}")
 
@@ -139,7 +142,8 @@ def _list_own_doubts(snapshot: CouncilSnapshot, me: Membership, expiry: NoticeEx
     service = snapshot.service
     council = snapshot.council
     for ballot in _list_recent_ballots(snapshot, council, expiry):
-        votes, owners = ballot.own(me), [owner for owner, proxy in list_proxy_pairs(ballot) if proxy == me]
+        votes = ballot.own(me)
+        owners = [owner for owner, proxy in list_proxy_pairs(ballot) if proxy == me]
         if not owners and (not votes or _is_plain(ballot, votes)):
             continue
         facts, id = BallotFacts(service, council, ballot), format_operation_id(ballot.id)

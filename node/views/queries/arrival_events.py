@@ -42,19 +42,25 @@ class ArrivalReader:
             self._service.disk.check()  # After a failure, the log in memory may have operations that were not saved.
             events = [event for event in self._build_events(self._position) if _STEPS[event[0]] > self._step]
             self._epoch = max(self._epoch, council.dag.epoch[self._position])
-            self._position, self._step = self._position + 1, 0
+            self._position = self._position + 1
+            self._step = 0
             for event in events:
                 step = 0 if event is events[-1] else _STEPS[event[0]]
                 self.cursor = format_cursor(council, Place(self._position, step))
                 yield event
 
     def _build_events(self, position: int) -> Iterator[tuple[str, Answer]]:
-        service, council = self._service, self.council
-        id, id_text = council.dag.ids[position], format_operation_id(council.id)
+        service = self._service
+        council = self.council
+        id = council.dag.ids[position]
+        id_text = format_operation_id(council.id)
         envelope = service.find_envelope(council.id, id) if is_in_log(council, position) else None
         if envelope is not None:
-            kind, refusal = envelope.operation.kind, find_shown_refusal(council, id)
-            words, ballot_event, reason = kind, None, None if refusal is None else refusal.message
+            kind = envelope.operation.kind
+            refusal = find_shown_refusal(council, id)
+            words = kind
+            ballot_event = None
+            reason = None if refusal is None else refusal.message
             # A client that resumes would meet the same fault each time, and never get past this operation.
             with service.faults.isolate("arrivals", "the description of an event"):
                 words = describe_operation(service, council, id, kind)
@@ -76,8 +82,10 @@ class ArrivalReader:
 
 def _build_ballot_event(service: CouncilService, council: Council, operation: Operation) -> BallotEvent | None:
     """Return an extra event if an operation with an effect has opened a ballot or certified its result, else None."""
-    id, kind = operation.id, operation.kind
-    ballots, names = council.box.ballots, PeopleNames(service, council)
+    id = operation.id
+    kind = operation.kind
+    ballots = council.box.ballots
+    names = PeopleNames(service, council)
     if kind in ("ballot.open", "assembly.open") and id in ballots:
         line = build_ballot_line(service, council, names, ballots[id])
         text = f"{line.opener.name} opened the vote '{line.title or 'without a title'}'"

@@ -47,7 +47,8 @@ def compare_claims(
     copies: the councils that the reader may know of, by id.
     own: the ids of those in which the reader is a member.
     """
-    language, id = audience_language(service), parse_operation_id(claims.council)
+    language = audience_language(service)
+    id = parse_operation_id(claims.council)
     namesakes = [other for other in copies.values() if other.id != id and _has_had_name(other, claims.name)]
     namesakes.sort(key=lambda other: (other.id not in own, other.id))
     # That this node follows a council does not make it the one that the reader means.
@@ -96,8 +97,12 @@ class _Comparison:
     """A file's claims, and the copy of the council whose id it names."""
 
     def __init__(self, service: CouncilSource, council: Council, claims: CouncilClaims, *, is_own: bool) -> None:
-        self._service, self._council, self._claims, self._is_own = service, council, claims, is_own
-        self._language, self._name = audience_language(service), format_one_line(council.charter.name)
+        self._service = service
+        self._council = council
+        self._claims = claims
+        self._is_own = is_own
+        self._language = audience_language(service)
+        self._name = format_one_line(council.charter.name)
         self._links = council.branch.links
         self._last_epoch = max((epoch.number for epoch in claims.epochs), default=0)
         self._records = {result.record for result in claims.results}
@@ -143,7 +148,8 @@ class _Comparison:
 
     def _find_contradiction(self, results: Set[str]) -> str | None:
         """Say why the file and the copy cannot both be true, or return None. results: from `_judge_result`."""
-        language, links = self._language, self._links
+        language = self._language
+        links = self._links
         rivals = {
             epoch.digest
             for epoch in self._claims.epochs
@@ -178,7 +184,9 @@ class _Comparison:
         return entry.get("record", b"").hex() in self._records or entry.get("reason") in self._motions
 
     def _describe_changes(self, changes: list[tuple[BranchEpoch, EpochEntry]]) -> Iterator[str]:
-        language, service, council = self._language, self._service, self._council
+        language = self._language
+        service = self._service
+        council = self._council
         if self._claims.heads is None and len(self._claims.results) <= 1:
             yield language.gettext("Your copy is newer, and this decision was changed since.")
         else:
@@ -186,13 +194,15 @@ class _Comparison:
         yield language.gettext("The file agrees with the past of %(name)s. This came later:", name=self._name)
         names = PeopleNames(service, council)
         for link, entry in changes[:_MAX_CHANGES]:
-            what, time = describe_effect(service, council, names, entry), signed_at(service, council, link.operation)
+            what = describe_effect(service, council, names, entry)
+            time = signed_at(service, council, link.operation)
             yield f"{what} ({language.date(time, service.clock())})" if time else what
         if rest := len(changes[_MAX_CHANGES:]):
             yield language.ngettext("And %(number)s more change.", "And %(number)s more changes.", rest, number=rest)
 
     def _describe_agreement(self) -> Iterator[str]:
-        language, heads = self._language, self._claims.heads
+        language = self._language
+        heads = self._claims.heads
         if self._is_own:
             yield language.gettext("This is your %(name)s.", name=self._name)
         else:
@@ -205,7 +215,8 @@ class _Comparison:
 
     def list_cautions(self) -> Iterator[str]:
         """Yield what else the reader has to know, whatever the verdict."""
-        language, council = self._language, self._council
+        language = self._language
+        council = self._council
         # A log shows itself which of its votes had no effect.
         for record in sorted(self._records & self._recorded.keys()) if self._claims.heads is None else ():
             entry = self._recorded[record]

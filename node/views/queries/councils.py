@@ -67,7 +67,8 @@ def build_council_line(service: CouncilSource, council: Council) -> CouncilLine:
 
 def list_unsynced_councils(local: NodeContext) -> list[str]:
     """Return the ids for `NodeAnswer.unsynced`."""
-    councils, node = local.service.councils, local.service.node
+    councils = local.service.councils
+    node = local.service.node
     behind = {
         id
         for id, council in councils.items()
@@ -237,7 +238,8 @@ def list_nodes(service: CouncilSource, council: Council, network: Network) -> li
     """
     peers = network.list_known_peers()
     rules = {neighbour.peer: neighbour.rules for neighbour in peers} | {service.node: tuple(sorted(KNOWN_RULES))}
-    head, names = council.head, PeopleNames(service, council)
+    head = council.head
+    names = PeopleNames(service, council)
     owners = {node: membership for membership, member in head.members.items() for node in member.nodes}
     tellers = {teller.node for teller in head.tellers}
     known_addresses = {
@@ -278,7 +280,8 @@ def build_charter_answer(service: CouncilSource, council: Council) -> CharterAns
 
     If a new charter is about to take effect, that is included too.
     """
-    charter, coming = council.charter, council.coming().charter
+    charter = council.charter
+    coming = council.coming().charter
     return CharterAnswer(
         council=format_operation_id(council.id),
         digest=charter.digest().hex(),

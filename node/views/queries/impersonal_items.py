@@ -97,7 +97,8 @@ def is_impersonal_item(council: Council, names: PeopleNames, id: bytes) -> bool:
 
     id: the id of a ballot, a proposal, or a version of a proposal's text.
     """
-    ballot, proposal = council.box.ballots.get(id), council.talk.proposals.get(council.talk.proposal_of.get(id, id))
+    ballot = council.box.ballots.get(id)
+    proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, id))
     if ballot is not None:
         return is_impersonal_ballot(council, names, ballot)
     return proposal is not None and is_impersonal_proposal(council, proposal)

@@ -59,10 +59,8 @@ def _describe_former_delegate(service: CouncilSource, council: Council, device: 
     for seat, link in council.head.seats.items():
         delegate = list_seat_delegates(council, seat).get(device)
         if delegate is not None:
-            name, child = (
-                get_delegate_name(service, council, link.council, delegate[0]),
-                PeopleNames(service, council).council(link.council),
-            )
+            name = get_delegate_name(service, council, link.council, delegate[0])
+            child = PeopleNames(service, council).council(link.council)
             return f"{name} no longer represents {child}, which has recalled {name} or chosen someone else."
     return None
 

@@ -15,7 +15,8 @@ def build_key_proofs(local: NodeContext, context: bytes) -> OfferAnswer:
 
     context: 32 bytes that are signed too, such as the id of an invitation, so that the proofs are not valid elsewhere.
     """
-    node, teller = derive_public_key(local.keys.host_seed), derive_public_key(local.keys.teller_seed)
+    node = derive_public_key(local.keys.host_seed)
+    teller = derive_public_key(local.keys.teller_seed)
     return OfferAnswer(
         node=node.hex(),
         node_possession=sign(local.keys.host_seed, NODE_DOMAIN, node_message(context, node)).hex(),

@@ -50,7 +50,8 @@ def build_operation_answer(
     if envelope is None or row is None:
         return None
     op = envelope.operation
-    suggestion, contents = council.beside.suggestion(id), []
+    suggestion = council.beside.suggestion(id)
+    contents = []
     erased_copy = suggestion.text if suggestion is not None and is_base_erased(council, suggestion) else None
     for index, reference in enumerate(op.contents):
         is_attachment = reference.sort == ATTACHMENT
@@ -128,7 +129,9 @@ def list_operation_ids(
     kind: only operations of this kind; None for all.
     after: start after this operation; None to start at the beginning.
     """
-    dag, items, start = council.dag, council.items.snapshot(), 0
+    dag = council.dag
+    items = council.items.snapshot()
+    start = 0
     if after is not None:
         row = dag.rows.get(after)
         if row is None or not dag.is_kept(row):
@@ -175,7 +178,9 @@ def resolve_operation(
     kinds: the kinds of operations that "last" can mean.
     """
     matches = [] if is_copied_id(query) else _find_by_title(service, council, query, kind, kinds)
-    matches, names, results = matches or _find_by_id(council, query.strip()), PeopleNames(service, council), []
+    matches = matches or _find_by_id(council, query.strip())
+    names = PeopleNames(service, council)
+    results = []
     for id in matches[:MAX_MATCHES]:
         envelope = service.find_envelope(council.id, id)
         if envelope is not None:
@@ -209,7 +214,8 @@ def _find_by_id(council: Council, query: str) -> list[bytes]:
             and prefix[0] == "b"
             and not set(prefix[1:]) - set(_BASE32_LETTERS)
         ):
-            lowest, highest = _get_id_bound(prefix[1:], "a"), _get_id_bound(prefix[1:], "7")
+            lowest = _get_id_bound(prefix[1:], "a")
+            highest = _get_id_bound(prefix[1:], "7")
             matches = [
                 id for id in council.dag.rows if lowest <= id <= highest and format_operation_id(id).startswith(prefix)
             ]

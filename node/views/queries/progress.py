@@ -43,7 +43,8 @@ def build_progress(service: CouncilSource, council: Council, id: bytes, member: 
 
     member: the membership whose assent gives the fate; by default the signer's.
     """
-    progress, member = _follow_operation(service, council, id), member or council.membership_of(id)
+    progress = _follow_operation(service, council, id)
+    member = member or council.membership_of(id)
     if member is None or (found := find_item_fate(service, council, id, member)) is None:
         return progress
     words = describe_assent_fate(service, council, found, PeopleNames(service, council).language)
@@ -56,7 +57,8 @@ def _follow_operation(service: CouncilSource, council: Council, id: bytes) -> Pr
     envelope = service.find_envelope(council.id, id)
     if envelope is None or id not in council.dag.rows:
         return ProgressAnswer.pending(f"This node has no operation {format_operation_id(id)} in this council's log.")
-    kind, body = envelope.operation.kind, envelope.operation.body
+    kind = envelope.operation.kind
+    body = envelope.operation.body
     is_valid = id not in council.without_effect and council.dag.is_kept(council.dag.rows[id])
     if is_valid and kind in ("ballot.cast", "proxy.cast"):
         return build_vote_progress(service, council, council.box.ballots[body["ballot"]], id)
@@ -149,7 +151,8 @@ def _has_reached_parent(
 def _follow_version(service: CouncilSource, council: Council, id: bytes) -> ProgressAnswer:
     """Return whether exactly this version of a text is in force. A proposal's id is that of its first version."""
     proposal = council.talk.proposals[council.talk.proposal_of[id]]
-    adopted, coming = council.head.adopted.get(proposal.id), council.adopted(proposal.id)
+    adopted = council.head.adopted.get(proposal.id)
+    coming = council.adopted(proposal.id)
     if adopted is not None and adopted.version == id:
         if proposal.id not in council.head.referred:
             return _IN_FORCE

@@ -18,7 +18,8 @@ _NEWCOMER: Final = b"newcomer"
 
 async def survey_ways(local: NodeContext, council: Council, names: PeopleNames, asked: WaysAsked) -> WaysAnswer:
     """Test the ways in, which can take seconds, and judge them as of after the change in `asked`."""
-    own, present = local.service.node, {teller.node for teller in council.head.tellers}
+    own = local.service.node
+    present = {teller.node for teller in council.head.tellers}
     tellers = present if asked.tellers is None else set(map(parse_node_key, asked.tellers))
     quorum = asked.quorum or TELLER_PROFILES[council.head.profile].q
     homes = _group_nodes(council, tellers, None if asked.leaving is None else parse_operation_id(asked.leaving))
@@ -69,7 +70,8 @@ def _group_nodes(council: Council, tellers: Set[bytes], leaving: bytes | None) -
 
     leaving: the id of a member council, of whose nodes only tellers stay.
     """
-    head, homes = council.head, dict[bytes, bytes]()
+    head = council.head
+    homes = dict[bytes, bytes]()
     for id, member in sorted(head.members.items(), key=lambda item: (item[1].seat is None, item[1].since, item[0])):
         nodes = set(member.nodes)
         if (link := head.seats.get(id)) is not None:

@@ -57,7 +57,8 @@ async def bring_council(hall: HallDependency, request: BrowserRequest, data: JSO
     and begins to copy the council's log. If the browser repeats the request because the response was lost, this has no
     further effect.
     """
-    user, moving = get_local_user(request), parse_move_text(data.text, MovingCouncil)
+    user = get_local_user(request)
+    moving = parse_move_text(data.text, MovingCouncil)
     if hall.local.gate_client is None or not moving.page.startswith("https://"):
         raise AccessDenied
     async with hall.storage.first_council_lock:

@@ -116,10 +116,8 @@ def build_doctor_messages(
 
     clock_ms: the current time (ms) if vote counting is paused until a person confirms the clock, otherwise None.
     """
-    messages, failed_checks = (
-        dict[str, DoctorMessage](),
-        {finding.check for finding in findings if finding.state == "bad"},
-    )
+    messages = dict[str, DoctorMessage]()
+    failed_checks = {finding.check for finding in findings if finding.state == "bad"}
     question = None if clock_ms is None else _format_clock_question(clock_ms, language)
     for finding in sorted(findings, key=lambda finding: finding.state != "bad"):
         texts = _MESSAGES.get((finding.check, finding.state))

@@ -84,14 +84,16 @@ def read_pass(hall: HallDependency, request: BrowserRequest, data: JSONBody[Pass
     device_pass = DevicePass.parse(data.text)
     proofs = build_key_proofs(hall.local, device_pass.membership)
     body = EnrolNode(bytes.fromhex(proofs.node), bytes.fromhex(proofs.node_possession), proofs.addresses)
-    council, follows = format_operation_id(device_pass.council), format_operation_id(device_pass.operation)
+    council = format_operation_id(device_pass.council)
+    follows = format_operation_id(device_pass.operation)
     return EnrolmentDraft(council, follows, device_pass.depth + 1, encode(body.data()).hex(), hall.local.clock())
 
 
 @post("/begin/enrol", status_code=200)
 async def enrol_node(hall: HallDependency, request: BrowserRequest, data: JSONBody[PassRequest]) -> Response[Any]:
     """Send the signed operation to the nodes in the pass, as soon as one can be reached, and fetch the council."""
-    user, device_pass = _get_owner(hall, request), DevicePass.parse(data.text)
+    user = _get_owner(hall, request)
+    device_pass = DevicePass.parse(data.text)
     try:
         signed = bytes.fromhex(data.envelope)
     except ValueError as error:

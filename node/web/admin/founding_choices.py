@@ -42,7 +42,8 @@ def create_chosen_charter(name: str, kind: str, country: str, *, voters_decide: 
     kind: empty for a council without assemblies.
     terms: more sections of the charter.
     """
-    rules, offer = [NEWEST_RULES, SECRET_RULES], find_founding_kinds()
+    rules = [NEWEST_RULES, SECRET_RULES]
+    offer = find_founding_kinds()
     if kind:
         if offer is None or kind not in offer.kinds:
             raise Refused("kind", "This kind of council is not offered here. Reload the page.")
@@ -56,10 +57,12 @@ def list_founding_sentences(language: Language) -> list[FoundingSentence]:
     offer = find_founding_kinds()
     kinds, countries = (offer.kinds, offer.countries) if offer else ({}, {})
     choices = list(product(("", *kinds), ("", *countries), ("", "decide")))
-    found, order = dict[Rule, dict[str, FoundingSentence]](), list[Rule]()
+    found = dict[Rule, dict[str, FoundingSentence]]()
+    order = list[Rule]()
     for kind, country, voters in choices:
         charter = create_chosen_charter("A council", kind, country, voters_decide=bool(voters))
-        sentences, bold = word_charter(charter, language), list_quorums_of_one(charter)
+        sentences = word_charter(charter, language)
+        bold = list_quorums_of_one(charter)
         order = max(order, list(sentences), key=len)
         for rule, text in sentences.items():
             new = FoundingSentence(text, rule[0] in _MAIN_FIELDS, rule in bold, [])

@@ -95,7 +95,8 @@ def read_invitation(hall: HallDependency, request: BrowserRequest, data: JSONBod
         "node_possession": bytes.fromhex(proofs.node_possession),
         "addresses": proofs.addresses,
     }
-    council, invitation = format_operation_id(ticket.council), format_operation_id(ticket.invitation)
+    council = format_operation_id(ticket.council)
+    invitation = format_operation_id(ticket.invitation)
     body = encode(listing).hex()
     return Response(JoinRequestDraft(council, invitation, ticket.seed.hex(), ticket.depth, body, hall.local.clock()))
 

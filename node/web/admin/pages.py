@@ -189,7 +189,8 @@ async def check_node(hall: HallDependency, request: BrowserRequest) -> NodeRepor
     if not process.stdout:
         _refuse_if_updated()
     findings = msgspec.json.decode(process.stdout, type=dict[str, Any])["findings"]
-    language, now = hall.get_language(request), hall.local.clock()
+    language = hall.get_language(request)
+    now = hall.local.clock()
     councils = [" ".join(council.charter.name.split()) for council in hall.service.councils.values()]
     reach = build_reach(hall.local)
     doubted_time = now if hall.local.list_doubted_councils() else None
@@ -340,12 +341,14 @@ def _delete_backup(hall: Hall) -> None:
 
 async def _save_upload(request: BrowserRequest, file: Path) -> bytes:
     """Write an uploaded backup to `file`, and return the passphrase that precedes it. Empty if there is none."""
-    passphrase, is_in_passphrase = b"", "encrypted" in request.query_params
+    passphrase = b""
+    is_in_passphrase = "encrypted" in request.query_params
     async with await trio.open_file(file, "wb") as out:
         async for chunk in request.stream():
             if is_in_passphrase:
                 part, line_end, chunk = chunk.partition(b"\n")
-                passphrase, is_in_passphrase = (passphrase + part)[:_MAX_PASSPHRASE_BYTES], not line_end
+                passphrase = (passphrase + part)[:_MAX_PASSPHRASE_BYTES]
+                is_in_passphrase = not line_end
             await out.write(chunk)
     return passphrase
 

@@ -78,7 +78,9 @@ def _name_progress(hall: Hall) -> str:
 @post("/keeper/rescue", status_code=200)
 async def begin_rescue(hall: HallDependency, request: BrowserRequest) -> Accepted:
     """Begin a rescue, unless one has begun. If this computer has the council's log, that is the first copy."""
-    user, rescue, now = _get_user(hall, request), hall.storage.rescue, hall.local.clock()
+    user = _get_user(hall, request)
+    rescue = hall.storage.rescue
+    now = hall.local.clock()
     async with hall.storage.first_council_lock, rescue.lock:
         stranded = find_stranded_council(hall)
         if hall.storage.is_restoring or has_join_request(hall) or (hall.service.councils and stranded is None):

@@ -50,7 +50,8 @@ async def reset_home(hall: HallDependency, request: BrowserRequest) -> Accepted:
 
     The node then restarts at once, with new keys and without a council.
     """
-    config, user = hall.local.config, find_request_user(request.scope)
+    config = hall.local.config
+    user = find_request_user(request.scope)
     if user is None or not is_administrator(user, config.hall_path):
         raise AccessDenied
     async with hall.storage.first_council_lock:

@@ -95,7 +95,8 @@ async def claim_device(hall: HallDependency, request: BrowserRequest, data: JSON
     if pending is None or pending.person not in (None, person):
         hall.attempt_limit.record_failure(address)
         raise AccessDenied
-    is_repeated, pending.person = pending.person is not None, person
+    is_repeated = pending.person is not None
+    pending.person = person
     if is_repeated:
         with trio.move_on_after(_PROOF_WAIT_SECONDS):
             await pending.proven.wait()

@@ -87,7 +87,8 @@ def list_revocations(visit: VisitDependency) -> list[Revocation]:
 
 def _build_revocation(visit: Visit, effect: EpochEntry) -> Revocation:
     assert "membership" in effect
-    kind, membership = REVOCATION_KINDS[effect["kind"]], effect["membership"]
+    kind = REVOCATION_KINDS[effect["kind"]]
+    membership = effect["membership"]
     member = format_operation_id(membership)
     if effect["kind"] == "rekey":
         return Revocation("keys", member, key=effect["replaces"].hex(), operation=effect["reason"].hex())
@@ -111,7 +112,9 @@ def submit_revocations(visit: VisitDependency, data: JSONBody[list[Revocation]])
     """
     if find_backup_time(visit.hall) is None:
         return []
-    members, missing, reminders = visit.council.head.members, list[Revocation](), _load_reminders(visit)
+    members = visit.council.head.members
+    missing = list[Revocation]()
+    reminders = _load_reminders(visit)
     for revocation in data[:_MAX_REVOCATIONS]:
         member = Membership(parse_operation_id(revocation.membership))
         if member not in members or members[member].seat is not None:

@@ -124,5 +124,6 @@ class SignInLinks:
         proofs: membership id -> the signature with which the browser proves that it holds the key.
         """
         if link.device is None:
-            link.device, link.proofs = device, proofs
+            link.device = device
+            link.proofs = proofs
             link.browser_arrived.set()

@@ -76,7 +76,8 @@ def list_days(visit: Visit, *, short: bool = False) -> list[Day]:
     short: shorten the list for the home page. This limits the lines for each day and, in a large council, leaves out
         all absences and the events that concern only other members.
     """
-    reader, faults = get_reader(visit), visit.service.faults
+    reader = get_reader(visit)
+    faults = visit.service.faults
     zone, first = reader.language.zone, today(reader.now, reader.language.zone)
     entries = hooks.list_day_entries.collect(faults, visit, first, DAYS)
     entries.sort(key=lambda entry: _ORDER.index(entry.whose))
@@ -102,8 +103,10 @@ def _list_absences(visit: Visit, current_day: date) -> list[_Absence]:
 
     This includes absences that members entered only in a feature, such as the rota.
     """
-    council, zone = visit.council, get_reader(visit).language.zone
-    absent, entered = list_absent_members(council), defaultdict[Membership, list[tuple[date, date]]](list)
+    council = visit.council
+    zone = get_reader(visit).language.zone
+    absent = list_absent_members(council)
+    entered = defaultdict[Membership, list[tuple[date, date]]](list)
     for who, first_day, last_day in hooks.list_absences.collect(visit.service.faults, visit):
         if last_day >= current_day:
             entered[who].append((first_day, last_day))
@@ -122,7 +125,8 @@ def _list_absences(visit: Visit, current_day: date) -> list[_Absence]:
 
 def _describe_absence(visit: Visit, absence: _Absence, current_day: date) -> DayEntryDetail:
     reader = get_reader(visit)
-    language, is_own = reader.language, absence.who == visit.me
+    language = reader.language
+    is_own = absence.who == visit.me
     name, page = (language.gettext("You"), "away") if is_own else (visit.names.person(absence.who).name, "")
     if absence.until is None:
         return DayEntryDetail(name, page)

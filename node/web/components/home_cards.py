@@ -112,7 +112,8 @@ def _merge_joining(visit: Visit, cards: list[HomeCard]) -> list[HomeCard]:
     """Move the question about a federation's delegate onto the card that asks whether it joins at all."""
     forms = {card.item: card.form for card in cards if card.form is not None and not card.answered}
     for join, mandate in list_joining_pairs(visit, forms):
-        first, second = forms[join], forms[mandate]
+        first = forms[join]
+        second = forms[mandate]
         # The card states one deadline, which must hold for both.
         earlier = min(first, second, key=lambda form: form.until or 0)
         form = first._replace(what={**first.what, "companion": second.what})
@@ -160,9 +161,12 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
     """
     reader = get_reader(item_visit)
     state = _describe_extended_vote(item_visit, item) or describe_pending(item_visit, item, reader)
-    text, effect, question = state.words, _view_effect(item_visit, item) if has_form else None, None
+    text = state.words
+    effect = _view_effect(item_visit, item) if has_form else None
+    question = None
     if effect is not None and item.who is not None and item.kind in ("motion", "rules-carried"):
-        question, text = effect.question, reader.language.gettext("By %(name)s", name=item.who.name)
+        question = effect.question
+        text = reader.language.gettext("By %(name)s", name=item.who.name)
         if item.says == STILL_AGREE:
             question = reader.language.gettext("Do you still agree?")
             text = reader.language.gettext(

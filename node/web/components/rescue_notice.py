@@ -37,7 +37,8 @@ def list_lost_votes(visit: Visit) -> list[LostVote] | None:
 
 def is_asked_again(visit: Visit, ballot: Ballot) -> bool:
     """Return whether a ballot with the same title and effect was opened after the members replaced the tellers."""
-    service, council = visit.service, visit.council
+    service = visit.service
+    council = visit.council
     title = find_ballot_title(service, council, ballot)
     return any(
         other.epoch >= council.head.replaced

@@ -41,7 +41,8 @@ def list_successors(visit: Visit, old: bytes) -> Iterator[Successor]:
     for council in visit.service.councils.values():
         if council.id == old or find_predecessor(visit.service, council) != old:
             continue
-        people, pending = set(council.head.persons()), council.pending()
+        people = set(council.head.persons())
+        pending = council.pending()
         codes = (hall.find_invitation(digits) for digits, _ in hall.invitation_codes.list_valid(council.id))
         first = min(council.invitations.invites, key=council.dag.rows.__getitem__, default=None)
         if hall.is_device_removed(council, visit.device):  # Returning takes a new key, and so the usual way in.
@@ -103,11 +104,14 @@ def prefill_old_texts(visit: Visit, id: str) -> FormDefaults:
 
     Texts that carry data, or that bind only some communes, are left out: a copy would not have the same effect.
     """
-    service, old, parts = visit.service, get_old_council(visit, id), []
+    service = visit.service
+    old = get_old_council(visit, id)
+    parts = []
     if old.charter.chooses:
         raise AccessDenied
     for key in old.head.adopted:
-        text, proposal = old.head.in_force(key), old.talk.proposals[key]
+        text = old.head.in_force(key)
+        proposal = old.talk.proposals[key]
         if text is not None and not text.matter and not carries_data(service, old, text.version):
             version = proposal.versions[text.version]
             if (words := attachment_text(service, old, version.id, version.body.text)) is not None:

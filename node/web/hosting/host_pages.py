@@ -20,7 +20,8 @@ from node.web.rendering import render_host_page
 from node.web.server.address import HallAddress
 from node.web.server.request_guard import RequestGuard
 
-_GONE, _UNAVAILABLE = 410, 503
+_GONE = 410
+_UNAVAILABLE = 503
 
 
 def build_host_application(

@@ -42,7 +42,8 @@ class AlertChoices(NamedTuple):
 
     def save(self, channel: Channel, **changes: object) -> None:
         """Change fields of a channel's `AlertSettings`. Earlier messages cause no alert because of this."""
-        hall, device = self.visit.hall, self.visit.device
+        hall = self.visit.hall
+        device = self.visit.device
         if channel == "phone" and (phone := hall.push_subscriptions.find_subscription(device)) is not None:
             alert = find_push_alert(hall, device, phone)
             progress = phone.progress if alert.find_time() else alert.build_progress()
@@ -73,7 +74,8 @@ class AlertChoices(NamedTuple):
 
     def is_followed(self, id: str) -> bool | None:
         """Return True if the visitor follows the topic of an operation, False if they silenced it, and otherwise None."""
-        topic, settings = self._find_topic(id), next(iter(self.list_settings().values()), None)
+        topic = self._find_topic(id)
+        settings = next(iter(self.list_settings().values()), None)
         if settings is None:
             return None
         return settings.topics.get(topic, bool(list_written(self.visit.council, self.visit.me, topic)) or None)

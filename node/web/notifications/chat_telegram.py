@@ -116,7 +116,8 @@ async def fetch_groups(bot: ChatAddress, connector: ChatConnector) -> list[Teleg
 
     Raise `Refused` if there are none, if the token is wrong, or if another program receives the bot's updates.
     """
-    updates, payload = list[Update](), {"timeout": 0}
+    updates = list[Update]()
+    payload = {"timeout": 0}
     for _ in range(_MAX_PAGES):
         page = parse_updates(await connector.send(build_telegram_request(bot, "getUpdates", payload)))
         updates += page
@@ -146,8 +147,12 @@ def list_groups(bot: ChatAddress, updates: Iterable[Update]) -> list[TelegramGro
 
     A group in whose topics the bot got messages is listed once for each of these topics.
     """
-    titles, added_by, topics = dict[int, str](), dict[int, str](), dict[int, dict[int, str]]()
-    gone, newest, bot_id = set[int](), 0, int(bot.token.partition(":")[0])
+    titles = dict[int, str]()
+    added_by = dict[int, str]()
+    topics = dict[int, dict[int, str]]()
+    gone = set[int]()
+    newest = 0
+    bot_id = int(bot.token.partition(":")[0])
     for update in updates:
         event = update.my_chat_member or update.message or update.channel_post
         if event is None or event.chat.type == "private":
@@ -165,7 +170,8 @@ def list_groups(bot: ChatAddress, updates: Iterable[Update]) -> list[TelegramGro
             if event.old_chat_member is None or not event.old_chat_member.is_present:
                 added_by[id], newest = clean_name(event.sender.first_name), id
         elif event.is_topic_message and event.forum_topic_created is None:
-            names, topic = topics.setdefault(id, {}), event.message_thread_id
+            names = topics.setdefault(id, {})
+            topic = event.message_thread_id
             created = event.reply_to_message.forum_topic_created
             names[topic] = names.get(topic, "") if created is None else clean_name(created.name)
     return [

@@ -266,10 +266,12 @@ class MailServer:
                     "Otherwise, the next attempt is in %d hours.", error, self._pause_seconds / 3600,
                 )  # fmt: skip
                 raise Refused("mail-server", "The mail server does not accept this email.") from error
-            self._pause_seconds, self.error = 0.0, ""
+            self._pause_seconds = 0.0
+            self.error = ""
 
     def _send(self, message: EmailMessage) -> None:
-        parts, context = self._parts, create_verifying_context()
+        parts = self._parts
+        context = create_verifying_context()
         if parts.scheme == "smtps":
             server: smtplib.SMTP = smtplib.SMTP_SSL(
                 self._host, parts.port or 465, timeout=_TIMEOUT_SECONDS, context=context
@@ -328,7 +330,9 @@ class _HeaderPolicy(EmailPolicy):
 def build_email(sender: str, to: str, subject: str, body: str) -> EmailMessage:
     """Return a plain text email. Members' words in `subject` and `body` have to be on one line each (`plain_line`)."""
     message = EmailMessage(_HeaderPolicy(cte_type="7bit"))  # Not every server accepts 8bit (RFC 6152).
-    message["From"], message["To"], message["Subject"] = sender, to, subject
+    message["From"] = sender
+    message["To"] = to
+    message["Subject"] = subject
     message["Date"], message["Message-ID"] = formatdate(), make_msgid(domain=sender.rpartition("@")[2].rstrip(">"))
     message.set_content(body)
     return message

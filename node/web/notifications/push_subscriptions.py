@@ -96,7 +96,8 @@ class PushSubscriptions:
             raise Refused("bell", "This is not the address of a known push service.")
         from node.web.notifications.web_push import is_public_key
 
-        key, shared = _decode_base64(point), _decode_base64(secret)
+        key = _decode_base64(point)
+        shared = _decode_base64(secret)
         if not is_public_key(key) or len(shared) != _SECRET_BYTES:
             raise Refused("bell", "This is not a browser's key.")
         new = PushSubscription(address, key, shared, language, since=self._now())

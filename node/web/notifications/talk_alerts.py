@@ -31,7 +31,8 @@ from protocol.time_units import DAY_MS
 HOUR_MS: Final = 3_600_000
 _SENDER_PAUSE_MS: Final = 600_000
 _WEEK_MS: Final = 7 * DAY_MS
-_MORNING, _NIGHT = 7, 22
+_MORNING = 7
+_NIGHT = 22
 _MAX_MISSING: Final = 50
 _MAX_UNSAVED: Final = 200
 """The number of operations without news for a reader after which the progress is stored, to not check them again."""
@@ -67,7 +68,10 @@ class TalkAlert:
         since: int,
     ) -> None:
         """since: when the reader was last told anything. It only counts where `progress` has no place in a log."""
-        self._service, self._settings, self._progress, self._now = service, settings, progress, service.clock()
+        self._service = service
+        self._settings = settings
+        self._progress = progress
+        self._now = service.clock()
         self._councils = [council for council, _ in memberships]
         since = max(progress.checked or since, self._now - _WEEK_MS)
         self._waiting = [one for council, me in memberships for one in self._list_waiting(council, me, since)]
@@ -78,8 +82,11 @@ class TalkAlert:
     def _list_waiting(self, council: Council, me: Membership, since: int) -> Iterator[_Waiting]:
         if council.head.members[me].absent:
             return
-        topics, progress, row = self._settings.topics, self._progress, self._find_row(council)
-        names, followed = PeopleNames(self._service, council), {id for id in topics if topics[id]}
+        topics = self._settings.topics
+        progress = self._progress
+        row = self._find_row(council)
+        names = PeopleNames(self._service, council)
+        followed = {id for id in topics if topics[id]}
         for event in list_discussion_events(
             self._service, council, names, me, since, after=row, also=progress.missing, followed=followed
         ):
@@ -119,9 +126,12 @@ class TalkAlert:
 
     def build_progress(self) -> AlertProgress:
         """Return what to store once the alert is sent. Call it before sending, since more may arrive meanwhile."""
-        now, before, missing = self._now, self._progress, list[bytes]()
+        now = self._now
+        before = self._progress
+        missing = list[bytes]()
         for council in self._councils:
-            row, remarks = self._find_row(council), council.talk.remarks
+            row = self._find_row(council)
+            remarks = council.talk.remarks
             for id in (*before.missing, *(() if row is None else council.dag.ids[row + 1 :])):
                 if id in remarks and content_state(self._service, council, id, remarks[id].text) == "fetching":
                     missing.append(id)
@@ -154,7 +164,8 @@ class TalkAlert:
 
 def _describe(council: Council, event: DiscussionEvent, item: NewsAnswer, reader: Reader) -> str:
     """Return the sentence of a news item, or a more exact one for a draft, a suggestion or a block."""
-    language, name = reader.language, item.people[0].name
+    language = reader.language
+    name = item.people[0].name
     if item.kind == "talk" and event.id in council.talk.proposals:
         sentence = language.gettext("%(name)s has shared a draft.", name=name)
     elif item.kind == "answered" and council.beside.suggestion(event.id):
@@ -171,7 +182,8 @@ def _rank(one: _Waiting) -> tuple[bool, int, bool, int]:
 
 
 def _get_path(council: Council, topic: bytes, event: DiscussionEvent) -> str:
-    path, id = f"/c/{format_operation_id(council.id)}", format_operation_id(event.id)
+    path = f"/c/{format_operation_id(council.id)}"
+    id = format_operation_id(event.id)
     if topic in council.anchors.said:
         return f"{path}/question/{format_operation_id(council.anchors.said[topic].body.on)}#{id}"
     for letter, topics in (("t", council.talks.said), ("p", council.talk.proposals), ("b", council.box.ballots)):

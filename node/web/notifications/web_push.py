@@ -50,7 +50,8 @@ def encrypt_message(
     length: the message is padded to this length, so that messages cannot be told apart by their size.
     key, salt: random unless a test sets them. Raises `ValueError` if `phone` is no valid key.
     """
-    key, salt = key or ec.generate_private_key(_CURVE), salt or secrets.token_bytes(16)
+    key = key or ec.generate_private_key(_CURVE)
+    salt = salt or secrets.token_bytes(16)
     own_key = _encode_public_key(key.public_key())
     shared = key.exchange(ec.ECDH(), ec.EllipticCurvePublicKey.from_encoded_point(_CURVE, phone))
     seed = _derive_key(shared, secret, b"WebPush: info\0" + phone + own_key, 32)

@@ -48,10 +48,8 @@ def show_absence_form(visit: VisitDependency) -> Response[str]:
     if visit.council.head.members[visit.me].seat is not None:
         raise AccessDenied
     reader = get_reader(visit)
-    current_day, returns_at = (
-        today(reader.now, reader.language.zone),
-        find_return_time(visit.service, visit.council, visit.me),
-    )
+    current_day = today(reader.now, reader.language.zone)
+    returns_at = find_return_time(visit.service, visit.council, visit.me)
     represented = [parent for parent, _ in list_all_seats(visit.service, visit.council, visit.me)]
     is_absent = visit.me in list_absent_members(visit.council)
     groups = [
@@ -71,7 +69,8 @@ def show_absence_form(visit: VisitDependency) -> Response[str]:
 
 
 def _build_last_day(visit: Visit, day: date) -> _LastDay:
-    language, text = get_reader(visit).language, day.isoformat()
+    language = get_reader(visit).language
+    text = day.isoformat()
     name = capitalize(language.get_weekday_name(day.weekday()), language)
     return _LastDay(text, name, language.format_calendar_day(text, day_start(text, language.zone)))
 

@@ -23,8 +23,10 @@ def show_beginnings(visit: VisitDependency) -> Response[str]:
 
 def _list_core_beginnings(visit: Visit) -> Iterator[Beginning]:
     """Yield the entries of the "New" menu that belong to no feature: a talk, a proposal and a vote."""
-    council, language = visit.council, get_reader(visit).language
-    gettext, needed = language.gettext, council.charter.thresholds["adoption"].needed(count_voters(council))
+    council = visit.council
+    language = get_reader(visit).language
+    gettext = language.gettext
+    needed = council.charter.thresholds["adoption"].needed(count_voters(council))
     hint = gettext("A rule, or something to do")
     if needed > 1 and not council.head.forming:
         hint = gettext("Decided once %(needed)s of us agree", needed=language.number(needed))

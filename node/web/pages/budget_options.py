@@ -46,7 +46,8 @@ def parse_budget(typed: BudgetInput, language: Language) -> ParsedBudget | str:
 
     Return a sentence that says what to type instead if they are unclear.
     """
-    names, costs = [], []
+    names = []
+    costs = []
     for line in typed.options:
         parts = split_cost(line)
         cost = parts if isinstance(parts, CostProblem) else parse_whole_cost(parts[1])

@@ -39,7 +39,8 @@ def show_committee(
     if how == "change" and (coming := visit.council.coming().committees.get(name)):
         members = [visit.names.person(member).membership or "" for member in coming.members]
         return _render_form(visit, how, name, coming.remit, members)
-    lines, reader = _list_ballots(visit, name), get_reader(visit)
+    lines = _list_ballots(visit, name)
+    reader = get_reader(visit)
     is_off, is_held = get_counting_status(visit.hall.local, visit.council)
     return render_page(
         visit,

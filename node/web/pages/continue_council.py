@@ -94,7 +94,8 @@ def _check_can_continue(visit: Visit) -> None:
 @post("/c/{council:str}/continue/draft", status_code=200, sync_to_thread=False)
 def draft_successor(visit: VisitDependency, data: JSONBody[NewSuccessor]) -> FoundingDraft:
     """Draft the operation that founds a council with this council's charter."""
-    old, name = visit.council.charter, " ".join(data.name.split())
+    old = visit.council.charter
+    name = " ".join(data.name.split())
     reason = visit.names.language.gettext("Continues %(council)s", council=old.name)
     template = "commune" if is_common_council(visit.council) else old.template
     charter = copy_charter(old, name, compute_minimum_size(data.people), reason, template)

@@ -173,24 +173,26 @@ def _build_decision(visit: Visit, decision: bytes) -> _Decision:
 
     decision: the id of a text's version, or of a ballot that adopted no text.
     """
-    service, council, reader = visit.service, visit.council, get_reader(visit)
+    service = visit.service
+    council = visit.council
+    reader = get_reader(visit)
     ballot = council.box.ballots.get(decision)
     if ballot is None:
         proposal = council.talk.proposals[council.talk.proposal_of[decision]]
         text = council.head.in_force(proposal.id)
         assert text is not None
-        title, outcome = proposal_title(service, council, proposal, proposal.versions[decision]), ""
+        title = proposal_title(service, council, proposal, proposal.versions[decision])
+        outcome = ""
         time = signed_at(service, council, council.branch.links[text.epoch].operation)
         address = f"p/{format_operation_id(proposal.id)}"
     else:
         result = build_result_line(council, visit.names, ballot)
         assert result is not None
         assert ballot.final is not None
-        title, address = find_ballot_title(service, council, ballot), f"b/{format_operation_id(ballot.id)}"
-        outcome, time = (
-            status.describe_result(result, reader.language).words if result.elected else "",
-            ballot.final.time,
-        )
+        title = find_ballot_title(service, council, ballot)
+        address = f"b/{format_operation_id(ballot.id)}"
+        outcome = status.describe_result(result, reader.language).words if result.elected else ""
+        time = ballot.final.time
     return _Decision(
         format_operation_id(decision),
         time,
@@ -253,7 +255,8 @@ def _list_roles(visit: Visit) -> list[tuple[str, str, str]]:
 
 def _list_rows(visit: Visit, limit: int) -> list[DecisionRow]:
     """List the latest `limit` decisions, minutes and answered questions, the newest first."""
-    faults, reader = visit.service.faults, get_reader(visit)
+    faults = visit.service.faults
+    reader = get_reader(visit)
     decisions = list_decisions(visit.service, visit.council, most=limit, above=True)
     rows = faults.build_each("features", "a line under Decided", decisions, lambda one: build_decision_row(visit, one))
     rows += [DecisionRow(*event) for event in hooks.list_past_events.collect_first(faults, limit, visit)]

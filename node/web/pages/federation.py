@@ -50,7 +50,8 @@ _MAX_DEBATED: Final = 20
 @get("/c/{council:str}/federation/{parent:str}")
 async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: FromQuery[int] = 0) -> Response[str]:
     """Show a parent of this council, or this council itself. skip: how many questions to leave out, for paging."""
-    id, language = parse_operation_id(parent), get_reader(visit).language
+    id = parse_operation_id(parent)
+    language = get_reader(visit).language
     if (upper := find_upper_tier(visit, id)) is not None:
         return await _show_upper_tier(visit, *upper, max(skip, 0))
     council, name, is_inside = visit.service.councils.get(id), visit.names.council(id), id == visit.council.id
@@ -104,7 +105,9 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
 
 async def _show_upper_tier(visit: Visit, middle: Council, row: TierRow, skip: int) -> Response[str]:
     """Show members the council above their federation `middle`, with the record of that federation's delegate."""
-    service, id, end = visit.service, parse_operation_id(row.id), skip + _PAGE_LENGTH
+    service = visit.service
+    id = parse_operation_id(row.id)
+    end = skip + _PAGE_LENGTH
     top = None if row.tier is None else service.councils[id]
     below = list_federation_questions(service, middle, visit.council)
     relays = [one for one in below if one.relays is not None and one.relays.parent == id]

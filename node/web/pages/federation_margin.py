@@ -53,10 +53,12 @@ def show_federation_margin(visit: VisitDependency, parent: FromPath[str]) -> Res
         return Redirect(f"{visit.path}/{page}")
     if above := next((one for one in list_parent_visits(visit) if one.council is council), None):
         return Redirect(f"{above.path}/{page}/margin")
-    names, margin = PeopleNames(visit.service, council), assess_federation(visit.service, council, visit.me)
+    names = PeopleNames(visit.service, council)
+    margin = assess_federation(visit.service, council, visit.me)
     me = visit.council.head.members[visit.me]
     can_propose = is_inside and me.has_vote and (me.seat is None or me.seat.speaks(visit.service.clock()))
-    local, homes = visit.hall.local, [one for one, _ in visit.hall.list_person_memberships(visit.person)]
+    local = visit.hall.local
+    homes = [one for one, _ in visit.hall.list_person_memberships(visit.person)]
     verdict = margin and judge_federation(local, margin, list_own_tiers(local, [visit.council, *homes]))
     return render_page(
         visit,
@@ -84,9 +86,12 @@ def show_federation_margin(visit: VisitDependency, parent: FromPath[str]) -> Res
 def _list_seats(
     visit: Visit, parent: Council, margin: FederationMargin | None, *, can_propose: bool
 ) -> Iterator[_Seat]:
-    names, answers, check = PeopleNames(visit.service, parent), map_last_answers(parent), parent.charter.check
+    names = PeopleNames(visit.service, parent)
+    answers = map_last_answers(parent)
+    check = parent.charter.check
     for seat, link in parent.head.seats.items():
-        has_vote, effects = parent.head.members[Membership(seat)].has_vote, dict[str, SeatDecision]()
+        has_vote = parent.head.members[Membership(seat)].has_vote
+        effects = dict[str, SeatDecision]()
         if can_propose and seat != visit.me and (check is None or check.id != link.council):
             effects = {"suspend" if has_vote else "restore": Suspend(seat, has_vote), "remove": Remove(seat)}
         proposals = {kind: plan for kind, one in effects.items() if (plan := plan_seat_proposal(visit, margin, one))}
@@ -96,7 +101,8 @@ def _list_seats(
 
 def _list_answer_times(visit: Visit, margin: FederationMargin | None) -> Iterator[tuple[int, SeatProposal]]:
     """Yield the other numbers of days for endorsements that the reader can propose."""
-    charter, data = visit.council.charter, visit.council.charter.data()
+    charter = visit.council.charter
+    data = visit.council.charter.data()
     for days in ANSWER_DAYS:
         if charter.endorsement is not None and charter.endorsement.notice != days * DAY_SECONDS:
             changed = {**data, "endorsement": {**data["endorsement"], "notice": days * DAY_SECONDS}}

@@ -57,7 +57,8 @@ def _find_naming(visit: Visit, key: bytes) -> bytes | None:
 
 
 def _list_readable(visit: Visit, id: bytes) -> Iterator[_Readable]:
-    service, home = visit.service, visit.council
+    service = visit.service
+    home = visit.council
     for *_, top in list_readable_paths(service, home):
         yield top, top.id
     for other in service.councils.values():  # A council that has left a parent still needs its name.
@@ -79,13 +80,15 @@ def _list_readable(visit: Visit, id: bytes) -> Iterator[_Readable]:
 
 def _list_subjects(visit: Visit, parent: Council, ballot: Ballot) -> Iterator[_Readable]:
     """Yield the texts that a ballot is about."""
-    origin, effect = parent, ballot.body.effect or {}
+    origin = parent
+    effect = ballot.body.effect or {}
     if ballot.endorsing and effect:
         top = visit.service.councils.get(effect["parent"])
         original = None if top is None else top.box.ballots.get(effect["ballot"])
         if top is None or original is None or original.body.endorses != ballot.body.endorses:
             return
-        origin, ballot = top, original
+        origin = top
+        ballot = original
     for version in list_ballot_versions(origin, ballot):
         yield from _list_names(origin, version)
 

@@ -86,7 +86,8 @@ async def submit_founding(visit: VisitDependency, body: RawBody, old: FromQuery[
 
     old: the id of a parent council that it continues.
     """
-    operation, predecessor = decode_envelope(body).operation, parse_operation_id(old) if old else None
+    operation = decode_envelope(body).operation
+    predecessor = parse_operation_id(old) if old else None
     if operation.body.get("node") != visit.service.node or predecessor not in {None, *visit.council.head.parents}:
         raise AccessDenied
     # The founder of a commune that lists this node would count as the computer's owner.
@@ -105,7 +106,8 @@ async def store_founding(visit: Visit, body: bytes, predecessor: bytes | None) -
 
     It has to be signed by the member who sends it, so that no one can store someone else's council on this disk.
     """
-    operation, service = decode_envelope(body).operation, visit.hall.local.service
+    operation = decode_envelope(body).operation
+    service = visit.hall.local.service
     is_own = operation.author == visit.device and operation.body.get("person") == visit.person
     if operation.kind != "council.found" or not is_own or parse_charter(operation.body.get("charter")).chooses:
         raise AccessDenied

@@ -69,8 +69,10 @@ class ListVerificationCode(msgspec.Struct, frozen=True):
 @get("/c/{council:str}/chat", sync_to_thread=False)
 def show_chat(visit: VisitDependency) -> Response[str]:
     """Show which chat is connected, or the forms for connecting one."""
-    storage, reader = visit.hall.storage, get_reader(visit)
-    room, mailbox = storage.chat_rooms.find(visit.council.id), storage.mailing_lists.find_mailbox(visit.council.id)
+    storage = visit.hall.storage
+    reader = get_reader(visit)
+    room = storage.chat_rooms.find(visit.council.id)
+    mailbox = storage.mailing_lists.find_mailbox(visit.council.id)
     return render_page(
         visit,
         "group_chat.html",
@@ -109,7 +111,8 @@ async def connect_chat(visit: VisitDependency, data: JSONBody[ChatForm]) -> Acce
     A mailing list only gets an email with a verification code, which a member has to enter first. If it is not
     clear which Telegram group is meant, nothing is posted, and the answer lists the groups.
     """
-    storage, connector = visit.hall.storage, visit.hall.chat_connector
+    storage = visit.hall.storage
+    connector = visit.hall.chat_connector
     language = data.language if data.language in list_languages() else get_reader(visit).language.code
     storage.chat_rooms.record_attempt(visit.council.id, visit.hall.local.clock() / 1000)
     if data.service == "mail":
@@ -171,7 +174,8 @@ async def _connect_telegram(visit: Visit, data: ChatForm, language: str) -> Acce
 
 async def _send_verification_code(visit: Visit, address: str, language: str) -> None:
     """Send a code to a mailing list. Its readers can then confirm that the council may write there."""
-    server, council = visit.hall.mail_server, visit.council
+    server = visit.hall.mail_server
+    council = visit.council
     if server is None:
         raise AccessDenied
     mailbox = visit.hall.storage.mailing_lists.start_verification(council.id, council.id, address, language)
@@ -181,7 +185,8 @@ async def _send_verification_code(visit: Visit, address: str, language: str) -> 
 @post("/c/{council:str}/chat/digits", status_code=200)
 async def verify_mailing_list(visit: VisitDependency, data: JSONBody[ListVerificationCode]) -> Accepted:
     """Check the code that was emailed to a mailing list, then start posting the council's votes and decisions there."""
-    lists, id = visit.hall.storage.mailing_lists, visit.council.id
+    lists = visit.hall.storage.mailing_lists
+    id = visit.council.id
     lists.verify_digits(id, data.digits.strip())
     mailbox = lists.find_mailbox(id)
     assert mailbox is not None

@@ -13,7 +13,8 @@ from node.web.visits import AccessDenied, HallDependency
 @get("/along", sync_to_thread=False)
 def show_key_transfer(hall: HallDependency, request: BrowserRequest) -> Response[str]:
     """Show the page that passes a browser's signing key from the council's former web address to its current one."""
-    former, current = hall.sign_in_links.former_url, hall.public_address.origin
+    former = hall.sign_in_links.former_url
+    current = hall.public_address.origin
     if not former or not hall.address.secure:
         raise AccessDenied
     is_former = hall.address != hall.public_address

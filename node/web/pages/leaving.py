@@ -18,7 +18,8 @@ def show_leaving(visit: VisitDependency) -> Response[str]:
 
     Delegates of other councils cannot leave by themselves; their council has to recall them.
     """
-    service, council = visit.service, visit.council
+    service = visit.service
+    council = visit.council
     if council.head.members[visit.me].seat is not None:
         raise AccessDenied
     return render_page(

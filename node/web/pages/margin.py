@@ -14,12 +14,14 @@ from protocol.ids import format_operation_id
 @get("/c/{council:str}/margin", sync_to_thread=False)
 def show_margin(visit: VisitDependency) -> Response[str]:
     """Show whether enough members take part. Removals are only offered while enough do to decide them."""
-    council, now = visit.council, visit.service.clock()
+    council = visit.council
+    now = visit.service.clock()
     if (margin := find_margin(council, now)) is None:
         page = f"federation/{format_operation_id(council.id)}/margin" if council.head.seats else "us"
         return Redirect(f"{visit.path}/{page}")
     quiet = {id: time for id, time in list_quiet_members(council, now).items() if id != visit.me}
-    rows, voters = build_quiet_rows(visit, quiet), council.head.list_voters()
+    rows = build_quiet_rows(visit, quiet)
+    voters = council.head.list_voters()
     can_tidy = "removal" not in margin.blocked and visit.me in voters
     # Members without a vote do not change the threshold, and a council below its minimum decides nothing.
     fewer = range(len(quiet) + 1) if quiet.keys() <= voters.keys() else range(0)

@@ -171,7 +171,8 @@ def _build_parent_section(visit: Visit, parent: bytes) -> _ParentSection:
 
 
 def _build_request_row(visit: Visit, motion: Motion) -> _RequestRow:
-    language, count = get_reader(visit).language, visit.council.count(motion)
+    language = get_reader(visit).language
+    count = visit.council.count(motion)
     progress = (
         language.gettext("Enough of us agree. It takes effect once the counting computer has recorded it.")
         if count.met

@@ -19,7 +19,8 @@ def show_meetings(visit: VisitDependency, after: FromQuery[int] = 0) -> Response
 
     after: how many past ones to skip.
     """
-    faults, start = visit.service.faults, min(max(after, 0), _MAX_SKIPPED)
+    faults = visit.service.faults
+    start = min(max(after, 0), _MAX_SKIPPED)
     end = start + _PAGE_SIZE
     past = sorted(hooks.list_past_gatherings.collect_first(faults, end + 1, visit), key=lambda row: -row.time)
     return render_page(

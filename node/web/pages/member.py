@@ -48,7 +48,8 @@ def show_member(visit: VisitDependency, member: FromPath[str]) -> Response[str]:
     record = visit.council.head.members.get(membership)
     if record is None or record.seat is not None:
         raise AccessDenied
-    reader, effect = get_reader(visit), Remove(membership)
+    reader = get_reader(visit)
+    effect = Remove(membership)
     count = preview_assent_count(visit.council, effect)
     return render_page(
         visit,

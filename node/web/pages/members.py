@@ -68,11 +68,13 @@ def show_members(visit: VisitDependency, show: FromQuery[str] = "") -> Response[
 
 
 def _render_overview(visit: Visit) -> Response[str]:
-    council, members = visit.council, _list_members(visit)
+    council = visit.council
+    members = _list_members(visit)
     if len(members) > _MAX_FACES:
         me = format_operation_id(visit.me)
         members = sorted(members, key=lambda member: member.membership != me)[: _MAX_FACES - 1]
-    applicants, reviews = list_applicants(visit), list_reviews(visit.service, council)
+    applicants = list_applicants(visit)
+    reviews = list_reviews(visit.service, council)
     unanswered = [
         applicant.request.request
         for applicant in applicants
@@ -111,7 +113,8 @@ def _render_people(visit: Visit) -> Response[str]:
 
 
 def _render_roles(visit: Visit) -> Response[str]:
-    names, committees = visit.names, visit.council.head.committees
+    names = visit.names
+    committees = visit.council.head.committees
     return render_page(
         visit,
         "roles.html",
@@ -185,7 +188,8 @@ def _list_roles(visit: Visit) -> list[_Role]:
 
 def _describe_counting(visit: Visit) -> str:
     """Say which computer counts the votes, or how many do."""
-    language, (first, *others) = visit.names.language, visit.council.head.tellers
+    language = visit.names.language
+    (first, *others) = visit.council.head.tellers
     if others:
         return language.gettext("Counting computers: %(number)s", number=language.number(len(others) + 1))
     if first.node == visit.service.node:
@@ -202,7 +206,8 @@ def _lacks_backup(visit: Visit) -> bool:
 
 def _describe_chat_problem(visit: Visit) -> str:
     """Say why nothing is posted to the council's chat. Empty if it works, or none is connected."""
-    room, reader = visit.hall.storage.chat_rooms.find(visit.council.id), get_reader(visit)
+    room = visit.hall.storage.chat_rooms.find(visit.council.id)
+    reader = get_reader(visit)
     if room is None:
         return ""
     if room.is_orphaned:
@@ -215,7 +220,8 @@ def _describe_chat_problem(visit: Visit) -> str:
 
 
 def _list_parents(visit: Visit) -> list[_Parent]:
-    service, council = visit.service, visit.council
+    service = visit.service
+    council = visit.council
     if not council.head.parents:
         return []
     seated = {parent.council for parent in list_parents(service, council, visit.names) if parent.seat}

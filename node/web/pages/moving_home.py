@@ -37,7 +37,9 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
 
     computer: that computer's keys and addresses (`format_move_text`), when its page sends the browser back here.
     """
-    room, council, home = visit.hall.room, visit.council, _load_computer(visit)
+    room = visit.hall.room
+    council = visit.council
+    home = _load_computer(visit)
     if room is None or council.charter.chooses:
         raise AccessDenied
     others = [
@@ -112,10 +114,12 @@ def offer_home_computer(visit: VisitDependency) -> TellerOffer:
 
     Raises `Refused` until that computer has a full copy of the council.
     """
-    home, council = _load_computer(visit), visit.council
+    home = _load_computer(visit)
+    council = visit.council
     if home is None or not visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node)):
         raise Refused("move-copy", "That computer does not have a copy of everything yet.")
-    motion, key = council.pending().motions.get(find_replacement(council) or b""), bytes.fromhex(home.teller)
+    motion = council.pending().motions.get(find_replacement(council) or b"")
+    key = bytes.fromhex(home.teller)
     return TellerOffer(
         format_operation_id(motion.id) if motion is not None and is_handover_to(motion.effect, key) else "",
         "1",

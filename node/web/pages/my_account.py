@@ -164,7 +164,8 @@ def _find_channels(visit: Visit) -> _Channels:
     box = hall.mailboxes.find_mailbox(visit.me)
     if box is not None and not hall.are_devices_valid(visit.council, visit.me, box.devices):
         box = None
-    can_mail, is_dead = hall.mail_server is not None, box is not None and hall.mailboxes.is_given_up(visit.me)
+    can_mail = hall.mail_server is not None
+    is_dead = box is not None and hall.mailboxes.is_given_up(visit.me)
     return _Channels(
         keeps=hall.can_store_pages(visit.browser),
         rings=hall.push_subscriptions.find_subscription(visit.device) is not None,

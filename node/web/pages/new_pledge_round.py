@@ -46,7 +46,8 @@ def show_new_pledge_round(
     after: the id of an earlier round to repeat.
     above: the id of a parent council's round that the new one answers.
     """
-    charter, head = visit.council.charter, visit.council.head
+    charter = visit.council.charter
+    head = visit.council.head
     deadlines, default_deadline = suggest_ballot_deadlines(visit)
     secrecy = get_secrecy_options(visit)
     return render_page(
@@ -67,7 +68,8 @@ def show_new_pledge_round(
 
 def describe_obstacle(visit: Visit) -> str | None:
     """Return why the reader cannot open a ballot that asks for pledges, as a sentence to show. None if they can."""
-    language, rules = get_reader(visit).language, visit.council.charter.ballots
+    language = get_reader(visit).language
+    rules = visit.council.charter.ballots
     if visit.council.head.forming:
         return describe_refusal("ballot-forming", language)
     if not can_open_ballot(visit):

@@ -79,12 +79,15 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
     if find_upper_tier(visit, parse_operation_id(parent)) is not None:
         return Redirect(f"{visit.path}/federation/{parent}#record")
     mandate, id, me = get_mandate(visit, parent), parse_operation_id(parent), format_did_key(visit.person)
-    council, delegate = visit.service.councils.get(id), find_sitting_delegate(mandate)
-    consents, renewal = list_delegates(visit.council, id), plan_renewal(visit.service, visit.council, id, visit.person)
+    council = visit.service.councils.get(id)
+    delegate = find_sitting_delegate(mandate)
+    consents = list_delegates(visit.council, id)
+    renewal = plan_renewal(visit.service, visit.council, id, visit.person)
     questions = [] if council is None else list_federation_questions(visit.service, council, visit.council)
     questions = merge_tier_answers(visit, questions)
     end = max(skip, 0) + _PAGE_LENGTH
-    shown, name = questions[end - _PAGE_LENGTH : end], delegate.name if delegate else ""
+    shown = questions[end - _PAGE_LENGTH : end]
+    name = delegate.name if delegate else ""
     reappointment = find_reappointment(visit.service, visit.council, id)
     retired = {format_did_key(key) for key in list_retired_keys(visit.service, visit.council, id)}
     substitutes = [
@@ -92,7 +95,8 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         for one in consents[1:]
         if format_did_key(one.device) not in retired and format_did_key(one.person) not in mandate.resting
     ]
-    now, current = visit.service.clock(), Term(mandate.since or 0, mandate.until or 0)
+    now = visit.service.clock()
+    current = Term(mandate.since or 0, mandate.until or 0)
     substitutes = select_substitutes(visit.council, visit.person, substitutes, now)
     readings = () if visit.is_for_download else list_readings(visit.service, visit.person, visit.council.id)
     reading = next((one for one in readings if one.council == mandate.parent), None)
@@ -177,7 +181,8 @@ def draft_recall_ballot(visit: VisitDependency, parent: FromPath[str], person: F
     name = next((one.name for one in mandate.delegates if one.person == person), None)
     if name is None:
         raise Refused("mandate-changed", "That person is not a delegate.")
-    language, council = visit.names.language, mandate.parent_name
+    language = visit.names.language
+    council = mandate.parent_name
     if parse_did_key(person) == visit.person:
         title = language.gettext("Let %(name)s step down in %(council)s?", name=name, council=council)
     else:
@@ -196,7 +201,8 @@ def draft_renewal(visit: VisitDependency, parent: FromPath[str]) -> RenewalPlan:
 @post("/c/{council:str}/renewal/{parent:str}/vote", status_code=200, sync_to_thread=False)
 def draft_renewal_ballot(visit: VisitDependency, parent: FromPath[str]) -> BallotPlan:
     """Return what the sitting delegate has to sign in order to start a vote on a further term."""
-    effect, names = _get_renewal(visit, parent), visit.names
+    effect = _get_renewal(visit, parent)
+    names = visit.names
     title = names.language.gettext(
         "Another term for %(name)s in %(council)s?",
         name=names.key_holder(visit.person),
@@ -215,7 +221,8 @@ def _get_renewal(visit: Visit, parent: str) -> Mandated:
 def _plan_ballot(visit: Visit, effect: Mandated | Recall, title: str) -> BallotPlan:
     if (running := find_mandate_ballot(visit.service, visit.council, effect)) is not None:
         return BallotPlan(running=format_operation_id(running))
-    lasts, terms = get_voting_time(visit.council, effect), encode({"effect": effect.data()})
+    lasts = get_voting_time(visit.council, effect)
+    terms = encode({"effect": effect.data()})
     asked = BallotAsked(membership=format_operation_id(visit.me), title=title, lasts=lasts, terms=terms)
     draft = build_ballot_draft(visit.hall.local, visit.council, asked)
     return BallotPlan(body=draft.body.hex(), texts=draft.texts, needs=draft.needs)

@@ -110,7 +110,8 @@ async def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Re
 
     The ballots are forms on the screen, and ballot papers in print.
     """
-    member, reader = get_voter(visit, voter), get_reader(visit)
+    member = get_voter(visit, voter)
+    reader = get_reader(visit)
     papers = [
         await _build_paper_ballot(visit, ballot, member)
         for ballot in list(visit.council.box.running.values())
@@ -162,13 +163,15 @@ async def _build_paper_ballot(visit: Visit, ballot: Ballot, member: Membership) 
 
 
 async def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent | None:
-    council, id = visit.council, parse_operation_id(item.id)
+    council = visit.council
+    id = parse_operation_id(item.id)
     proposal = council.talk.proposals.get(id)
     if proposal is None:
         title = describe_pending(visit, item, get_reader(visit)).words
         return _PaperAssent(item.id, title, None, item.id, None, describe_open_motion(council, visit.names, id))
     statuses = ProposalStatuses(visit.service, council, visit.names)
-    asked, adopted = statuses.find_asked(proposal).version, council.head.adopted.get(id)
+    asked = statuses.find_asked(proposal).version
+    adopted = council.head.adopted.get(id)
     asked = get_version(proposal, item.page.partition("?text=")[2]) or asked
     if (carried := statuses.find_carried(proposal, asked.id)) is not None and carried.wording is None:
         return None  # No one has signed the merge yet, and the old version would undo the last decision.

@@ -152,10 +152,12 @@ async def _render_editor(
     visit: Visit, proposal: Proposal, start: FormDefaults | None, request: PreviewRequest | None
 ) -> Response[str]:
     """Render the editor for a change. start: what the fields contain, by default the result of the preview."""
-    editing, base = build_editing(visit, proposal), find_base_version(visit.council, proposal)
+    editing = build_editing(visit, proposal)
+    base = find_base_version(visit.council, proposal)
     if editing is None:
         raise AccessDenied
-    preview, others = None, []
+    preview = None
+    others = []
     if request is not None:
         preview = await build_preview(visit, proposal, base, request)
         start = start or FormDefaults(preview.title, preview.draft.text)
@@ -184,9 +186,12 @@ async def _render_editor(
 def check_draft(visit: VisitDependency, proposal: FromPath[str], data: JSONBody[DraftRequest]) -> DraftCheck:
     """Say whether a version is still up to date, and whether someone has proposed the same. Copies split a majority."""
     service, council, record = visit.service, visit.council, get_proposal(visit, proposal)
-    statuses, base = ProposalStatuses(service, council, visit.names), find_base_version(council, record)
-    versions, matters = statuses.arrange(record), map_proposed_matters(council, record)
-    parts, base_text = list(map(bytes.fromhex, data.parts)), read_text(visit, base.id) or ""
+    statuses = ProposalStatuses(service, council, visit.names)
+    base = find_base_version(council, record)
+    versions = statuses.arrange(record)
+    matters = map_proposed_matters(council, record)
+    parts = list(map(bytes.fromhex, data.parts))
+    base_text = read_text(visit, base.id) or ""
     if parts[:1] == [sha256(normalize_line_breaks(base_text).encode()).digest()]:  # The editor normalizes line breaks.
         parts[0] = sha256(base_text.encode()).digest()
     digest = data.title, sha256(b"".join(parts)).digest()

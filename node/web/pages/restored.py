@@ -14,7 +14,8 @@ def show_restored_backup(visit: VisitDependency) -> Response[str]:
     backup_time = find_backup_time(visit.hall)
     if backup_time is None:
         raise AccessDenied
-    reminders, sealed = list_reminders(visit), list_unopenable_ballots(visit)
+    reminders = list_reminders(visit)
+    sealed = list_unopenable_ballots(visit)
     return render_page(visit, "restored.html", "now", copied=backup_time, reminders=reminders, sealed=sealed)
 
 

@@ -39,7 +39,8 @@ def show_rule_form(visit: VisitDependency, rule: FromQuery[str] = "", name: From
 
     rule, name: a field of the charter, and the name of the majority to which it belongs, if any.
     """
-    base, language = parse_charter(build_base_charter(visit.service, visit.council)), visit.names.language
+    base = parse_charter(build_base_charter(visit.service, visit.council))
+    language = visit.names.language
     page = find_change_page(visit, (rule, name)) if (rule, name) in list_rules(visit.council, base) else ""
     if not page.startswith("rules/change"):
         return Redirect(f"{visit.path}/{page or 'rules'}")
@@ -54,20 +55,22 @@ def show_rule_form(visit: VisitDependency, rule: FromQuery[str] = "", name: From
 
 def render_linked_change(visit: Visit) -> Response[str]:
     """Show the change that the `LINKED_CHANGES` in the query name. `voters=decide` is *Those who vote decide*."""
-    state, language, title, remarks = visit.council.coming(), visit.names.language, "", []
+    state = visit.council.coming()
+    language = visit.names.language
+    title = ""
+    remarks = []
     prices = describe_prices(state.charter, len(state.members), language)
     if prices and visit.browser.query_params.get("voters") == "decide":
         today = language.gettext("Our rules today")
-        title, remarks = language.gettext("Those who vote decide"), [f"{today}: {prices.kept}"]
+        title = language.gettext("Those who vote decide")
+        remarks = [f"{today}: {prices.kept}"]
     return render_rule_form(visit, lambda: _read_linked_change(visit), title=title, remarks=remarks)
 
 
 def _read_linked_change(visit: Visit) -> dict[str, Any]:
-    data, query, language = (
-        build_base_charter(visit.service, visit.council),
-        visit.browser.query_params,
-        visit.names.language,
-    )
+    data = build_base_charter(visit.service, visit.council)
+    query = visit.browser.query_params
+    language = visit.names.language
     if query.get("voters") == "decide" and is_choice_suitable(visit.council.coming().charter):
         data = let_voters_decide(data)
     for key, text in ((key, text) for key, text in query.items() if text):

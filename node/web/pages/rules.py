@@ -62,9 +62,14 @@ def show_federation_rules(visit: VisitDependency, parent: FromPath[str], section
 
 
 def _render_rules(visit: Visit, council: Council, page: str, section: str) -> Response[str]:
-    names, charter, is_inside = PeopleNames(visit.service, council), council.charter, council is visit.council
-    language, revisions, is_federation = names.language, list_revisions(council), bool(council.head.seats)
-    name, reads_all = names.council(council.id), is_inside or shares_debate(council)
+    names = PeopleNames(visit.service, council)
+    charter = council.charter
+    is_inside = council is visit.council
+    language = names.language
+    revisions = list_revisions(council)
+    is_federation = bool(council.head.seats)
+    name = names.council(council.id)
+    reads_all = is_inside or shares_debate(council)
     heading = (
         language.gettext("How %(name)s decides", name=name) if is_federation else language.gettext("How we decide")
     )
@@ -107,11 +112,14 @@ def _get_time(council: Council, epoch: int) -> int:
 
 def _build_step(visit: Visit, council: Council, names: PeopleNames, revision: Revision) -> _Step:
     (epoch, entry), language = revision.decided, names.language
-    mover, page = None, ""
+    mover = None
+    page = ""
     if motion := council.motions.get(entry.get("reason", b"")):
-        mover, page = motion.membership, f"m/{format_operation_id(motion.id)}"
+        mover = motion.membership
+        page = f"m/{format_operation_id(motion.id)}"
     elif ballot := council.box.ballots.get(entry.get("ballot", b"")):
-        mover, page = ballot.opener, f"b/{format_operation_id(ballot.id)}"
+        mover = ballot.opener
+        page = f"b/{format_operation_id(ballot.id)}"
     changes = word_changes(revision.before, revision.after, language, partial(get_name, names))
     for index, change in enumerate(changes):
         if (replaced := revision.replaced.get(change.rule)) is not None and replaced != revision.end:

@@ -26,7 +26,8 @@ def show_search(visit: VisitDependency, q: FromQuery[str] = "") -> Response[str]
     visits.sort(key=lambda one: one.council is not visit.council)
     query = q[:_MAX_QUERY_LENGTH]
     search = partial(visit.hall.search_index.search, visit.service, [one.council for one in visits], query)
-    terms, results = parse_query(query), search()
+    terms = parse_query(query)
+    results = search()
     if has_more := len(results) == MAX_RESULTS:  # Many new comments must not hide an old decision.
         ids = {one.id for one in results}
         results += [one for one in search(only_decided=True) if one.id not in ids]

@@ -80,11 +80,13 @@ def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "") -> 
     out: the ids of the applicants that she leaves out, separated by commas.
     """
     language = get_reader(visit).language
-    way, head = build_council_address(visit), visit.council.head
+    way = build_council_address(visit)
+    head = visit.council.head
     address = way.text()
     invitation = format_invitation(visit, address, language)
     failed = visit.service.node if has_failed_check(build_reach(visit.hall.local)) else None
-    is_founding, represents = can_start(visit.service, visit.council), find_unused_seat(visit)
+    is_founding = can_start(visit.service, visit.council)
+    represents = find_unused_seat(visit)
     return render_page(
         visit,
         "start_federation.html" if is_founding else "seat_applications.html",
@@ -141,7 +143,9 @@ def _list_applicants(visit: Visit) -> list[_Applicant]:
 
     Those whose applications are in the log come first, then those whose applications are only stored on this node.
     """
-    service, council, network = visit.service, visit.council, visit.hall.local.network
+    service = visit.service
+    council = visit.council
+    network = visit.hall.local.network
     motions = council.pending().motions
     stored = [
         _Applicant(

@@ -37,7 +37,8 @@ def _name_speakers(visit: Visit, talk: Talk) -> str:
 
 def _list_proposal_links(visit: Visit, talk: Talk) -> list[tuple[str, str | None, str]]:
     """List the proposals that were made from a talk as `(proposer's name, title, address)`."""
-    service, council = visit.service, visit.council
+    service = visit.service
+    council = visit.council
     return [
         (visit.names.person(one.author).name, proposal_title(service, council, one), visit.get_page_path(one.id))
         for one in list_talk_proposals(service, council, talk.id)

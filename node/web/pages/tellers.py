@@ -61,10 +61,13 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
 
     If this one does not, a button asks the other members to make it a teller.
     """
-    local, council = visit.hall.local, visit.council
-    is_eligible, since = can_become_teller(local, council), find_silence_start(local, council)
+    local = visit.hall.local
+    council = visit.council
+    is_eligible = can_become_teller(local, council)
+    since = find_silence_start(local, council)
     tellers = list_teller_status(local, council, visit.names)
-    exchange, sole = plan_teller_exchange(local, council), plan_sole_teller(local, council)
+    exchange = plan_teller_exchange(local, council)
+    sole = plan_sole_teller(local, council)
     return render_page(
         visit,
         "tellers.html",

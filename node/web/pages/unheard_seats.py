@@ -71,7 +71,8 @@ def show_unheard_seats(visit: VisitDependency) -> Response[str]:
 
 
 def _list_seat_rows(visit: Visit) -> Iterator[_SeatRow]:
-    council, names = visit.council, visit.names
+    council = visit.council
+    names = visit.names
     for seat, link in sorted(council.head.seats.items()):
         claims = [_build_claim(visit, Believe(seat, epoch)) for epoch in list_believable_epochs(council, seat)]
         if claims or is_split(visit.service, council, seat):

@@ -59,7 +59,8 @@ def load_certificate(folder: Path) -> ssl.SSLContext | None:
 
 def apply_certificate(context: ssl.SSLContext, folder: Path) -> None:
     """Load the certificate in the folder into a TLS context. Raises `Refused` if it is invalid."""
-    chain, key = folder / _CERTIFICATE_FILE, folder / _KEY_FILE
+    chain = folder / _CERTIFICATE_FILE
+    key = folder / _KEY_FILE
     try:
         context.load_cert_chain(chain, key)
     except (OSError, ssl.SSLError) as error:

@@ -40,7 +40,8 @@ class TemplateCache(BytecodeCache):
         If the program was installed by another user, the web server may not be allowed to write there.
         """
         if not sys.dont_write_bytecode:
-            path, bytecode = self._get_path(bucket), bucket.bytecode_to_string()
+            path = self._get_path(bucket)
+            bytecode = bucket.bytecode_to_string()
             temporary = path.with_suffix(f".{getpid()}")
             with suppress(OSError):
                 path.parent.mkdir(exist_ok=True)

@@ -346,7 +346,8 @@ class Book:
         Returns None while the three-day objection period is suspended, because someone who received something is absent
         or has no device.
         """
-        entry, rights = self._entries[id], self._rights
+        entry = self._entries[id]
+        rights = self._rights
         if not all(rights.can_object(name, rights.epoch) for name in list_debtors(entry.body)):
             return None
         return {time.latest.author: time for time in measure_silence(entry, self._list_responses_in_time(id), rights)}

@@ -36,7 +36,9 @@ class Accounting(BulkSubject):
     columns = ("entries", "others", "book")
 
     def __init__(self, intake: Intake, dag: Dag, standings: Standings) -> None:
-        self._intake, self._dag, self._standings = intake, dag, standings
+        self._intake = intake
+        self._dag = dag
+        self._standings = standings
 
     def judge(
         self, body: AccountingBody, deps: tuple[bytes, ...], author: Membership | None, epoch: int
@@ -70,7 +72,8 @@ class Accounting(BulkSubject):
             self._intake.put_back(entries, others, partial(self._decode, book))
 
     def _decode(self, book: bytes) -> Iterator[SignedEntry[AccountingBody]]:
-        dag, members = self._dag, list(map(_get_membership, self._standings.all))
+        dag = self._dag
+        members = list(map(_get_membership, self._standings.all))
         for kind, rows, times, raw_bodies in msgspec.msgpack.decode(book, type=_Columns):
             bodies: list[AccountingBody] = msgspec.msgpack.decode(
                 raw_bodies, type=list.__class_getitem__(ACCOUNTING_KINDS[kind])

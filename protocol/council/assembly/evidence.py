@@ -121,14 +121,16 @@ def check_evidence(
     opening: the operation that opened the vote, whose fields are `body`.
     tellers: the keys of the tellers that counted the vote.
     """
-    call, rules = decode_envelope(evidence.call).operation, charter.assembly
+    call = decode_envelope(evidence.call).operation
+    rules = charter.assembly
     call_body = parse_body(call)
     is_named = call.id == body.call and call.council == opening.operation.council
     if rules is None or not isinstance(call_body, CallAssembly) or not is_named or not call.signed():
         return Refusal("certificate-call", "the invitation in the file is not the one that the vote names.")
     if len(call_body.titles) != len(call_body.items) or body.item >= len(call_body.items):
         return Refusal("item-agenda", "the agenda has no such item.")
-    item, effect = read_agenda(call_body, call.contents)[body.item], read_effect(body.effect)
+    item = read_agenda(call_body, call.contents)[body.item]
+    effect = read_effect(body.effect)
     convened = isinstance(call_body, ConveneAssembly)
     if convened and not charter.behaviour.assemblies_convened:
         return Refusal("call-rules", "the invitation is for another version of the rules than the council has.")
@@ -210,12 +212,15 @@ def _check_first_vote(
     if evidence.first is None:
         return missing
     certificate, opening = map(decode_envelope, evidence.first)
-    certify, first = parse_body(certificate.operation), parse_body(opening.operation)
+    certify = parse_body(certificate.operation)
+    first = parse_body(opening.operation)
     if not isinstance(certify, Certify) or not isinstance(first, OpenItem) or certificate.operation.id != body.again:
         return missing
     parts = {index: content.data for index, content in enumerate(certificate.contents) if content is not None}
-    record, (round, signatures) = parts[certify.record], unpack_signatures(parts[certify.signatures])
-    fields, message = read_decision(record), decision_message(record, round)
+    record = parts[certify.record]
+    (round, signatures) = unpack_signatures(parts[certify.signatures])
+    fields = read_decision(record)
+    message = decision_message(record, round)
     signers = {
         key for key, signature in signatures if key in tellers and verify(key, DECISION_DOMAIN, message, signature)
     }

@@ -39,7 +39,8 @@ def build_proxy(operation: Operation | BallotOperation, body: GiveProxy, author:
 
 def build_proxy_vote(operation: Operation | BallotOperation, body: CastProxy, voter: Membership) -> ProxyVote:
     """Convert a `proxy.cast` operation, a vote for another member, to the `ProxyVote` that stores it."""
-    owner, choice = Membership(body.owner), body.choice
+    owner = Membership(body.owner)
+    choice = body.choice
     return ProxyVote(operation.id, voter, operation.author, body.revision, operation.time, choice, owner)
 
 
@@ -146,7 +147,8 @@ class ItemBallot(Ballot):
 
     def _is_appointment(self, appointment: CastVote, owner: Membership, voter: Membership) -> bool:
         """Return whether `appointment` is an appointment in which the member `owner` made `voter` their proxy."""
-        giver, holder = appointment.voter, appointment.choice
+        giver = appointment.voter
+        holder = appointment.choice
         return isinstance(holder, bytes) and self._is_same_person(giver, owner) and self._is_same_person(holder, voter)
 
     def list_alike_proxy_votes(self, body: CastProxy, voter: Membership) -> set[bytes]:

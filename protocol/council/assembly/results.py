@@ -77,7 +77,8 @@ def complete_decision(
 
     record, epoch: the fields of its certificate, and the number of the epoch on which that builds.
     """
-    decision, earlier = replace(decision, announced=ballot.announced), ballot.earlier
+    decision = replace(decision, announced=ballot.announced)
+    earlier = ballot.earlier
     if earlier is None:
         return replace(decision, item=ballot.item if has_result(ballot.body, record) else None)
     count = read_count(ballot.body, record)

@@ -55,7 +55,10 @@ class Passes:
     def __init__(
         self, talk: Discussion, branch: Branch, charters: Sequence[Charter], erased: Callable[[bytes], Container[int]]
     ) -> None:
-        self._talk, self._branch, self._charters, self._erased = talk, branch, charters, erased
+        self._talk = talk
+        self._branch = branch
+        self._charters = charters
+        self._erased = erased
         self.said: dict[bytes, Argument] = {}
         self._copies: dict[tuple[bytes | None, bytes], set[bytes]] = {}
         # The copies that were seen to lack their text, so that checking an argument need not read all of them.
@@ -129,7 +132,8 @@ class Passes:
 
     def is_ended(self, argument: Argument) -> bool:
         """Return whether one of an argument's passes has no text, or its text or its comment was erased."""
-        seat, source = argument.body.seat, argument.body.source
+        seat = argument.body.seat
+        source = argument.body.source
         if seat is None and self._talk.remarks[source].text in self._erased(source):
             return True
         return self._is_late(argument) or any(map(self._lacks_text, self._endings.get((seat, source), ())))
@@ -155,7 +159,8 @@ class Passes:
     def select(self, arguments: Sequence[Argument]) -> list[Argument]:
         """Return those of all `arguments` on one subject that stand, as `about` describes."""
         last = {one.author: one for one in arguments if one.body.seat is None}
-        counts, standing = Counter[bytes | None](), []
+        counts = Counter[bytes | None]()
+        standing = []
         for one in arguments:
             if not self.is_ended(one) and (one.body.seat is not None or last[one.author] is one):
                 counts[one.body.seat] += one.body.name is None
@@ -171,7 +176,8 @@ class Passes:
 
     def note_change(self, operation: bytes) -> list[AttachmentsErased]:
         """Note that a pass arrived, or that part of any operation was erased. Return which passes' words to delete."""
-        argument, affected = self.said.get(operation), {operation, *self._copies.get((None, operation), ())}
+        argument = self.said.get(operation)
+        affected = {operation, *self._copies.get((None, operation), ())}
         if argument is not None and not self._is_late(argument) and self._lacks_text(operation):
             key = (argument.body.seat, argument.body.source)
             if argument.body.text is not None or not self.is_ended(argument):

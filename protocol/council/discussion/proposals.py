@@ -156,8 +156,10 @@ class Discussion:
 
     def remark_all(self, remarks: Iterable[tuple[bytes, CommentRecord]]) -> None:
         """Add several comments, given as `(operation id, comment)`. They must have been validated with `judge`."""
-        by_id, threads = self.remarks, self.thread
-        times, ids = self._times, self._ids_by_time
+        by_id = self.remarks
+        threads = self.thread
+        times = self._times
+        ids = self._ids_by_time
         last = times[-1] if times else 0
         for id, comment in remarks:
             by_id[id] = comment

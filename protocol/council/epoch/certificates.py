@@ -29,7 +29,8 @@ def apply_certificate(draft: EpochDraft, motions: OpenMotions, certificate: byte
     if decision.ballot in draft.state.decided:
         return  # Several tellers may publish the same certificate.
     draft.absorb_passive()
-    ballot, before = decision.ballot, draft.state
+    ballot = decision.ballot
+    before = draft.state
     accepted = {id: acceptance for id, acceptance in before.accepted.items() if id != ballot}
     draft.state = replace(before, decided=before.decided | {ballot}, accepted=accepted)
     try:
@@ -110,7 +111,8 @@ def _apply_effect(
         if completed is None:
             return {"kind": "decision"}
         permit = completed
-    effect, outcome = permit.effect, _get_outcome(decision)
+    effect = permit.effect
+    outcome = _get_outcome(decision)
     is_assembly = decision.item is not None or decision.round is not None
     state = reserve_for_assemblies(draft.state, effect, "assembly" if is_assembly else "ballot", decision.opened)
     cause = decision.announced or decision.ballot
@@ -136,7 +138,8 @@ def _is_outvoted(
     """Return whether a conflicting decision overrides the effect that a ballot would have."""
     if decision.round is not None:
         return False  # Such an election adds to the holders of the office, whoever they are by now.
-    voters, encoded = len(_get_outcome(decision).voters), motions.encode_effect(effect)
+    voters = len(_get_outcome(decision).voters)
+    encoded = motions.encode_effect(effect)
     return motions.rivals.is_ballot_outvoted(draft.state, decision.ballot, voters, effect, encoded)
 
 

@@ -161,7 +161,8 @@ class DecisionSequence:
             raise self.unknown
         if not self._draft.needs_epoch:
             return None
-        state, expired = self._build_next_state(), self._motions.list_expired()
+        state = self._build_next_state()
+        expired = self._motions.list_expired()
         return conclude_epoch(self._draft.previous, basis, state, list(self.effects), expired)
 
     def motions(self) -> Mapping[bytes, Motion]:
@@ -193,7 +194,8 @@ class DecisionSequence:
         return self._complete_state
 
     def _build_next_state(self) -> EpochState:
-        turns, count = tuple(self._draft.turns[-MAX_TURNS:]), self._draft.forgotten_count + len(self._draft.turns)
+        turns = tuple(self._draft.turns[-MAX_TURNS:])
+        count = self._draft.forgotten_count + len(self._draft.turns)
         history = DecisionHistory(
             dict(self._motions.rivals.settled),
             dict(self._motions.refused),
@@ -247,7 +249,8 @@ class DecisionSequence:
         return [replace(fact, epoch=self._draft.number) if fact.epoch == previous else fact for fact in facts]
 
     def _process_fact(self, fact: GoverningOperation) -> None:
-        body, member = fact.body, fact.membership
+        body = fact.body
+        member = fact.membership
         if isinstance(body, self._members_only_bodies) and not self._draft.is_author_on_roll(fact):
             return  # The author could not have signed this with knowledge of the latest decisions.
         if isinstance(body, BallotAcceptance) and self._draft.rules.one_door and not self._is_in_term(body):
@@ -326,7 +329,8 @@ class DecisionSequence:
         return is_on_hold or self._draft.size >= MAX_EFFECTS or (not is_exempt and member in self._postponed_members)
 
     def _apply_own_act(self, fact: GoverningOperation) -> None:
-        body, member = fact.body, fact.membership
+        body = fact.body
+        member = fact.membership
         assert member is not None
         if isinstance(body, EnrolDevice | EnrolProgram):
             key = body.membership, body.device

@@ -45,8 +45,11 @@ class EpochDraft:
     """
 
     def __init__(self, previous: EpochState, order: CausalOrder) -> None:
-        self.previous, self.order, self.number = previous, order, previous.number + 1
-        self.rules, history = previous.charter.behaviour, previous.history
+        self.previous = previous
+        self.order = order
+        self.number = previous.number + 1
+        self.rules = previous.charter.behaviour
+        history = previous.history
         # Postponed operations are processed one by one. Left in the state, all would be absorbed with the first.
         self.state = replace(previous, acts=(), barred=frozenset(), motions={}, history=replace(history, waiting=()))
         self.passive: list[GoverningOperation] = []  # `absorb_passive` adds these to the state.
@@ -134,7 +137,8 @@ class EpochDraft:
     def absorb_passive(self) -> None:
         """Add the buffered operations that decide nothing on their own, such as invitations, to the council's state."""
         if self.passive:
-            self.state, self.passive = absorb_operations(self.state, self.passive), []
+            self.state = absorb_operations(self.state, self.passive)
+            self.passive = []
 
     def is_finished(self) -> bool:
         """Return whether this epoch takes no more decisions, because it is full or the rules have changed."""

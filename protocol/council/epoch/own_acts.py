@@ -39,7 +39,8 @@ def apply_own_act(state: EpochState, fact: GoverningOperation) -> tuple[EpochSta
     `enrol-node`. The entry is None if there is nothing to record, for example because a signature is not valid or a
     limit of the charter is reached.
     """
-    body, author = fact.body, fact.membership
+    body = fact.body
+    author = fact.membership
     subject = body.membership if isinstance(body, EnrolDevice | EnrolProgram | RevokeDevice) else author
     member = state.members.get(Membership(subject or b""))
     if member is None or member.seat is not None:
@@ -108,7 +109,8 @@ def _enrol_key(
     The entry is None and the state unchanged if the key was used before, a proof is not valid, or the member has
     as many keys as the charter allows.
     """
-    membership, key = member.membership, body.device
+    membership = member.membership
+    key = body.device
     key_count = len(member.devices) + sum(program.membership == membership for program in state.programs.values())
     if is_key_used(state, key) or (membership, key) in state.barred or key_count >= state.charter.limits.devices:
         return state, None

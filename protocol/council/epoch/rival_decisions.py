@@ -25,7 +25,8 @@ class RivalDecisions:
     """
 
     def __init__(self, settled: Mapping[EffectSubject, SettledSubject], order: CausalOrder) -> None:
-        self.settled, self._order = dict(settled), order
+        self.settled = dict(settled)
+        self._order = order
 
     def list_decisions(self, effect: ProposedEffect | DecidedEffect) -> Iterator[SettledSubject]:
         """Yield the latest decisions on the subjects of an effect."""
@@ -87,11 +88,13 @@ def count_against_rivals(count: MotionCount, rivals: Iterable[tuple[int, MotionC
 
     rivals: for each such decision, the number of its supporters, and the count of the assents that knew of it.
     """
-    needed, unaware = count.needed, frozenset[Membership]()
+    needed = count.needed
+    unaware = frozenset[Membership]()
     for supporters, informed in rivals:
         enough = min(supporters + 1, len(count.yes) + informed.needed - len(informed.yes))
         if enough > max(count.needed, len(count.yes)):
-            needed, unaware = max(needed, enough), unaware | (count.yes - informed.yes)
+            needed = max(needed, enough)
+            unaware = unaware | (count.yes - informed.yes)
             if enough > count.of:
                 return replace(informed, unaware=unaware)
     return replace(count, needed=needed, met=False, lacks_shares=False, unaware=unaware) if unaware else count

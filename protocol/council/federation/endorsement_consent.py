@@ -15,11 +15,14 @@ __all__ = ["find_concerned_seat", "find_endorsement_fault", "is_endorsed"]
 
 def find_endorsement_fault(state: EpochState, effect: EndorsementResult | EndorsementReply, consent: Consent) -> str:
     """Return why a result is not the answer of the councils that it would bind today, or an empty string."""
-    matter, is_given, unheard = "", effect.given, None
+    matter = ""
+    is_given = effect.given
+    unheard = None
     if isinstance(effect, EndorsementResult):
         if effect.subject not in state.waiting():
             return ""  # It lapses with a reason that says more.
-        matter, is_given = state.waiting()[effect.subject], is_endorsed(state, effect)
+        matter = state.waiting()[effect.subject]
+        is_given = is_endorsed(state, effect)
         unheard = _find_unheard_seat(state, effect.subject)
     bound = list_bound_seats(state, matter).intersection(state.list_voters())
     if 2 * len(bound & consent.asked) <= len(bound):
@@ -61,10 +64,12 @@ def _find_recount_fault(
 
 def is_endorsed(state: EpochState, result: EndorsementResult) -> bool:
     """Return whether enough councils agreed. A dead or lying council cannot block a decision about its own seat."""
-    seat, rules = find_concerned_seat(state, result.subject), state.charter.endorsement
+    seat = find_concerned_seat(state, result.subject)
+    rules = state.charter.endorsement
     if seat is None or rules is None:
         return result.given
-    yes, others = len(result.yes - {seat}), len(result.asked - {seat})
+    yes = len(result.yes - {seat})
+    others = len(result.asked - {seat})
     if yes == others and seat == _find_unheard_seat(state, result.subject):
         return True
     return (yes == others or rules.threshold.met(yes, others)) and 2 * len(result.yes) > len(result.asked)

@@ -99,7 +99,8 @@ def _remove_delegate(state: EpochState, parent: bytes, person: bytes) -> EpochSt
     parent: the id of the parent council.
     person: the delegate's key.
     """
-    mandates, rotations = dict(state.mandates), dict(state.rotations)
+    mandates = dict(state.mandates)
+    rotations = dict(state.rotations)
     remove_delegate(mandates, parent, person)
     if parent in mandates:
         rotations[parent] = rotations[parent].speaking(mandates[parent].delegates[0][0])

@@ -101,7 +101,9 @@ class IdeaQuestion:
 
         erased: the ids of the ideas whose titles are erased.
         """
-        replaced, counts, entered = self.find_successors(erased), Counter[Membership](), list[Idea]()
+        replaced = self.find_successors(erased)
+        counts = Counter[Membership]()
+        entered = list[Idea]()
         for idea in self.ideas.values():
             if idea.id not in erased and idea.id not in replaced:
                 counts[idea.by] += 1

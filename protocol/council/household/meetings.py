@@ -167,9 +167,13 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
 
     def _build_result(self, words: list[MeetingOperation]) -> Meeting:
         first = words[0]
-        call, at, before, where = first, 0, 0, None
+        call = first
+        at = 0
+        before = 0
+        where = None
         notes, holds, start_times = list[MeetingOperation](), list[MeetingOperation](), list[int]()
-        attestations, replies = dict[Membership, MeetingOperation](), dict[tuple[Membership, int], MeetingOperation]()
+        attestations = dict[Membership, MeetingOperation]()
+        replies = dict[tuple[Membership, int], MeetingOperation]()
         for operation in words:
             match operation.body:
                 case Call():

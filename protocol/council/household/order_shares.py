@@ -101,7 +101,8 @@ def _fill_packs(
     extra_costs: person -> the cost of the pieces that they take beyond what they want. It is updated in place.
     """
     shares = {person: wants for person, (wants, _) in wishes.items()}
-    wanted, acceptable = sum(shares.values()), sum(maximum for _, maximum in wishes.values())
+    wanted = sum(shares.values())
+    acceptable = sum(maximum for _, maximum in wishes.values())
     total = -(-max(wanted, minimum if wanted else 0) // pack_size) * pack_size
     if total > acceptable:
         total = wanted // pack_size * pack_size

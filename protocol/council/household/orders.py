@@ -146,7 +146,8 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
         """
         first, *others = words
         assert isinstance(first.body, OpenOrder)
-        until, requests = first.body.until, dict[Membership, OrderOperation]()
+        until = first.body.until
+        requests = dict[Membership, OrderOperation]()
         sent: OrderOperation | None = None
         came: OrderOperation | None = None
         for operation in others:

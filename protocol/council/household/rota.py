@@ -134,7 +134,8 @@ class Rota(Subject[RotaBody]):
             return Refusal("rota-on", "a list has to belong to a text among its deps by the same author.")
         if not is_valid_date(body.day) or parse_day(body.day).toordinal() + body.days - 1 > _LAST_DAY:
             return Refusal("rota-day", "that date does not exist.")
-        tasks, people = {task for task, _ in body.tasks}, {person for person, _ in body.people}
+        tasks = {task for task, _ in body.tasks}
+        people = {person for person, _ in body.people}
         if len(tasks) < len(body.tasks) or len(people) < len(body.people):
             return Refusal("rota-twice", "someone, or a task, is listed twice.")
         limits = (body.days, len(tasks), len(people))
@@ -246,7 +247,8 @@ class Rota(Subject[RotaBody]):
                     shift = offered[swap]
                     if shift.offer is not None:
                         shift.taken = shift.offer, operation
-                        shift.who, shift.offer = operation.author, None
+                        shift.who = operation.author
+                        shift.offer = None
                     elif shift.who != operation.author:
                         shift.late.append(operation)
                 case _:

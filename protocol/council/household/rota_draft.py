@@ -180,7 +180,10 @@ def find_shift_list_issues(
     crew = _Crew(council, first, body.tasks, people, said.id, promised)
     open_shifts, groups = crew.works([(day, task) for day, task, *_ in body.shifts])
     counts = [defaultdict[int, int](int) for _ in groups]
-    cannot, away, twice, seen = list[int](), list[int](), list[int](), set[tuple[int, ...]]()
+    cannot = list[int]()
+    away = list[int]()
+    twice = list[int]()
+    seen = set[tuple[int, ...]]()
     for number, ((day, _, group), (_, task, *assignee)) in enumerate(zip(open_shifts, body.shifts, strict=True)):
         for person in assignee:
             counts[group][person] += 1
@@ -222,7 +225,8 @@ def _list_people(
             for membership in sorted(promisers)
             if promised.parts[membership]
         ]
-    preferences, people = council.rota.wishes(), []
+    preferences = council.rota.wishes()
+    people = []
     for membership, member in sorted(council.head.members.items()):
         own = preferences.get(membership, _NO_PREFERENCES)
         present_days = sum(not own.is_away(first + timedelta(days=day)) for day in range(days))
@@ -259,8 +263,10 @@ class _Crew:
         skip: bytes = b"",
         promised: PromisedWork | None = None,
     ) -> None:
-        wishes, surplus = council.rota.wishes(), {} if promised else _compute_past_surplus(council, first, skip)
-        self._first, self._tasks = first, tasks
+        wishes = council.rota.wishes()
+        surplus = {} if promised else _compute_past_surplus(council, first, skip)
+        self._first = first
+        self._tasks = tasks
         self._promised = promised
         self._preferences = [wishes.get(member, _NO_PREFERENCES) for member, _ in people]
         self.doers = [RotaWorker(part, surplus.get(member, (0, 0, 0, 0, 0))) for member, part in people]

@@ -102,7 +102,8 @@ class ShiftDivision:
             key=lambda number: (-self._groups[number].long, len(self._groups[number].able), number),
         )
         for number in order:
-            group, counts = self._groups[number], self.given[number]
+            group = self._groups[number]
+            counts = self.given[number]
             for _ in range(group.count - sum(counts.values())):
                 free = [person for person in group.able if counts.get(person, 0) < group.each]
                 if not free:
@@ -116,7 +117,9 @@ class ShiftDivision:
         return cost + (person in group.unwilling)
 
     def _change_count(self, number: int, person: int, count: int) -> None:
-        counts, load, group = self.given[number], self._loads[person], self._groups[number]
+        counts = self.given[number]
+        load = self._loads[person]
+        group = self._groups[number]
         counts[person] = counts.get(person, 0) + count
         load[group.sort] += group.long * count
         load[ALL_KINDS_INDEX] += group.long * count
@@ -136,12 +139,15 @@ class ShiftDivision:
         length: only shifts of this length are moved.
         """
         arcs, size = self._list_arcs(length)
-        distances, predecessors = [0] * size, [-1] * size
+        distances = [0] * size
+        predecessors = [-1] * size
         while True:
             changed = False
             for start, end, cost in arcs:
                 if distances[start] + cost < distances[end]:
-                    distances[end], predecessors[end], changed = distances[start] + cost, start, True
+                    distances[end] = distances[start] + cost
+                    predecessors[end] = start
+                    changed = True
             if not changed:
                 return False
             cycles = _find_cycles(predecessors)
@@ -162,15 +168,19 @@ class ShiftDivision:
         The nodes are, in order: one for each `ShiftGroup` (interchangeable shifts); for each person, one per type of
         task and one for the total; and one that connects all people.
         """
-        hub, own = self._get_node(len(self._loads), 0), [[False] * (ALL_KINDS_INDEX + 1) for _ in self._loads]
-        gives, sums, ends, begins, parts, takes = [], [], [], [], [], []
+        hub = self._get_node(len(self._loads), 0)
+        own = [[False] * (ALL_KINDS_INDEX + 1) for _ in self._loads]
+        gives = []
+        sums = []
+        ends = []
+        begins = []
+        parts = []
+        takes = []
         for number, (group, counts) in enumerate(zip(self._groups, self.given, strict=True)):
             for person in group.able if counts and group.long == length else ():
-                node, penalty, count = (
-                    self._get_node(person, group.sort),
-                    int(person in group.unwilling),
-                    counts.get(person, 0),
-                )
+                node = self._get_node(person, group.sort)
+                penalty = int(person in group.unwilling)
+                count = counts.get(person, 0)
                 if count < group.each:
                     gives.append((number, node, penalty))
                 if count:
@@ -201,7 +211,8 @@ class ShiftDivision:
 
         Return whether any were swapped.
         """
-        kinds, changed = sorted({(group.sort, group.long) for group in self._groups}), False
+        kinds = sorted({(group.sort, group.long) for group in self._groups})
+        changed = False
         for first, second in combinations(kinds, 2):
             while first[1] != second[1] and self._exchange_one(first, second):
                 changed = True
@@ -267,9 +278,11 @@ def _find_cycles(predecessors: list[int]) -> list[list[int]]:
 
     predecessors: one for each node, -1 for none.
     """
-    cycles, seen = [], [-1] * len(predecessors)
+    cycles = []
+    seen = [-1] * len(predecessors)
     for start in range(len(predecessors)):
-        path, node = [], start
+        path = []
+        node = start
         while node >= 0 and seen[node] < 0:
             seen[node] = start
             path.append(node)

@@ -36,7 +36,8 @@ def assign_shifts(places: Sequence[OpenShift], given: Sequence[Mapping[int, int]
         shifts they get.
     days: the length of the period.
     """
-    remaining, totals = [dict(counts) for counts in given], Counter[int]()
+    remaining = [dict(counts) for counts in given]
+    totals = Counter[int]()
     for counts in given:
         totals.update(counts)
     days_left = Counter(shift.work for shift in set(places))  # The number of remaining days for each group.
@@ -79,13 +80,16 @@ def _avoid_double_shifts(
     for number, shift in enumerate(shifts):
         by_group[shift.work].append(number)
     for number, shift in enumerate(shifts):
-        person, day = assignees[number], shift.day
+        person = assignees[number]
+        day = shift.day
         if person is None or busy[day][person] < 2:
             continue
         for other in sorted(by_group[shift.work], key=lambda other: (abs(shifts[other].day - day), other)):
-            partner, other_day = assignees[other], shifts[other].day
+            partner = assignees[other]
+            other_day = shifts[other].day
             if partner is not None and not busy[other_day][person] and not busy[day][partner]:
-                assignees[number], assignees[other] = partner, person
+                assignees[number] = partner
+                assignees[other] = person
                 busy[day].subtract([person])
                 busy[other_day].subtract([partner])
                 busy[day][partner] += 1

@@ -45,5 +45,6 @@ def find_signup_confirmation(council: _Council, key: bytes) -> TellerAction | No
     waiting = council.signups.list_unconfirmed(key)
     if waiting is None:
         return None
-    offer, seen = waiting[0], waiting[1][:MAX_CONFIRMED]
+    offer = waiting[0]
+    seen = waiting[1][:MAX_CONFIRMED]
     return TellerAction("teller.signups", {"on": offer, "seen": seen}, (offer, *seen), about=(offer, *seen))

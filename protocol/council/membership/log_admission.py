@@ -24,7 +24,10 @@ class LogAdmission:
         self, council: bytes, dag: Dag, standings: Standings, invitations: Invitations, charters: Sequence[Charter] = ()
     ) -> None:
         self._charters = charters
-        self._council, self._dag, self._standings, self._invitations = council, dag, standings, invitations
+        self._council = council
+        self._dag = dag
+        self._standings = standings
+        self._invitations = invitations
 
     def place(
         self, operation: Operation, *, verified: bool

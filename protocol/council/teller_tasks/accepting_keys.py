@@ -31,7 +31,9 @@ def is_teller_left_out(council: CoreCouncil, ballot: Ballot, now: int) -> bool:
     now: the teller's clock, ms.
     """
     assert ballot.votes is not None
-    register, rows, named = council.box.keys, council.dag.rows, ballot.votes.keys
+    register = council.box.keys
+    rows = council.dag.rows
+    named = ballot.votes.keys
     ready = {
         teller
         for id, (teller, key) in register.all.items()
@@ -48,5 +50,6 @@ def is_teller_left_out(council: CoreCouncil, ballot: Ballot, now: int) -> bool:
 
 def _list_earlier(council: CoreCouncil, key: bytes, ballot: Ballot) -> list[Ballot]:
     """Return the ballots that name a key and arrived before `ballot`."""
-    box, rows = council.box, council.dag.rows
+    box = council.box
+    rows = council.dag.rows
     return [box.ballots[id] for id in box.keys.ballots_of(key) if id in box.ballots and rows[id] < rows[ballot.id]]

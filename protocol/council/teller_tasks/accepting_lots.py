@@ -28,7 +28,8 @@ def find_lot_fault(
 
     is_accepted: returns whether another ballot counts as accepted.
     """
-    effect, state = read_effect(body.effect), council.coming()
+    effect = read_effect(body.effect)
+    state = council.coming()
     if effect is None:
         return ""
     # Drawing "no one" would end the assents to a motion for the office, as often as the opener likes.

@@ -35,7 +35,10 @@ class BallotQueues:
         get_holder: Callable[[Ballot], Hashable],
         get_urgency: Callable[[Ballot], _Urgency],
     ) -> None:
-        self._council, self._key, self._get_holder, self._get_urgency = council, key, get_holder, get_urgency
+        self._council = council
+        self._key = key
+        self._get_holder = get_holder
+        self._get_urgency = get_urgency
         self._read = self._replaced = self._epoch = self._now = 0
         self._places: dict[bytes, tuple[Hashable, _Urgency]] = {}
         self._accepted: dict[Hashable, set[bytes]] = defaultdict(set)  # By any teller, whom this one may have to join.
@@ -92,13 +95,15 @@ class BallotQueues:
 
     def _has_room(self, holder: Hashable, further: int, is_promised: Callable[[Ballot], bool]) -> bool:
         """Return whether a holder's quota allows so many further open ballots."""
-        room, accepted = MAX_MEMBER_BALLOTS - further, self._accepted[holder]
+        room = MAX_MEMBER_BALLOTS - further
+        accepted = self._accepted[holder]
         ballots = (self._council.box.running[id] for id in accepted)
         is_open = (self._now < ballot.current.deadline and is_promised(ballot) for ballot in ballots)
         return len(accepted) <= room or sum(is_open) <= room
 
     def _refresh(self, now: int) -> None:
-        box, head = self._council.box, self._council.head
+        box = self._council.box
+        head = self._council.head
         changed = set(box.changed[self._read :])
         if head.replaced != self._replaced:
             changed |= box.running.keys()

@@ -29,7 +29,8 @@ class FairCloses:
 
         They give up after more rounds than dishonest tellers can waste, since earlier releases insist on all closes.
         """
-        f, rule = self.ballot.profile.f, self.ballot.rule
+        f = self.ballot.profile.f
+        rule = self.ballot.rule
         can_draw = not isinstance(rule, Refusal) and ("seed" in rule.settings or "decider" in rule.settings)
         return f > 0 and can_draw and round < 2 * f + 4
 
@@ -53,7 +54,8 @@ class FairCloses:
 
     def _list_witnessed(self, close: bytes) -> set[bytes]:
         if close not in self._witnessed:
-            rows, own = self.dag.rows, self.instance.closes[close].teller
+            rows = self.dag.rows
+            own = self.instance.closes[close].teller
             tellers = {rows[id]: teller for id, (teller, _) in self.ballot.accepts.items() if teller != own}
             self._witnessed[close] = {tellers[row] for row in self.dag.past_among([rows[close]], tellers)}
         return self._witnessed[close]

@@ -179,7 +179,8 @@ class BallotClosing(BallotCount):
 
     def _update_next_instance(self, instance: CloseAttempt) -> None:
         """Begin, move or drop the attempt after `instance`, according to all extensions that were agreed in it."""
-        number, deadline = instance.number + 1, instance.find_next_deadline()
+        number = instance.number + 1
+        deadline = instance.find_next_deadline()
         if deadline is None:
             del self.instances[number:]
         elif instance is self.instances[-1]:

@@ -69,7 +69,8 @@ class BallotCount(BallotVotes):
         if key not in self._records:
             casts = self.counted(instance, value)
             votes = self.votes.opened(turn, [cast.id for cast in casts]) if turn and self.votes is not None else None
-            outcome, closes = instance.outcome(value), instance.closes_of(value)
+            outcome = instance.outcome(value)
+            closes = instance.closes_of(value)
             terms = self.terms(instance, value)
             self._records[key] = encode_decision_record(
                 terms,

@@ -174,9 +174,11 @@ class BallotResult(BallotClosing):
 
     def lacks_shares(self, certified: VerifiedDecision) -> bool:
         """Return whether the ballot's effect needs a majority of shares that those in favour do not hold."""
-        record, effect = read_decision(certified.record), read_effect(self.body.effect)
+        record = read_decision(certified.record)
+        effect = read_effect(self.body.effect)
         instance = self.instances[record["instance"]]
-        casts, terms = self.counted(instance, record["value"]), self.terms(instance, record["value"])
+        casts = self.counted(instance, record["value"])
+        terms = self.terms(instance, record["value"])
         if self.votes is None:
             return lacks_shares(terms, effect, casts, None)
         return lacks_shares(
@@ -190,7 +192,8 @@ class BallotResult(BallotClosing):
         """
         record = read_decision(certified.record)
         instance = self.instances[record["instance"]]
-        casts, terms = self.counted(instance, record["value"]), self.terms(instance, record["value"])
+        casts = self.counted(instance, record["value"])
+        terms = self.terms(instance, record["value"])
         if self.votes is not None:
             choices = build_anonymous_casts(self.choices(certified) or ())
             return find_due_effect(terms, record, choices, [cast.voter for cast in casts])

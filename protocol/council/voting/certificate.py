@@ -310,7 +310,8 @@ def _check_digests(certificate: Certificate, profile: str, result: dict[str, Any
 
 
 def _check_signatures(certificate: Certificate, profile: TellerProfile) -> Refusal | None:
-    tellers, keys = certificate.tellers, [key for key, _ in certificate.signatures]
+    tellers = certificate.tellers
+    keys = [key for key, _ in certificate.signatures]
     if tellers != sorted(set(tellers)) or len(tellers) != profile.n:
         return Refusal(
             "certificate-tellers",

@@ -82,7 +82,8 @@ def recount_votes(
         return refusal
     if not _is_ascending(casts) or not _is_ascending(gives):
         return Refusal("certificate-order", "a vote in the certificate occurs twice, or the votes are out of order.")
-    instance, value = ballot.instances[fields["instance"]], fields["value"]
+    instance = ballot.instances[fields["instance"]]
+    value = fields["value"]
     last_turn = replay_turns(ballot, instance.number, value, certificate.turns or [])
     if ballot.record(instance, value, last_turn) != certificate.record:
         return Refusal("certificate-recount", "a recount of the votes does not match the result that was signed.")
@@ -146,7 +147,8 @@ def _build_ballot(certificate: Certificate, charter: Charter, body: OpenBallot, 
 
 def _add_cast(ballot: Ballot, envelope: Envelope, voter: Membership | None) -> Refusal | None:
     """Add a vote to the ballot, or return why no teller could have listed it. One without a `voter` is only checked."""
-    operation, cast = envelope.operation, parse_body(envelope.operation)
+    operation = envelope.operation
+    cast = parse_body(envelope.operation)
     if not isinstance(cast, CastBody) or cast.ballot != ballot.id or not operation.signed():
         return _FOREIGN_CAST
     if isinstance(cast, CastProxy) and not isinstance(ballot, ItemBallot):
@@ -178,7 +180,8 @@ def _check_closes(
     instance = ballot.instances[fields["instance"]]
     known = ballot.list_votes() | (ballot.proxies.kept.keys() if isinstance(ballot, ItemBallot) else set())
     for envelope in closes:
-        close, operation = parse_body(envelope.operation), envelope.operation
+        close = parse_body(envelope.operation)
+        operation = envelope.operation
         if not isinstance(close, CloseBody) or close.ballot != ballot.id or close.instance != instance.number:
             return Refusal(
                 "certificate-close", "a counting computer's list of votes in the certificate belongs to another ballot."

@@ -46,7 +46,8 @@ def add_opening_operation(
         instance.agreement.precommitted(body.value, deps) and ballot.sealed(instance, body.value)
     ):
         return Refusal("unseal-value", "the first turn does not name a quorum of precommits for votes to open.")
-    position, shuffle = (body.value, body.quorum, previous), (parts[body.rows], parts[body.proof])
+    position = (body.value, body.quorum, previous)
+    shuffle = (parts[body.rows], parts[body.proof])
     return votes.add_turn(operation, teller, position, shuffle, len(ballot.counted(instance, body.value)))
 
 
@@ -139,13 +140,15 @@ def replay_turns(ballot: Ballot, instance: int, value: bytes, envelopes: Sequenc
     cast_count = len(ballot.counted(ballot.instances[instance], value))
     for data in envelopes:
         envelope = decode_envelope(data)
-        operation, turn = envelope.operation, parse_body(envelope.operation)
+        operation = envelope.operation
+        turn = parse_body(envelope.operation)
         parts = {position: content.data for position, content in enumerate(envelope.contents) if content is not None}
         if ballot.votes is None or not isinstance(turn, Unseal) or turn.value != value or not operation.signed():
             raise Malformed(
                 "certificate-turn", "the certificate contains a step that did not help to open this ballot."
             )
-        index, shuffle = (value, turn.quorum, turn.after), (parts[turn.rows], parts[turn.proof])
+        index = (value, turn.quorum, turn.after)
+        shuffle = (parts[turn.rows], parts[turn.proof])
         fault = ballot.votes.add_turn(operation.id, operation.author, index, shuffle, cast_count)
         if fault is not None:
             raise Malformed(fault.rule, fault.message)

@@ -31,7 +31,8 @@ def find_unproven_votes(ballot: Ballot, instance: CloseAttempt, value: bytes) ->
     outcome = instance.outcome(value)
     if ballot.votes is None or not isinstance(outcome, CountedCasts):
         return None
-    checked, needed = ballot.votes.checked, []
+    checked = ballot.votes.checked
+    needed = []
 
     def is_valid(cast: bytes) -> bool:
         needed.append(cast)
@@ -67,7 +68,8 @@ def _find_needed_proof(ballots: Mapping[bytes, Ballot], envelope: Envelope) -> D
         return None
     if isinstance(body, Certify):
         parts = {index: part.data for index, part in enumerate(envelope.contents) if part is not None and not part.salt}
-        record, (_, signatures) = parts[body.record], unpack_signatures(parts[body.signatures])
+        record = parts[body.record]
+        (_, signatures) = unpack_signatures(parts[body.signatures])
         if body.turn:
             lookup = find_named_turn(ballot, body, record, signatures, operation.deps)
             if isinstance(lookup, Refusal):

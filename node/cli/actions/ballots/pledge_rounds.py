@@ -101,7 +101,8 @@ def format_own_pledges(signer: Signer, parent_ballot: BallotAnswer) -> str:
 
     question = read_pledge_question(parent_ballot.question)
     assert question is not None
-    names, title = [need.name for need in question.needs], (parent_ballot.title or "").casefold()
+    names = [need.name for need in question.needs]
+    title = (parent_ballot.title or "").casefold()
     matches = [
         line
         for line in signer.client.get(f"{signer.path}/ballots", list[BallotLine])

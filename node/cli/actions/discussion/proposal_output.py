@@ -155,7 +155,8 @@ def _format_hint(answer: ProposalAnswer, version: VersionAnswer, reader: Reader,
 def _show_other_versions(answer: ProposalAnswer, reader: Reader, view: ProposalView) -> None:
     """Print the alternatives, and every other version that someone agrees to, asked for, or could sign by a script."""
     text, current = answer.get_text(), get_current(answer)
-    is_open, latest = answer.state != "withdrawn", find_latest_version(answer)
+    is_open = answer.state != "withdrawn"
+    latest = find_latest_version(answer)
     cards = {one.version: one for one in answer.alternatives}
     copies = {*current.copies, *(id for one in answer.alternatives for id in one.copies)}
     in_full = {current.base, *([view.requested] if view.requested != answer.proposal else [])}

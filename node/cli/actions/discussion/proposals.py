@@ -92,7 +92,8 @@ def pick_version(proposal: ProposalAnswer, query: str) -> VersionAnswer:
 
 def list_bases(proposal: ProposalAnswer, version: VersionAnswer) -> list[VersionAnswer]:
     """Return a version, followed by those on which it is based, the nearest first."""
-    by_id, bases = {one.version: one for one in proposal.versions}, [version]
+    by_id = {one.version: one for one in proposal.versions}
+    bases = [version]
     while (replaces := bases[-1].replaces) is not None:
         bases.append(by_id[replaces])
     return bases

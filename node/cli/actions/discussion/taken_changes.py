@@ -46,10 +46,13 @@ def pick_changes(proposal: ProposalAnswer, base: VersionAnswer, queries: Sequenc
 
 def _build_change(proposal: ProposalAnswer, base: VersionAnswer, item: VersionAnswer | SuggestionAnswer) -> TakenChange:
     if isinstance(item, SuggestionAnswer):
-        id, origin, title = item.suggestion, proposal.get_version(item.on), item.title
+        id = item.suggestion
+        origin = proposal.get_version(item.on)
+        title = item.title
     else:
         ours = {one.version for one in list_bases(proposal, base)}
-        id, title = item.version, get_title(proposal, item)
+        id = item.version
+        title = get_title(proposal, item)
         # If the base was built on this version, it may have undone its change: take that change again.
         bases = list_bases(proposal, item)
         origin = next(one for one in bases[1:] or bases if one.version in ours)

@@ -54,10 +54,8 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     client: the node to ask for what only a terminal shows, such as the stages.
     me: the reader's membership.
     """
-    name, label = (
-        one_line(answer.council_name, 80),
-        f"{short_id(answer.id)} -c {council_argument(client, council) if client else short_id(council)}",
-    )
+    name = one_line(answer.council_name, 80)
+    label = f"{short_id(answer.id)} -c {council_argument(client, council) if client else short_id(council)}"
     origin = one_line(answer.origin or answer.council_name, 80)
     print_lines(one_line(answer.title or "(title missing)", 200), bold=True)
     print_lines(f"  From {origin}", dim=True)

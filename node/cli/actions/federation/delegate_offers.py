@@ -73,7 +73,8 @@ def _find_open_offer(signer: Signer, mandate: MandateAnswer, person: str, name: 
     """Return the signed offer of a person (`did:key`) from an open motion, or None."""
     from node.engine.serialization.key_offers import DelegateOffer
 
-    child, parent = parse_operation_id(mandate.council), parse_operation_id(mandate.parent)
+    child = parse_operation_id(mandate.council)
+    parent = parse_operation_id(mandate.parent)
     for _, delegates in list_offered_delegates(signer, mandate):
         for delegate in delegates:
             if format_did_key(delegate.person) == person and delegate.proven(child, parent):
@@ -125,7 +126,8 @@ def parse_candidates(
     """
     from node.engine.serialization.key_offers import DelegateOffer
 
-    names, offers = fetch_eligible_names(signer), []
+    names = fetch_eligible_names(signer)
+    offers = []
     for text in map(read_pasted_text, raw_offers):
         if text.casefold() == "me":
             offer = make_offer(signer, mandate)

@@ -66,10 +66,8 @@ def open_endorsement_ballot(
         _warn_about_unused_options(params)
     else:
         signer = unlock_signer(caller, row.council)
-        client, ballot = (
-            signer.client,
-            _sign_ballot(signer, row.endorsement if isinstance(row, AskedAnswer) else row, parent_question, params),
-        )
+        client = signer.client
+        ballot = _sign_ballot(signer, row.endorsement if isinstance(row, AskedAnswer) else row, parent_question, params)
     path = f"/v1/councils/{row.council}"
     answer = wait_for_ballot(client, path, ballot, "accepted" if params["wait"] else None, params["seconds"])
     if caller.as_json:
@@ -148,7 +146,8 @@ def _sign_ballot(
     is_relay = parent_question is not None
 
     def plan() -> BallotDraft:
-        within, deadline = options["within"], options["deadline"]
+        within = options["within"]
+        deadline = options["deadline"]
         has_end = within is not None or deadline is not None
         asked = BallotAsked(
             signer.me.membership,

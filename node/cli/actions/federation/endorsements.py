@@ -123,12 +123,14 @@ def pick_endorsement(client: Client, council: str | None, query: str) -> Endorse
     matches = _match_texts([*pending.waits, *(row.endorsement for row in pending.asked)], query)
     if matches := matches or _match_texts(pending.ended, query):
         endorsement = _get_only_text(matches, query)
-        council_id, subject_id = endorsement.council, endorsement.ballot or endorsement.subject
+        council_id = endorsement.council
+        subject_id = endorsement.ballot or endorsement.subject
     else:
         picked = pick_operation(
             client, query, None if council is None else pick_council(client, council).council, PROPOSAL_KINDS
         )
-        council_id, subject_id = picked.council, picked.id
+        council_id = picked.council
+        subject_id = picked.id
     try:
         return client.get(f"/v1/councils/{council_id}/endorsements/{subject_id}", EndorsementAnswer)
     except Refused as refused:
@@ -203,7 +205,8 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
     from node.client.parent_motions import build_endorsement
 
     effect = build_endorsement(row.endorsement, answer, params["why"] or "")
-    endorsement, reason = row.endorsement, effect.why
+    endorsement = row.endorsement
+    reason = effect.why
     check_wording(caller, endorsement, effect.data())
     signer = unlock_signer(caller, row.council)
     if not caller.as_json:

@@ -88,7 +88,8 @@ def _list_rows(
 ) -> Iterator[list[str]]:
     seats = {seat.council: seat for seat in activity.seats} if activity else {}
     for line in parent.seats:
-        is_last, seat = line is parent.seats[-1], seats.get(line.council)
+        is_last = line is parent.seats[-1]
+        seat = seats.get(line.council)
         if line.reviews or line.suspended:
             delegate = "only reviews" if line.reviews else "suspended"
         elif seat is None or seat.until is None:

@@ -182,7 +182,8 @@ def describe_petition(signer: Signer, mandate: MandateAnswer, delegate_name: str
 
 def show_mandate(mandate: MandateAnswer) -> None:
     """Print who represents a council in another one, until when, and the substitutes."""
-    child, parent = clean_text(mandate.council_name), clean_text(mandate.parent_name)
+    child = clean_text(mandate.council_name)
+    parent = clean_text(mandate.parent_name)
     if mandate.state == "none" or mandate.since is None or mandate.until is None:
         print_lines(f"No one represents {child} in {parent}.")
         print_advice(
@@ -207,7 +208,8 @@ def show_mandate(mandate: MandateAnswer) -> None:
     if others:
         print_lines(f"  If needed, the next to take over: {', then '.join(others)}.")
     if mandate.limits is not None:
-        term, max_terms = mandate.delegates[0].terms, mandate.limits["terms"]
+        term = mandate.delegates[0].terms
+        max_terms = mandate.limits["terms"]
         print_lines(f"  Consecutive terms, including this one: {term}. The charter allows {max_terms}.")
     if mandate.heard is False:
         print_lines(f"  {parent} has not received this yet.")

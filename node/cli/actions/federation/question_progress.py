@@ -52,7 +52,8 @@ def fetch_progress(client: Client, home: str, id: str, *, exact: bool = False) -
 
 def format_stages(progress: QuestionProgress) -> str:
     """Return a line such as `✓ Proposed ─ ✓ Delegates ─ ● Communes ─ ○ In force`."""
-    stage, is_asked = progress.stage, progress.endorsement is not None
+    stage = progress.stage
+    is_asked = progress.endorsement is not None
     if stage in ("delegates", "voting"):
         steps = ["● Delegates", *(["○ Communes", "○ In force"] if progress.needs_communes else ["○ Decided"])]
     elif stage == "communes":

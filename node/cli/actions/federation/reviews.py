@@ -192,7 +192,8 @@ def find_question(
     about: words from the description of the reviewed text, to narrow the search.
     """
 
-    needle, subject = normalized_name(query), normalized_name(about or "")
+    needle = normalized_name(query)
+    subject = normalized_name(about or "")
     candidates = [
         (review, question)
         for review in reviews

@@ -80,7 +80,8 @@ def hand_in_application(signer: Signer, data: bytes, parts: "ApplicationParts") 
 
 def describe_rescue(signer: Signer, receipt: ApplicationReceipt) -> str:
     """Say what to do next about a seated council whose members have replaced its tellers."""
-    news, here = f"{clean_text(receipt.name)} has a new counting computer", short_id(signer.council.council)
+    news = f"{clean_text(receipt.name)} has a new counting computer"
+    here = short_id(signer.council.council)
     if receipt.state == "split":
         return f"{news}, but has lost decisions that are known here. Its members can repair this once their computer reaches yours. Send them a new invitation: moot federation invite -c {here}"
     return f"{news}. Ask its members for their code, and then accept it: moot seat believe {short_id(receipt.council)} -c {here} --code CODE"

@@ -248,7 +248,8 @@ def _show_application(application: ApplicationAnswer, label: str) -> None:
 
 def describe_dead_end(application: ApplicationAnswer) -> str:
     """Say how an applicant gets past the epoch at which its earlier seat ended."""
-    name, id = clean_text(application.name), short_id(application.council)
+    name = clean_text(application.name)
+    id = short_id(application.council)
     if application.replaced:
         return f"Other computers count for {name} than when its seat ended. Ask its members for the code that 'moot seat apply' shows them. Then type: moot seat believe {application.application} --code CODE"
     return f"The earlier seat of {name} ended with decisions that this application lacks. If these were lost or forged, both councils need the newest rules. Ask for a new application once its members have agreed to this: moot seat resume -c {id} --after {application.ended_at}"

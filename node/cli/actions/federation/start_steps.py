@@ -56,7 +56,8 @@ def list_start_steps(client: Client, federation: str) -> list[str]:
 
 def _describe_missing_application(client: Client, own: CouncilLine, federation: str, command: str) -> str:
     """Say how far a council on this computer is with its application. `command` agrees that it joins."""
-    name, path = one_line(own.name), f"/v1/councils/{own.council}"
+    name = one_line(own.name)
+    path = f"/v1/councils/{own.council}"
     mandate = next(
         (one for one in client.get(f"{path}/mandates", list[MandateAnswer]) if one.parent == federation), None
     )

@@ -77,7 +77,8 @@ def plan_existing_text(signer: Signer, query: str, to: str | None) -> UpwardPlan
 def send_up(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> None:
     """Ask the delegate, take the text up if the signer is the delegate, and print how far it has come."""
     status = plan.status
-    title, destination = one_line(status.title or ""), one_line(status.destination_name or status.parent_name)
+    title = one_line(status.title or "")
+    destination = one_line(status.destination_name or status.parent_name)
     copy = status.copy if status.state == "taken up" else None
     if copy is not None and (status.arrived or not goes_further(plan)):
         words = f"'{title}' has already been taken up to {destination}." + " --matter changes nothing now." * bool(
@@ -124,8 +125,10 @@ def _show_taking_up(delegate: Signer, title: str, text: str, matter: str, onward
 
 def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, str]:
     """Take a text up as far as the signer is the delegate. Return its id in the parent, and a sentence."""
-    status, title = plan.status, one_line(plan.status.title or "")
-    delegate, original = unlock_signer(signer.caller, status.parent), read_original(signer, plan)
+    status = plan.status
+    title = one_line(plan.status.title or "")
+    delegate = unlock_signer(signer.caller, status.parent)
+    original = read_original(signer, plan)
     text = original[1].decode(errors="replace")
     _show_taking_up(delegate, title, text, matter, status.destination_name if goes_further(plan) else None)
     copy = take_up(delegate, plan, original, matter)
@@ -140,7 +143,8 @@ def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, st
 
 
 def _describe_way(status: UpwardProposalAnswer, reached: str) -> str:
-    title, destination = one_line(status.title or ""), one_line(status.destination_name)
+    title = one_line(status.title or "")
+    destination = one_line(status.destination_name)
     return (
         f"'{title}' is on its way to {destination}. As far as this computer knows, it has reached {one_line(reached)}."
     )

@@ -60,7 +60,8 @@ def _read_public_key(name: str) -> Identity | None:
             kind, data, *_ = text.split()
             blob = base64.b64decode(data, validate=True)
         except (ValueError, binascii.Error):
-            kind, blob = "", b""
+            kind = ""
+            blob = b""
         if not kind or not blob[4:].startswith(kind.encode()):
             raise Refused("agent-key-file", f"{path} is not a public SSH key. Name the file that ends in .pub.")
         return Identity(kind, blob, "")

@@ -35,9 +35,7 @@ def enrol_browser(caller: CommandContext, client: Client, browser: KnockAnswer, 
     for line, me in todo:
         membership = parse_operation_id(me.membership)
         grant = sign(secrets.person_seed, ENROLMENT_DOMAIN, enrolment_message(membership, secrets.person, device))
-        signer, possession = (
-            Signer(client, line, me, name, lambda: secrets),
-            bytes.fromhex(browser.proofs[me.membership]),
-        )
+        signer = Signer(client, line, me, name, lambda: secrets)
+        possession = bytes.fromhex(browser.proofs[me.membership])
         signer.sign("device.enrol", membership=membership, device=device, grant=grant, possession=possession)
     return [line.name for line, _ in todo]

@@ -91,7 +91,8 @@ def redeem_device_pass(client: Client, caller: CommandContext, device_pass: "Dev
     _, keys = unlock_keys(caller)
     body = EnrolNode(bytes.fromhex(proofs.node), bytes.fromhex(proofs.node_possession), proofs.addresses)
     if is_dry_run():
-        council, role = operation_text(device_pass.council), f"{person.name}, member"
+        council = operation_text(device_pass.council)
+        role = f"{person.name}, member"
         plan_operation(client, council, device_pass.name, role, "node.enrol", body)
         end_dry_run()
     draft = Draft(

@@ -73,7 +73,9 @@ def admit_founders(founded: FoundedCouncil, *, wait: bool) -> None:
     wait: whether to wait until they are members.
     founded: the new council, with its founder.
     """
-    client, council, others = founded.client, founded.council, founded.people[1:]
+    client = founded.client
+    council = founded.council
+    others = founded.people[1:]
     line = next(line for line in client.get("/v1/councils", list[CouncilLine]) if line.council == council)
     (me,) = client.get(f"/v1/councils/{council}/roll", list[MemberAnswer])
     # The founders are named in the command, and have each entered a passphrase.

@@ -40,7 +40,8 @@ def submit_join_request(
     )
     body, contents = build_request(keys, full_name, ticket.invitation, None if no_node else proofs, letter)
     if is_dry_run():
-        council, role = format_operation_id(ticket.council), f"{full_name}, applicant"
+        council = format_operation_id(ticket.council)
+        role = f"{full_name}, applicant"
         plan_operation(client, council, ticket.name, role, "council.request", body, contents)
         end_dry_run()
     return submit_request(client, ticket, body, contents)

@@ -162,7 +162,8 @@ def _offer_device(origin: str, keys: Secrets, membership: _Membership) -> None:
 
 def _wait_for_passes(origin: str, keys: Secrets, councils: Set[str], seconds: float | None) -> list[DevicePass]:
     """Ask until there is a pass for one of the councils. A broken connection, as after sleep, does not end the wait."""
-    deadline, told = time.monotonic() + (math.inf if seconds is None else seconds), ""
+    deadline = time.monotonic() + (math.inf if seconds is None else seconds)
+    told = ""
     while True:
         status = f"Open {origin} on your phone, and confirm the new computer there."
         try:

@@ -217,7 +217,8 @@ def _parse_mandate_terms(params: dict[str, Any]) -> dict[str, Any]:
 
 def _parse_endorsement_terms(params: dict[str, Any]) -> dict[str, Any]:
 
-    threshold, notice = params.pop("endorsement"), params.pop("endorsement_notice")
+    threshold = params.pop("endorsement")
+    notice = params.pop("endorsement_notice")
     section: dict[str, Any] = {}
     if threshold is not None:
         is_disabled = threshold.strip().casefold() == "none"
@@ -350,7 +351,8 @@ def describe_charter_terms(charter: Mapping[str, Any], name_of: Callable[[str], 
     from node.formats.parsing.ballot_question import format_threshold
     from node.formats.parsing.member_classes import describe_classes
 
-    ballots, durations = charter["ballots"], charter["durations"]
+    ballots = charter["ballots"]
+    durations = charter["durations"]
     members = "one member asks" if ballots["supporters"] == 1 else f"{ballots['supporters']} members ask"
     classes = ballots.get("classes")
     class_text = "" if classes is None else describe_classes(classes, name_of)

@@ -64,7 +64,8 @@ def choose_version(
     version, yes: the values of `--version` and `--yes`.
     """
     check_not_withdrawn(proposal)
-    at_terminal, word = is_at_terminal(signer.caller, yes=yes), normalized_name(query)
+    at_terminal = is_at_terminal(signer.caller, yes=yes)
+    word = normalized_name(query)
     if version is not None:
         return ChosenVersion(pick_version(proposal, version), asks=False, shows=at_terminal)
     if picked.id != proposal.proposal:
@@ -79,7 +80,8 @@ def choose_version(
 
 
 def _choose_text(signer: Signer, proposal: ProposalAnswer) -> ChosenVersion:
-    current, text = get_current(proposal), proposal.get_text()
+    current = get_current(proposal)
+    text = proposal.get_text()
     if current.why == "decided":
         if show_rivals(signer, proposal, current.base, "You can agree to a change:"):
             message = f"'{one_line(proposal.title or '')}' is already decided. To agree to a change, name it with --version ID."
@@ -135,7 +137,9 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
     warnings = list(_list_warnings(proposal, chosen.version.version)) if signs else []
     if not chosen.shows:
         return print_notes(warnings) if warnings else None
-    version, text, me = chosen.version, proposal.get_text(), signer.me.membership
+    version = chosen.version
+    text = proposal.get_text()
+    me = signer.me.membership
     lines = fetch_changes(signer.client, proposal.council, [version.version], me)
     agreed = list_replaced_agreements(proposal, version, me)
     if version is not text:

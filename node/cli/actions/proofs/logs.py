@@ -65,7 +65,8 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
     seals: those that the reader typed.
     title: the title or id of the decision that the reader asks about, or None for the latest ones.
     """
-    report, council = report_validity(checked), checked.state
+    report = report_validity(checked)
+    council = checked.state
     if report.refusal is not None or council is None:
         return report
     own_seals = [compute_council_seal(council), *list_earlier_seals(council)]
@@ -86,7 +87,8 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
         )
     warnings = [f"{pluralize(unreadable, 'decision')} could not be described."] if unreadable else []
     results = _describe_latest(decisions, checked.last_time) if title is None else decided
-    name, shown_seals = council.charter.name, [seal for seal in own_seals if seal == own_seals[0] or seal in seals]
+    name = council.charter.name
+    shown_seals = [seal for seal in own_seals if seal == own_seals[0] or seal in seals]
     rows = [_to_json(*pair) for pair in zip(shown, wordings, strict=True)]
     return replace(
         report,

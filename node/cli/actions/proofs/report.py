@@ -143,7 +143,8 @@ def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
     warnings = [f"Warning: {one.sentences[0]}" for one in councils if one.verdict in WARNING_VERDICTS]
     summary = [*report.summary, *warnings]
     if is_read_at_terminal():  # Programs keep every line, and the first in its place.
-        summary, verdicts = [*warnings, *report.summary], {one.verdict for one in councils}
+        summary = [*warnings, *report.summary]
+        verdicts = {one.verdict for one in councils}
         if verdicts <= {"yours", "other"}:  # A seal would add nothing about whose file it is.
             report = replace(report, unproved=[line for line in report.unproved if line != NO_SEAL])
         if verdicts == {"yours"}:

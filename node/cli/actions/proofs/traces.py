@@ -69,7 +69,8 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
 
     is_mine: whether it ends with the reader's vote.
     """
-    step, top = trace.verified.steps[0], trace.summary.steps[0]
+    step = trace.verified.steps[0]
+    top = trace.summary.steps[0]
     assert step.decided is not None, "a trace begins with a ballot"
     assert step.opening is not None
     seal = compute_seal(step.decided.council, step.decided.tellers)

@@ -161,7 +161,8 @@ def _check_assembly(
     data: bytes, seals: Set[str], tellers: frozenset[bytes] | None, repeats_findings: bool
 ) -> ProofReport:
     findings = verify_assembly(read_assembly_file(data), tellers)
-    votes, problems = [], list(findings.problems)
+    votes = []
+    problems = list(findings.problems)
     unfinished = {doubt.item for doubt in findings.doubts if doubt.kind == "later"}
     for vote in findings.votes:
         completed = complete_findings(vote.findings, seals, in_assembly_file=True, item=vote.agenda_item)
@@ -183,7 +184,8 @@ def _check_assembly(
         title = one_line(titles[item] or NO_TITLE, MAX_TITLE)
         decided += [f"Item {item + 1}", title, "  The file has no vote on this item."]
     rows = [_vote_to_json(vote, summary, valid) for vote, summary in votes]
-    certificates, by_tellers = [vote.certificate for vote in valid], {str(one["tellers"]): one for one in summaries}
+    certificates = [vote.certificate for vote in valid]
+    by_tellers = {str(one["tellers"]): one for one in summaries}
     warning = Refused("assembly-file", f"Read this before you rely on the file: {clean_text(' '.join(problems))}")
     brief = None
     if valid:

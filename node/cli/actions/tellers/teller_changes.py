@@ -47,7 +47,8 @@ def choose_tellers(
             "teller-context",
             f"One of the offers is for another council. Ask for a new one, made there with: moot node teller {council.council}",
         )
-    profile, keys = choose_teller_profile(len(parsed), may_be_off, council.profile), [one.teller for one in parsed]
+    profile = choose_teller_profile(len(parsed), may_be_off, council.profile)
+    keys = [one.teller for one in parsed]
     return signer, council, TellersChange(profile, keys, bytes.fromhex(council.tellers_digest))
 
 

@@ -84,7 +84,8 @@ def _suggest_other_answer(caller: CommandContext, query: str, rule: str) -> str 
     found = finder.find(query)
     meant = finder.narrow(found, query, caller.council)
     if len(meant) == 1 and meant[0].kind not in ("vote", "agreement"):
-        question, home = meant[0], meant[0].home
+        question = meant[0]
+        home = meant[0].home
         command = (
             format_vote_command(finder, question, question.how)
             if is_typed_by_person()
@@ -149,7 +150,8 @@ def cast(
     from node.formats.parsing.choice import format_choice
 
     signer, answer, draft = _prepare_vote(caller, ballot)
-    id_text, request = answer.ballot, CastAsked(membership=signer.me.membership)
+    id_text = answer.ballot
+    request = CastAsked(membership=signer.me.membership)
     path = f"{signer.path}/ballots/{id_text}"
     raw_question = answer.question
     question = restore_question(raw_question)

@@ -216,7 +216,8 @@ def found_and_report(
             terms = {**terms, "endorsement": {"threshold": ["at_least", 2, 3]}}
     _choose_answer_time(caller, terms.get("endorsement") or {})
     founded = do_found(caller, terms=terms, people=who, **params)
-    client, others = founded.client, founded.people[1:]
+    client = founded.client
+    others = founded.people[1:]
     if others:
         admit_founders(founded, wait=not params["tellers"])
     answer = client.get(f"/v1/councils/{founded.council}", CouncilAnswer, digest="false")

@@ -46,7 +46,8 @@ def agent(caller: CommandContext, key: str, wait: bool, seconds: float | None) -
     """
     signer = unlock_signer(caller, members_only=True)
     agent_key = pick_agent_key(key)
-    device, operation = format_did_key(agent_key.public), None
+    device = format_did_key(agent_key.public)
+    operation = None
     usable = list_agent_devices(caller, signer.name, signer.council.council)
     if device in list_agent_devices(caller, signer.name) and device not in usable:
         raise Refused("agent-key-used", f"You have revoked this key in {signer.council.name}. Choose another one.")

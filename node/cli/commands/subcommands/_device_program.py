@@ -116,7 +116,8 @@ def program(
 
 def _export_delegate_key(signer: Signer, seat: VoiceAnswer, name: str, file: Path, kinds: list[str] | None) -> None:
     """Save the delegate's own key for a program. A mandate names one key, so no other can be added."""
-    own, parent = one_line(seat.council_name), one_line(signer.council.name)
+    own = one_line(seat.council_name)
+    parent = one_line(signer.council.name)
     if kinds is not None:
         raise Refused(
             "program-kinds",
@@ -167,7 +168,8 @@ def _list_kinds(work: str) -> tuple[str, ...]:
         return WORK[work]
     if (work in OPERATION_KINDS or is_own_kind(work)) and are_program_kinds([work]):
         return (work,)
-    choices, hint = ", ".join([*WORK, EVERYTHING]), f" {OWN_KIND_HINT}" if "." in work else ""
+    choices = ", ".join([*WORK, EVERYTHING])
+    hint = f" {OWN_KIND_HINT}" if "." in work else ""
     if work in OPERATION_KINDS:
         raise Refused("program-kinds", f"A limited key cannot do this: {work}. Only one with '--may {EVERYTHING}' can.")
     raise Refused("program-kinds", f"{work!r} is not a valid value for --may. Choose from: {choices}.{hint}")
@@ -182,7 +184,8 @@ def _enrol_program(signer: Signer, seed: bytes, key: bytes, kinds: list[str] | N
     seed, key: the program's secret key and public key.
     kinds: the kinds of operation that the program may sign, or None for all.
     """
-    person, membership = signer.secrets.person, signer.membership
+    person = signer.secrets.person
+    membership = signer.membership
     charter = signer.client.get(f"{signer.path}/charter", CharterAnswer)
     limited = kinds is not None and get_rules(charter.charter["rules"]).program_keys
     message = (

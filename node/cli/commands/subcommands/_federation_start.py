@@ -82,7 +82,8 @@ def start(
         wait_for_effect(signer.client, signer.path, operation, seconds)
     if caller.as_json:
         return print_json(StartAnswer(plan=plan, operation=operation, effective=wait))
-    name, count = clean_text(signer.council.name), pluralize(sum(one.chosen for one in plan.applicants), "council")
+    name = clean_text(signer.council.name)
+    count = pluralize(sum(one.chosen for one in plan.applicants), "council")
     if wait:
         print_lines(f"{name} has started with {count}, and you have handed over to them.")
     else:
@@ -126,7 +127,8 @@ def _find_applicant(applicants: Sequence[StartApplicant], query: str) -> StartAp
 
 
 def _summarize(plan: StartPlan) -> dict[str, str]:
-    chosen, rows = [one for one in plan.applicants if one.chosen], {}
+    chosen = [one for one in plan.applicants if one.chosen]
+    rows = {}
     label = "Commune" if is_read_at_terminal() else "Seat"
     for number, one in enumerate(chosen, 1):
         size = "" if one.people is None else f", {pluralize(one.people, 'person', 'people')} by its own count"

@@ -32,7 +32,8 @@ def fetch(caller: CommandContext, stop: bool, yes: bool) -> None:
 
     JSON: the ReadingsAnswer.
     """
-    client, keystore = connect_to_node(caller), caller.keystore()
+    client = connect_to_node(caller)
+    keystore = caller.keystore()
     check_can_sign(caller)
     person = keystore.person(caller.person()).person
     rows, is_own = list_readings(client, person), is_own_computer(client, keystore, person)

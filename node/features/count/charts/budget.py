@@ -86,7 +86,9 @@ def draw_budget(counted: CountedElection) -> Drawing:
     lines = list_project_lines(counted)
     spent = sum((line.cost for line in lines if line.bought), start=Fraction(0))
     budget = Fraction(election.budget)
-    width, left, right = 1180.0, 40.0, 40.0
+    width = 1180.0
+    left = 40.0
+    right = 40.0
     inner_width = width - left - right
     top = 196.0
     funded_count = sum(line.bought for line in lines)
@@ -136,7 +138,8 @@ def _draw_total(
     spent: the cost of all funded projects.
     left, width: the left edge of the bar, and its width.
     """
-    y, height = 106.0, 34.0
+    y = 106.0
+    height = 34.0
     total = float(max(budget, spent)) or 1.0
     drawing.rect(left, y, width, height, mix_colour(LINE_COLOUR, 0.6), round=4)
     x = left
@@ -170,7 +173,8 @@ def _draw_row(
 ) -> None:
     colour = WINNER_COLOURS[index % len(WINNER_COLOURS)] if line.bought else "#8a96a1"
     cost = format_money(line.cost)
-    name, id = counted.names[line.project], counted.get_id(line.project)
+    name = counted.names[line.project]
+    id = counted.get_id(line.project)
     label = f"{index + 1}. {name}" if line.bought else name
     if isinstance(id, str) and id != name:
         label = f"{label}  [{id}]"

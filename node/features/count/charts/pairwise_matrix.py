@@ -76,12 +76,14 @@ def draw_matrix(counted: CountedElection) -> Drawing:
 def _draw_cell(drawing: Drawing, x: float, y: float, cell: float, size: float, votes: float, against: float) -> None:
     margin = abs(votes - against) / (votes + against) if votes + against else 0.0
     if votes == against:
-        fill, ink = mix_colour(LINE_COLOUR, 0.8), TEXT_COLOUR
+        fill = mix_colour(LINE_COLOUR, 0.8)
+        ink = TEXT_COLOUR
     elif votes > against:
         strength = 0.24 + 0.76 * margin
         fill, ink = mix_colour(GOOD_COLOUR, strength), "#ffffff" if strength > 0.62 else TEXT_COLOUR
     else:
-        fill, ink = mix_colour(BAD_COLOUR, 0.06 + 0.22 * margin), HINT_COLOUR
+        fill = mix_colour(BAD_COLOUR, 0.06 + 0.22 * margin)
+        ink = HINT_COLOUR
     drawing.rect(x + 1, y + 1, cell - 2, cell - 2, fill, round=3)
     text = f"{votes:,.4g}" if votes != int(votes) else f"{int(votes)}"
     drawing.text(

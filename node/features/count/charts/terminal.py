@@ -145,7 +145,8 @@ def _draw_grades(counted: CountedElection, round: JudgementRound, width: int) ->
     symbols = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ"
     lines: list[str] = []
     for c in order:
-        bar, filled = "", 0.0
+        bar = ""
+        filled = 0.0
         for grade in reversed(range(len(round.grades[c]))):
             filled += float(round.grades[c][grade]) / cast * bar_width
             bar += symbols[grade % len(symbols)] * (int(filled + 0.5) - len(bar))

@@ -130,9 +130,12 @@ class _TransferChart:
 
         index: the index of the later stage.
         """
-        previous, current = self._stages[index - 1], self._stages[index]
-        left, right = self._get_column_position(index - 1) + _BLOCK_WIDTH, self._get_column_position(index)
-        tops_before, tops_now = self._tops[index - 1], self._tops[index]
+        previous = self._stages[index - 1]
+        current = self._stages[index]
+        left = self._get_column_position(index - 1) + _BLOCK_WIDTH
+        right = self._get_column_position(index)
+        tops_before = self._tops[index - 1]
+        tops_now = self._tops[index]
         for candidate in self._order:
             retained = min(previous.votes[candidate], current.votes[candidate])
             if retained > 0:
@@ -158,7 +161,9 @@ class _TransferChart:
             start += votes * self._scale
 
     def _draw_blocks(self, index: int) -> None:
-        step, tops, x = self._stages[index], self._tops[index], self._get_column_position(index)
+        step = self._stages[index]
+        tops = self._tops[index]
+        x = self._get_column_position(index)
         for candidate in self._order:
             votes = step.votes[candidate]
             if votes <= 0:
@@ -187,7 +192,9 @@ class _TransferChart:
 
     def _draw_names(self) -> None:
         """Draw each candidate's name and number of first-preference votes, left of the chart's first column."""
-        step, tops, x = self._stages[0], self._tops[0], self._get_column_position(0) - 12
+        step = self._stages[0]
+        tops = self._tops[0]
+        x = self._get_column_position(0) - 12
         for candidate in self._order:
             votes = step.votes[candidate]
             if votes <= 0:
@@ -213,11 +220,9 @@ class _TransferChart:
 
     def _draw_winners(self) -> None:
         """Draw the names of the elected candidates in order, right of the last column."""
-        step, tops, x = (
-            self._stages[-1],
-            self._tops[-1],
-            self._get_column_position(len(self._stages) - 1) + _BLOCK_WIDTH + 12,
-        )
+        step = self._stages[-1]
+        tops = self._tops[-1]
+        x = self._get_column_position(len(self._stages) - 1) + _BLOCK_WIDTH + 12
         for candidate, seat in self._seat.items():
             if step.votes[candidate] <= 0:
                 continue

@@ -63,7 +63,8 @@ def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: 
     if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         from node.formats.file_formats.spreadsheets.workbook import read_sheets
 
-        statement, is_uncertain = (read_tables([rows for _, rows in read_sheets(data)], unit, layout_text, now), False)
+        statement = read_tables([rows for _, rows in read_sheets(data)], unit, layout_text, now)
+        is_uncertain = False
     else:
         if b"<OFX>" in data[:_HEADER_BYTES].upper():
             from node.formats.file_formats.accounts.ofx import read_ofx
@@ -196,11 +197,14 @@ def join_statements(statements: Sequence[Statement]) -> Statement:
     statements = sorted(
         statements, key=lambda statement: min((payment.day for payment in statement.payments), default="")
     )
-    payments, batches, seen = list[Payment](), list[PaymentBatch](), defaultdict[frozenset[str], set[bytes]](set)
+    payments = list[Payment]()
+    batches = list[PaymentBatch]()
+    seen = defaultdict[frozenset[str], set[bytes]](set)
     for statement in statements:
         # Duplicates are found for each account separately, because two accounts can be charged the same fee.
         known = seen[frozenset(balance.account for balance in statement.stated_balances)]
-        new_indices, marked = dict[int, int](), list(mark_payments(statement.payments))
+        new_indices = dict[int, int]()
+        marked = list(mark_payments(statement.payments))
         for index, (payment, mark) in enumerate(marked):
             if mark not in known:
                 new_indices[index] = len(payments)

@@ -248,7 +248,8 @@ def find_side(heading: str) -> str | None:
     words = {word.removesuffix("name") or word for word in normalize_words(heading).split()}
     if words & _NOT_A_NAME:
         return None
-    payer, payee = words & _PAYER, words & _PAYEE
+    payer = words & _PAYER
+    payee = words & _PAYEE
     return "who" if words & _COUNTERPARTY or (payer and payee) else "payer" if payer else "payee" if payee else None
 
 

@@ -43,7 +43,8 @@ def read_camt(data: bytes) -> Statement:
     booked = [
         entry for entry in entries if (_read_text(entry, "Sts/Cd") or _read_text(entry, "Sts") or "BOOK") == "BOOK"
     ]
-    payments, batches = list[Payment](), list[PaymentBatch]()
+    payments = list[Payment]()
+    batches = list[PaymentBatch]()
     for entry in booked:
         parts = list(_list_payments(entry))
         if len(parts) > 1:
@@ -60,19 +61,15 @@ def _list_balances(root: Element) -> Iterator[StatedBalance]:
     for statement in (*root.iter("Stmt"), *root.iter("Rpt")):
         account = _read_text(statement, "Acct/Id/IBAN") or _read_text(statement, "Acct/Id/Othr/Id")
         for element in statement.iter("Bal"):
-            is_closing, balance = (
-                _IS_CLOSING_BALANCE.get(_read_text(element, "Tp/CdOrPrtry/Cd")),
-                _read_balance(element),
-            )
+            is_closing = _IS_CLOSING_BALANCE.get(_read_text(element, "Tp/CdOrPrtry/Cd"))
+            balance = _read_balance(element)
             if is_closing is not None and balance is not None:
                 yield StatedBalance(account, is_closing, balance)
 
 
 def _read_balance(element: Element) -> Balance | None:
-    amount, day = (
-        element.find("Amt"),
-        DateReader([]).read((_read_text(element, "Dt/Dt") or _read_text(element, "Dt/DtTm"))[:10], 0),
-    )
+    amount = element.find("Amt")
+    day = DateReader([]).read((_read_text(element, "Dt/Dt") or _read_text(element, "Dt/DtTm"))[:10], 0)
     if amount is None or day is None:
         return None
     value, unit = _read_amount(amount)
@@ -115,7 +112,8 @@ def _split_off_fee(
 
     total: the amount that the bank booked for both together.
     """
-    original, instructed = total, detail.find("AmtDtls/InstdAmt/Amt")
+    original = total
+    instructed = detail.find("AmtDtls/InstdAmt/Amt")
     if _is_return(detail) and instructed is not None and instructed.get("Ccy") == unit:
         original = _read_amount(instructed)[0]
     fee = original - total if is_incoming else total - original
@@ -146,7 +144,8 @@ def _build_payment(detail: Element, entry: Element, day: date, unit: str, amount
 
 
 def _read_amount(element: Element) -> tuple[int, str]:
-    unit, value = element.get("Ccy", ""), AmountReader(["0.5"]).read(element.text or "", 0)
+    unit = element.get("Ccy", "")
+    value = AmountReader(["0.5"]).read(element.text or "", 0)
     if value is None or not is_money(unit):
         _raise_damaged()
     return to_smallest_unit(Fraction(value), unit, 0), unit

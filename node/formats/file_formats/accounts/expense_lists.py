@@ -52,7 +52,9 @@ def read_expense_list(rows: Sequence[Row], balances: RunningBalances) -> bool:
 
 class _ExpenseList:
     def __init__(self, table: Table, balances: RunningBalances) -> None:
-        self._columns, self._header, self._rows = (dict(table.columns), table.header, table.below)
+        self._columns = dict(table.columns)
+        self._header = table.header
+        self._rows = table.below
         self._columns.setdefault("payer", self._columns.get("person", 0))
         self._balances = balances
         if "parts" not in self._columns and (parts := self._find_split_column()) is not None:
@@ -161,7 +163,8 @@ class _ExpenseList:
             raise_file_error(line, "brought.whom", "it does not say who was helped; write that in a column 'whom'.")
         # The person who received this income holds money that belongs to all of them.
         if normalize_words(self._get_cell(row, "type")) in INCOME_WORDS:
-            amount, payers = (-abs(amount), {person: -abs(part) for person, part in payers.items()})
+            amount = -abs(amount)
+            payers = {person: -abs(part) for person, part in payers.items()}
         for person, part in (payers or {payer: amount}).items():
             self._balances.add_expense(
                 self._balances.resolve_name(person), unit, part, self._get_shares(line, row, participants)
@@ -172,7 +175,8 @@ class _ExpenseList:
 
         Empty if there is only one payer, or if the numbers of payers and amounts differ.
         """
-        names, amounts = payer.split(";"), self._get_cell(row, "amount").split(";")
+        names = payer.split(";")
+        amounts = self._get_cell(row, "amount").split(";")
         parts = [self._amount_reader.read(cell, line) for cell in amounts] if len(names) == len(amounts) > 1 else []
         return {name: part for name, part in zip(names, parts, strict=False) if part is not None}
 

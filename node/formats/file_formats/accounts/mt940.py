@@ -45,7 +45,9 @@ def read_mt940(lines: Sequence[str], default_currency: str | None = None) -> Sta
     default_currency: the currency to assume if the file names none before the payments.
     """
     payments = list[Payment]()
-    unit, expects_details, account = default_currency or "", False, ""
+    unit = default_currency or ""
+    expects_details = False
+    account = ""
     balances = list[StatedBalance]()
     for number, field, text in _list_fields(lines):
         if field == "25":
@@ -77,13 +79,17 @@ def _list_fields(lines: Sequence[str]) -> Iterator[tuple[int, str, str]]:
 
     A field begins with its tag, such as `61` in `:61:`. Its text includes the lines that continue it.
     """
-    start, tag, text = 0, "", list[str]()
+    start = 0
+    tag = ""
+    text = list[str]()
     for number, line in enumerate(lines, 1):
         match = _FIELD.fullmatch(line)
         if match or line.strip() == "-" or line.startswith(_STATEMENT_ENDS):
             if tag:
                 yield start, tag, "\n".join(text)
-            start, tag, text = (number, match[1] if match else "", [match[2]] if match else [])
+            start = number
+            tag = match[1] if match else ""
+            text = [match[2]] if match else []
         else:
             text.append(line)
     if tag:

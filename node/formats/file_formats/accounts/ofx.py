@@ -74,10 +74,16 @@ def _list_records(lines: Sequence[str], default_currency: str | None) -> Iterato
 
     default_currency: the currency to assume if the file names none.
     """
-    unit, account, start, name, values, is_foreign = default_currency, "", 0, "", dict[str, str](), False
+    unit = default_currency
+    account = ""
+    start = 0
+    name = ""
+    values = dict[str, str]()
+    is_foreign = False
     for number, line in enumerate(lines, 1):
         for closing, tag, text in _TAG.findall(_CDATA.sub(lambda match: escape(match[1]), line)):
-            tag, text = tag.upper(), unescape(text).strip()
+            tag = tag.upper()
+            text = unescape(text).strip()
             if text and not closing:
                 if tag == "CURDEF":
                     unit = text.upper()
@@ -89,7 +95,9 @@ def _list_records(lines: Sequence[str], default_currency: str | None) -> Iterato
             if tag in ("STMTTRN", "STMTTRNP", "BANKTRANLIST", "LEDGERBAL"):
                 if name:
                     yield _Record(start, name, account, unit, values)
-                start, name, values = number, "" if closing else tag, {}
+                start = number
+                name = "" if closing else tag
+                values = {}
     if name:
         yield _Record(start, name, account, unit, values)
 
@@ -121,8 +129,10 @@ def _list_balances(records: Sequence[_Record]) -> list[StatedBalance]:
     )
     balances = list[StatedBalance]()
     for line, _, account, unit, values in (record for record in records if record.name == "LEDGERBAL"):
-        raw_amount, raw_date = values.get("BALAMT", ""), values.get("DTASOF", "")
-        amount, day = AmountReader([raw_amount]).read(raw_amount, line), _parse_day(raw_date)
+        raw_amount = values.get("BALAMT", "")
+        raw_date = values.get("DTASOF", "")
+        amount = AmountReader([raw_amount]).read(raw_amount, line)
+        day = _parse_day(raw_date)
         if unit is None or amount is None or day is None or (period_end and raw_date[:8] > period_end):
             return []
         balances.append(

@@ -208,7 +208,8 @@ def _strip_currency(heading: str) -> str:
 
 def list_grids(rows: Sequence[Row]) -> Iterator[PaymentGrid]:
     """Yield each distinct way to parse a bank's table: day or month first, with a decimal comma or point."""
-    seen, parser = set[tuple[object, ...]](), _CellParser()
+    seen = set[tuple[object, ...]]()
+    parser = _CellParser()
     points = {match[1] for _, row in rows for cell in row if (match := _CLEAR_DECIMALS.fullmatch(cell))}
     for month_first in (False, True):
         for point in points if len(points) == 1 else ",.":
@@ -265,7 +266,9 @@ class _CellParser:
 
 class _GridReader:
     def __init__(self, parser: _CellParser, month_first: bool, point: str) -> None:
-        self._parser, self._month_first, self._point = parser, month_first, point
+        self._parser = parser
+        self._month_first = month_first
+        self._point = point
 
     def read_grid(self, rows: Sequence[Row]) -> PaymentGrid | None:
         day_columns = self._find_day_columns(rows)
@@ -341,7 +344,8 @@ class _GridReader:
 
         If most are followed by a second line with more text, such as the payer, it is added to the same cells.
         """
-        body, continuations = list[Row](), list[tuple[int, Row]]()
+        body = list[Row]()
+        continuations = list[tuple[int, Row]]()
         for row in rows:
             if self._parse_day(row[1], day_column):
                 body.append(row)
@@ -446,7 +450,8 @@ class _GridReader:
         """
         if len(row) <= tail or (first < len(row) and self._parse_amounts([row[first]])):
             return row
-        before, after = row[: len(row) - tail], row[-tail:]
+        before = row[: len(row) - tail]
+        after = row[-tail:]
         texts = [*before[: first - 1], " ".join(before[first - 1 :])]
         return [*texts, *[""] * (first - len(texts)), *after] if self._parse_amounts(after[:1]) else row
 

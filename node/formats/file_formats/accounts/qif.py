@@ -26,20 +26,25 @@ def qif_rows(lines: Sequence[str]) -> list[Row]:
 
     Dates and amounts stay text, because QIF does not define the date order or the decimal separator.
     """
-    rows, kind = [(0, _HEADINGS)], ""
-    start, fields = 1, dict[str, str]()
+    rows = [(0, _HEADINGS)]
+    kind = ""
+    start = 1
+    fields = dict[str, str]()
     for number, line in enumerate(lines, 1):
         line = line.strip()
         if line.startswith("!"):
             kind = line.casefold().removeprefix("!type:").strip()
-            start, fields = number + 1, {}
+            start = number + 1
+            fields = {}
         elif line.startswith("^"):
             if kind in _PAYMENT_SECTIONS and fields:
                 if fields.get("M") == fields.get("P"):  # Some banks repeat the payee as the memo.
                     fields.pop("M", None)
                 rows.append((start, [fields.get(letter, "") for letter in _FIELD_LETTERS]))
-            start, fields = number + 1, {}
+            start = number + 1
+            fields = {}
         elif line:
-            code, text = line[0].upper(), line[1:].strip()
+            code = line[0].upper()
+            text = line[1:].strip()
             fields.setdefault("T" if code == "U" else code, _YEAR_SEPARATOR.sub("/", text) if code == "D" else text)
     return rows

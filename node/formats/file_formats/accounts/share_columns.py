@@ -49,7 +49,8 @@ def read_share_columns(
     }
     if not named_columns or not all(column in values for column in named_columns):
         return {}
-    first, last = named_columns[0], named_columns[-1]
+    first = named_columns[0]
+    last = named_columns[-1]
     while first - 1 in values:
         first -= 1
     while last + 1 in values:

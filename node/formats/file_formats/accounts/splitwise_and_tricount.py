@@ -148,7 +148,8 @@ def read_tricount_table(rows: Sequence[Row], balances: RunningBalances) -> bool:
         raise_file_error(
             rows[header_rows[1]][0], "brought.groups", "another group starts here. Save each group in a separate file."
         )
-    header, below = rows[header_rows[0]][1], rows[header_rows[0] + 1 :]
+    header = rows[header_rows[0]][1]
+    below = rows[header_rows[0] + 1 :]
     columns = [
         (column, balances.resolve_name(match[1]), sign)
         for sign, pattern in ((1, _PAID_HEADING), (-1, _SHARE_HEADING))
@@ -208,7 +209,8 @@ def read_payer_columns(rows: Sequence[Row], balances: RunningBalances) -> bool:
     if not lists_balances and cost_column is not None and cost_column not in columns:
         _check_costs(amounts, cost_column)
     for line, row, column, amount in _remove_total_row(amounts, columns):
-        name, unit = (balances.resolve_name(header[column]), balances.get_unit(line, row[column], *row, *header))
+        name = balances.resolve_name(header[column])
+        unit = balances.get_unit(line, row[column], *row, *header)
         if lists_balances:
             balances.add_amount(name, unit, amount)
         else:

@@ -105,10 +105,8 @@ def is_incoming_word(words: Iterable[str], plus: str) -> bool | None:
     Returns None if neither word is known, or if both indicate the same direction.
     """
     others = set(words) - {plus}
-    is_in, is_out = (
-        plus in INCOMING_WORDS or bool(others & OUTGOING_WORDS),
-        plus in OUTGOING_WORDS or bool(others & INCOMING_WORDS),
-    )
+    is_in = plus in INCOMING_WORDS or bool(others & OUTGOING_WORDS)
+    is_out = plus in OUTGOING_WORDS or bool(others & INCOMING_WORDS)
     return None if is_in == is_out else is_in
 
 
@@ -136,7 +134,8 @@ def list_proofs(grid: PaymentGrid) -> list[ConfirmedLayout]:
 
     Ways that result in the same payments are returned once.
     """
-    sample, layouts = grid.take_first_rows(), list(list_layouts(grid))
+    sample = grid.take_first_rows()
+    layouts = list(list_layouts(grid))
     proofs: dict[tuple[tuple[int, ...], tuple[int, ...]], ConfirmedLayout] = {}
     for layout in layouts:
         for fee in (None, *grid.figures):
@@ -181,7 +180,8 @@ def _fits_first_rows(grid: PaymentGrid, layout: AmountLayout, balance_column: in
 
     layout: the guess about which columns have the amounts.
     """
-    values, balances = compute_amounts(grid, layout), grid.figures[balance_column]
+    values = compute_amounts(grid, layout)
+    balances = grid.figures[balance_column]
     rows = _list_balance_rows(grid, balance_column)
     matches = sum(abs(balances[a] - balances[b]) in (abs(values[a]), abs(values[b])) for a, b in pairwise(rows))
     return len(rows) > 1 and matches * 2 >= len(rows) - 1
@@ -322,7 +322,8 @@ def _find_last_balance(
     """
     before = Counter(balances[row] - values[row] for row in rows)
     after = Counter(balances[row] for row in rows)
-    begins, ends = before - after, after - before
+    begins = before - after
+    ends = after - before
     days = [grid.days[row] for row in rows]
     if len(rows) < 2 or begins.total() > 1:
         return None

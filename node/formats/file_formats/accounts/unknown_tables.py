@@ -102,7 +102,8 @@ def split_by_delimiter(lines: Sequence[str]) -> Iterator[list[Row]]:
     for delimiter in _DELIMITERS:
         if any(delimiter in line for line in lines):
             reader = csv.reader((f"{line}\n" for line in lines), delimiter=delimiter, skipinitialspace=True)
-            rows, start = list[Row](), 1
+            rows = list[Row]()
+            start = 1
             for row in reader:
                 rows.append((start, [clean_cell(cell) for cell in row]))
                 start = reader.line_num + 1
@@ -261,7 +262,8 @@ def _list_distinct(scored: Iterable[tuple[float, TableInterpretation]]) -> list[
 def _list_proven(
     proofs: Sequence[tuple[PaymentGrid, ConfirmedLayout]], unit: str | None
 ) -> Iterator[tuple[float, TableInterpretation]]:
-    errors, count = list[Malformed](), 0
+    errors = list[Malformed]()
+    count = 0
     for grid, proof in proofs:
         try:
             yield _score_layout(grid, proof.layout), _read_by_proof(grid, proof, unit)
@@ -295,7 +297,8 @@ def _format_layout(grid: PaymentGrid, layout: AmountLayout) -> str:
 
 def _list_guesses(grids: Sequence[PaymentGrid], unit: str | None) -> Iterator[tuple[float, TableInterpretation]]:
     scored = ((_score_layout(grid, layout), grid, layout) for grid in grids for layout in _list_possible_layouts(grid))
-    errors, count = list[Malformed](), 0
+    errors = list[Malformed]()
+    count = 0
     for score, grid, layout in sorted(scored, key=lambda item: -item[0])[:40]:
         if score > 0:
             try:
@@ -354,7 +357,8 @@ def _score_layout(grid: PaymentGrid, layout: AmountLayout) -> float:
 
 
 def _read_by_layout(grid: PaymentGrid, layout: AmountLayout, unit: str | None) -> TableInterpretation:
-    values, rows = compute_amounts(grid, layout), _list_payment_rows(grid, layout)
+    values = compute_amounts(grid, layout)
+    rows = _list_payment_rows(grid, layout)
     payments = list(_list_payments(grid, rows, [values[row] for row in rows], unit))
     pending = sum(_list_pending(grid))
     ends = find_closing_balance(grid, layout, rows) if payments else None
@@ -367,7 +371,8 @@ def _read_by_layout(grid: PaymentGrid, layout: AmountLayout, unit: str | None) -
 
 def _list_payment_rows(grid: PaymentGrid, layout: AmountLayout) -> list[int]:
     """Return the indexes of a bank statement's rows that are booked payments, and not balances, totals or zero."""
-    is_pending, values = _list_pending(grid), compute_amounts(grid, layout)
+    is_pending = _list_pending(grid)
+    values = compute_amounts(grid, layout)
     return [
         row
         for row, value in enumerate(values)
@@ -518,7 +523,8 @@ def _find_text_columns(grid: PaymentGrid) -> tuple[tuple[list[int], list[int]], 
     ]
     texts.sort(key=lambda index: index not in cells or _has_few_letters(cells[index]))  # A reference may be a number.
     # Some banks only have a column for the payer, and give it that name no matter who paid.
-    payer, payee = find_columns("payer"), find_columns("payee")
+    payer = find_columns("payer")
+    payee = find_columns("payee")
     others = sorted(
         find_columns("who"), key=lambda index: _NAME_HEADINGS.isdisjoint(normalize_words(grid.header[index]).split())
     )

@@ -25,7 +25,8 @@ def read_contacts(lines: Iterable[str]) -> list[Row]:
     cards: list[dict[str, list[str]]] = []
     for line in _unfold(lines):
         head, _, value = line.partition(":")
-        head, value = head.upper(), value[:_MAX_VALUE]
+        head = head.upper()
+        value = value[:_MAX_VALUE]
         field = head.partition(";")[0].rpartition(".")[2].strip()  # Apple writes `item1.EMAIL`.
         if field == "BEGIN":
             cards.append({})
@@ -49,14 +50,16 @@ def _unfold(lines: Iterable[str]) -> Iterator[str]:
             pieces.append(line[1:])
         else:
             yield "".join(pieces)
-            pieces, is_encoded = [line], "QUOTED-PRINTABLE" in line.partition(":")[0].upper()
+            pieces = [line]
+            is_encoded = "QUOTED-PRINTABLE" in line.partition(":")[0].upper()
     yield "".join(pieces)
 
 
 def _decode(head: str, value: str) -> str:
     """Return the text of a field's value. `head` is what precedes its colon, in capitals."""
     if "QUOTED-PRINTABLE" in head:
-        data, charset = quopri.decodestring(value.encode()), _CHARSET.search(head)
+        data = quopri.decodestring(value.encode())
+        charset = _CHARSET.search(head)
         try:
             value = data.decode(charset[1] if charset else "utf-8")
         except (LookupError, ValueError):

@@ -71,7 +71,8 @@ def read_decisions(name: str, rows: Sequence[Row]) -> list[ArchiveEntry]:
     date_column = _find_date_column(body, days)
     title_column = _find_title_column(body, names, date_column)
     row_days = [row[date_column] for row in days] if date_column is not None else [None] * len(body)
-    entries, seen = list[ArchiveEntry](), Counter[str]()
+    entries = list[ArchiveEntry]()
+    seen = Counter[str]()
     for (_, row), day in zip(body, _repeat_days(row_days), strict=True):
         title = row[title_column] or next((cell for i, cell in enumerate(row) if cell and i != date_column), "")
         if not any(map(str.isalnum, title)):  # The row is empty, or only has units.
@@ -196,7 +197,8 @@ def _repeat_days(days: Sequence[date | None]) -> list[date | None]:
     known = [day for day in days if day is not None]
     if known != sorted(known) and known != sorted(known, reverse=True):
         return list(days)
-    filled, last = list[date | None](), None
+    filled = list[date | None]()
+    last = None
     for day in days:
         last = day or last
         filled.append(last)

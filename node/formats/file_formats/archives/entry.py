@@ -106,7 +106,9 @@ def split_pages(entry: ArchiveEntry) -> list[str]:
 
     Each page repeats the title and the source. A post that is too long for one page is divided.
     """
-    pages, posts, size = list[list[ArchivedPost]](), list[ArchivedPost](), 0
+    pages = list[list[ArchivedPost]]()
+    posts = list[ArchivedPost]()
+    size = 0
     capacity = MAX_PAGE_BYTES - _count_json_bytes(entry.title) - _count_json_bytes(entry.source) - 100
     for post in entry.posts:
         max_bytes = capacity - _POST_BYTES - _count_json_bytes(post.by) - _count_json_bytes(post.title)
@@ -115,7 +117,8 @@ def split_pages(entry: ArchiveEntry) -> list[str]:
             length = len(msgspec.json.encode(part)) + 1
             if posts and size + length > capacity:
                 pages.append(posts)
-                posts, size = [], 0
+                posts = []
+                size = 0
             posts.append(part)
             size += length
     pages.append(posts)

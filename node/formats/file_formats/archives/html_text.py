@@ -200,7 +200,8 @@ class _TextParser(HTMLParser):
             self._write_embedded(tag, attributes)
 
     def _choose_style(self, tag: str, attributes: dict[str, str]) -> TextStyle:
-        outer, css = self._styles[-1], attributes.get("style", "").lower().replace(" ", "")
+        outer = self._styles[-1]
+        css = attributes.get("style", "").lower().replace(" ", "")
         is_struck = tag in _STRUCK_TAGS or "line-through" in css
         is_struck |= not self._struck_classes.isdisjoint(attributes.get("class", "").split())
         position = "super" if tag == "sup" or "vertical-align:super" in css else "sub" if tag == "sub" else ""
@@ -213,7 +214,8 @@ class _TextParser(HTMLParser):
             return
         if not self._is_first_cell:
             self._write(("| " if self._end[-1] == " " else " | ") + "| " * self._empty_cells)
-        self._is_first_cell, self._is_in_cell = False, True
+        self._is_first_cell = False
+        self._is_in_cell = True
         self._empty_cells = min(_parse_number(attributes.get("colspan"), 1), _MAX_SPAN) - 1
 
     def _write_embedded(self, tag: str, attributes: dict[str, str]) -> None:

@@ -62,7 +62,8 @@ def read_loomio_export(data: bytes) -> Source:
 
 def _read_records(data: bytes) -> tuple[Records, int]:
     """Return the records by table, and how many lines are not JSON, such as the last one of an interrupted download."""
-    tables, damaged = {table: list[dict[str, Any]]() for table in _COLUMN_SETS}, 0
+    tables = {table: list[dict[str, Any]]() for table in _COLUMN_SETS}
+    damaged = 0
     for item in _decode_items(data):
         if item is None:
             damaged += 1
@@ -213,7 +214,8 @@ class _ThreadBuilder:
             if self._is_deleted(key, poll):
                 continue
             if parent == key or (parent not in roots and parent not in polls):
-                parent, standalone[key] = None, (poll, self._get_group(poll))
+                parent = None
+                standalone[key] = (poll, self._get_group(poll))
             author = self._users.get(get_text(poll, "author_id"), {})
             wording = LoomioPoll(poll, options.get(get_id(poll), ()), author)
             votes = [(stance, choices.get(get_id(stance), [])) for stance in stances.get(get_id(poll), ())]
@@ -377,7 +379,8 @@ class _ThreadBuilder:
 
         A key is a record's type and id, such as `("Comment", "17")`. Deleted posts do not increase the depth.
         """
-        seen, stack = {root}, [(root, 0)]
+        seen = {root}
+        stack = [(root, 0)]
         while stack:
             key, depth = stack.pop()
             yield key, depth

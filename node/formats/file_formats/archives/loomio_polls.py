@@ -57,7 +57,8 @@ class LoomioPoll:
         for choices in votes:
             for id, score in self._rank(choices)[: 1 if self._type == "stv" else None]:
                 sums[id] += 1 if self._type == "stv" else score
-        lines, has_totals = [], False
+        lines = []
+        has_totals = False
         for option in self._options:
             stored = "" if self._type == "stv" else get_text(option, "total_score") or get_text(option, "voter_count")
             total = stored or (str(sums[get_id(option)]) if sums else "")
@@ -76,7 +77,8 @@ class LoomioPoll:
         elif self._type in ("ranked_choice", "stv"):
             parts = [f"{rank}. {name}" for rank, (name, _) in enumerate(chosen, 1)]
         elif self._type == "meeting" and any(score == _IF_NEED_BE for _, score in chosen):
-            parts, notes = [f"({name})" if score == _IF_NEED_BE else name for name, score in chosen], ["if-need-be"]
+            parts = [f"({name})" if score == _IF_NEED_BE else name for name, score in chosen]
+            notes = ["if-need-be"]
         else:
             parts = [name for name, _ in chosen]
         return ", ".join(filter(None, parts)), notes

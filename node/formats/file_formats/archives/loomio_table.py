@@ -45,13 +45,16 @@ def read_loomio_table(lines: Sequence[str]) -> Source:
     """
     delimiter = next(match[1] for line in lines if (match := _HEADINGS.match(line)))
     tables: dict[str, list[dict[str, object]]] = {}
-    table, headings, caption = "", list[str](), ""
+    table = ""
+    headings = list[str]()
+    caption = ""
     try:
         for cells in csv.reader((f"{line}\n" for line in lines), delimiter=delimiter):
             if not any(cells):
                 continue
             if not any(cells[1:]) and (title := _TITLE.fullmatch(cells[0].strip())):
-                table, headings = title[1].lower(), []
+                table = title[1].lower()
+                headings = []
             elif not table:
                 caption = caption or cells[0].strip()
             elif not headings:
@@ -88,7 +91,8 @@ def _add_topics(tables: dict[str, list[dict[str, object]]]) -> None:
 
     Newer exports name a group only for comments, so a thread without comments may belong to any of the groups.
     """
-    groups, comments = tables.get("groups", []), group_by(tables.get("comments", ()), "topic_id")
+    groups = tables.get("groups", [])
+    comments = group_by(tables.get("comments", ()), "topic_id")
     topics: dict[str, dict[str, object]] = {}
     for kind, table in (("Discussion", "discussions"), ("Poll", "polls")):
         for row in tables.get(table, ()):

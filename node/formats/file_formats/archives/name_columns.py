@@ -87,7 +87,8 @@ def find_heading_row(rows: Cells) -> int | None:
         return known.index(max(known))
     widths = [sum(map(bool, row)) for row in top]
     wide = [index for index, width in enumerate(widths) if width * 2 > max(widths)]
-    first, below = rows[wide[0]], rows[wide[0] + 1 :]
+    first = rows[wide[0]]
+    below = rows[wide[0] + 1 :]
     if not any(map(_DATA_CHARACTER.search, first)) and any(
         (is_name_heading(cell) and all(row[column] != cell for row in below))
         or (

@@ -175,7 +175,9 @@ class _OdtReader:
 
     def _read_separately(self, element: Element) -> str:
         """Return the text of an element whose lists are not part of the list around it."""
-        outer, self._open_list, self._depth = (self._open_list, self._depth), None, 0
+        outer = (self._open_list, self._depth)
+        self._open_list = None
+        self._depth = 0
         text = self.read_children(element, None)
         self._open_list, self._depth = outer
         return text
@@ -183,7 +185,8 @@ class _OdtReader:
     def _read_paragraph(self, paragraph: Element) -> str:
         if any(map(_is_hidden, paragraph.walk("hidden-paragraph"))):
             return ""
-        properties, label = self._resolve_style("paragraph", paragraph), ""
+        properties = self._resolve_style("paragraph", paragraph)
+        label = ""
         depth = paragraph.get_number("outline-level", 1)
         is_numbered = paragraph.get("is-list-header") != "true" and properties.get("list-style-name") != ""
         if paragraph.name == "h" and is_numbered and not self._depth and depth in self._outline.levels:
@@ -192,7 +195,8 @@ class _OdtReader:
         return f"{label}{self.read_children(paragraph, _apply_properties(TextStyle(), properties))}\n"
 
     def _read_list(self, element: Element) -> str:
-        outer, parts = self._open_list, []
+        outer = self._open_list
+        parts = []
         current = self._open_list = outer or self._find_list(element)
         self._depth += 1
         depth = min(self._depth, _LEVELS)
@@ -226,11 +230,13 @@ class _OdtReader:
 
     def _resolve_style(self, family: str, element: Element) -> dict[str, str]:
         """Return the properties of an element's style, including those that it inherits."""
-        name, properties = element.get("style-name"), dict[str, str]()
+        name = element.get("style-name")
+        properties = dict[str, str]()
         for _ in range(_MAX_ANCESTORS):
             if (own := self._styles.get((family, name))) is None:
                 break
-            name, properties = own.get("parent-style-name", ""), own | properties
+            name = own.get("parent-style-name", "")
+            properties = own | properties
         return properties
 
 

@@ -228,9 +228,11 @@ def _list_reasons(
 
     is_gone: whether a title says that all of them are former members.
     """
-    former, seen = FormerMembers(headings, today), set[str]()
+    former = FormerMembers(headings, today)
+    seen = set[str]()
     for row in rows:
-        filled, key = list(filter(None, row)), "\n".join(row).casefold()
+        filled = list(filter(None, row))
+        key = "\n".join(row).casefold()
         if len(filled) == 1 and is_about_former_members(filled[0]):
             is_gone = True
             yield "heading"

@@ -50,7 +50,8 @@ def read_source(files: Sequence[File]) -> Source:
     """
     source = Source()
     documents = list[tuple[ArchiveEntry, SourceFile]]()
-    parts, bytes_left = list(_unpack_files(files)), MAX_SOURCE_BYTES
+    parts = list(_unpack_files(files))
+    bytes_left = MAX_SOURCE_BYTES
     for name, data in parts:
         bytes_left -= len(data)
         if bytes_left < 0:

@@ -3,7 +3,8 @@
 import re
 from typing import Final, NamedTuple
 
-_STRIKE_START, _STRIKE_END = "\ufdd0", "\ufdd1"
+_STRIKE_START = "\ufdd0"
+_STRIKE_END = "\ufdd1"
 """Unicode noncharacters that surround struck-out text until `finish_text` has joined its pieces."""
 _STRIKE_MARK: Final = re.compile(f"([{_STRIKE_START}{_STRIKE_END}])")
 _RAISED: Final = str.maketrans("0123456789", "⁰¹²³⁴⁵⁶⁷⁸⁹")
@@ -56,7 +57,8 @@ def _convert_symbol(character: str, symbols: dict[int, str]) -> str:
 
 def finish_text(text: str) -> str:
     """Put `~~` around the struck-out words of each line, and remove spaces at the ends of lines."""
-    parts, depth = [], 0
+    parts = []
+    depth = 0
     for part in _STRIKE_MARK.split(text.replace(_STRIKE_END + _STRIKE_START, "")):
         if part in (_STRIKE_START, _STRIKE_END):
             depth = max(0, depth + (1 if part == _STRIKE_START else -1))

@@ -19,7 +19,8 @@ class Element:
     __slots__ = ("attributes", "children", "name")
 
     def __init__(self, name: str = "", attributes: dict[str, str] | None = None) -> None:
-        self.name, self.attributes = name, attributes or {}
+        self.name = name
+        self.attributes = attributes or {}
         self.children: list[Element | str] = []
 
     def get(self, attribute: str, default: str = "") -> str:

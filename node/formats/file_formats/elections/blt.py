@@ -89,7 +89,8 @@ def _read_header(lines: list[str]) -> tuple[int, int, int]:
             raise_file_error(
                 number, "blt.header", "a BLT file starts with the number of candidates and of seats, such as 6 4."
             )
-        count, seats = values[0], values[1]
+        count = values[0]
+        seats = values[1]
         if not 1 <= count <= MAX_CANDIDATES:
             raise_file_error(number, "blt.header", f"{count} candidates; there must be 1 to {MAX_CANDIDATES}.")
         if seats < 1:

@@ -84,7 +84,8 @@ def read_names(lines: list[str], start: int, count: int) -> tuple[tuple[str, ...
             )
         return names, "", tuple(notes)
     if len(rows) > count + 1 + _MAX_REMARKS:
-        first, last = rows[count + 1].line, rows[-1].line
+        first = rows[count + 1].line
+        last = rows[-1].line
         notes.append(
             f"Lines {first} to {last}, below the title, were read as remarks. "
             f"If they are candidates, correct their number, {count}, on the first line."

@@ -124,7 +124,8 @@ class _Parameters:
             raise_file_error(
                 number, "cvotes.parameter", "there is a comment on the line of a parameter. Put it on a separate line."
             )
-        key, value = match[1].casefold(), match[2].strip()
+        key = match[1].casefold()
+        value = match[2].strip()
         if key in self.seen:
             raise_file_error(number, "cvotes.parameter", f"{shorten_text(match[1])} is given twice; keep one.")
         self.seen.add(key)

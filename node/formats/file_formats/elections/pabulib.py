@@ -116,7 +116,8 @@ def _read_sections(lines: list[str]) -> tuple[dict[str, tuple[int, str]], list[_
                     "pabulib.section",
                     f"there is a second section {word.upper()}; put all of its lines into one.",
                 )
-            section, header = word, None
+            section = word
+            header = None
             seen.append(word)
         elif section == "meta":
             # Some published files omit the line key;value.
@@ -234,7 +235,8 @@ def _format_project_ids(projects: list[Project]) -> str:
 
 
 def _read_project(line: int, row: dict[str, str]) -> Project:
-    id, text = row.get("project_id", ""), row.get("cost", "")
+    id = row.get("project_id", "")
+    text = row.get("cost", "")
     if not id:
         raise_file_error(line, "pabulib.project", "the project has no id; write one in the column project_id.")
     cost = parse_money(text)

@@ -101,7 +101,8 @@ def _read_new_header(lines: list[str], start: int) -> _Header:
         match = _HEADER_LINE.fullmatch(line)
         if match is None:
             continue
-        key, value = match[1].upper(), match[2].strip()
+        key = match[1].upper()
+        value = match[2].strip()
         if name_match := _NAME.fullmatch(key):
             index = int(name_match[2])
             if name_match[1] == "CATEGORY":
@@ -178,7 +179,8 @@ def _parse_order(number: int, text: str, header: _Header, *, empty_tiers: bool) 
     tiers: list[tuple[int, ...]] = []
     seen: set[int] = set()
     position = 0
-    first, last = header.first, header.first + len(header.names) - 1
+    first = header.first
+    last = header.first + len(header.names) - 1
     text = text.strip()
     while position < len(text):
         match = _TIER.match(text, position)

@@ -72,7 +72,8 @@ def _is_month_first(cell: str) -> bool | None:
     match = _YEAR_LAST.fullmatch(_normalize_date(cell))
     if match is None or match[2] != "/":
         return None
-    first, second = int(match[1]), int(match[3])
+    first = int(match[1])
+    second = int(match[3])
     return second > 12 if max(first, second) > 12 else None
 
 

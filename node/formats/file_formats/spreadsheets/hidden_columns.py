@@ -36,10 +36,13 @@ def _read_xlsx(tags: list[_Tag]) -> int:
 
 
 def _read_ods(tags: list[_Tag]) -> dict[str, int]:
-    hidden, sheet, start = dict[str, int](), "", 0
+    hidden = dict[str, int]()
+    sheet = ""
+    start = 0
     for name, attributes in tags:
         if name == "table":
-            sheet, start = attributes.get("name", ""), 0
+            sheet = attributes.get("name", "")
+            start = 0
             continue
         end = min(start + _parse_number(attributes.get("number-columns-repeated")), _MAX_COLUMNS)
         if attributes.get("visibility") in ("collapse", "filter"):
@@ -69,6 +72,7 @@ def _list_tags(book: ZipFile, part: str, *names: str) -> list[_Tag]:
 
     if part in book.NameToInfo:
         parser = expat.ParserCreate()
-        parser.StartElementHandler, parser.StartDoctypeDeclHandler = collect, reject_doctype
+        parser.StartElementHandler = collect
+        parser.StartDoctypeDeclHandler = reject_doctype
         parser.Parse(book.read(part), True)
     return tags

@@ -21,7 +21,8 @@ Row = tuple[int, list[str]]
 MAX_CELLS = 5_000_000
 """The largest number of cells in a table. It is enough for a hundred thousand voters and fifty columns."""
 
-_MAX_ROWS, _MAX_COLUMNS = 2**20, 2**14
+_MAX_ROWS = 2**20
+_MAX_COLUMNS = 2**14
 """The largest numbers of rows and columns that a spreadsheet can have."""
 
 _SEPARATORS = (",", ";", "\t")
@@ -179,5 +180,6 @@ def _find_separator(lines: list[str]) -> str:
         width, count = Counter(widths).most_common(1)[0]
         score = (width > 1, count / len(widths), width)
         if score > best_score:
-            best_score, best = score, separator
+            best_score = score
+            best = separator
     return best

@@ -149,11 +149,13 @@ class _SheetExtent:
         elif tag in ("v", "is"):
             self._check_extent(*self._cell)
         elif tag == "row":
-            self._rows, self._columns = int(attributes.get("r", "0")[:9] or 0) or self._rows + 1, 0
+            self._rows = int(attributes.get("r", "0")[:9] or 0) or self._rows + 1
+            self._columns = 0
         elif tag == "table":
             self._rows = self._width = 0
         elif tag == "table-row":
-            self._repeat, self._columns = _get_repeat_count(attributes, "rows"), 0
+            self._repeat = _get_repeat_count(attributes, "rows")
+            self._columns = 0
         elif tag in ("table-cell", "covered-table-cell"):
             self._columns += _get_repeat_count(attributes, "columns")
             if any(key.endswith(":value-type") for key in attributes):

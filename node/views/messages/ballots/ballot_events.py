@@ -32,10 +32,8 @@ from protocol.council.voting.ballot import Ballot
 
 def describe_ballot(service: CouncilSource, council: Council, ballot: Ballot | None) -> str:
     """Return a ballot's name for use within a sentence: `the vote “Heat the hall”`, or `a vote` if it has no title."""
-    language, title = (
-        audience_language(service),
-        None if ballot is None else describe_ballot_title(service, council, ballot),
-    )
+    language = audience_language(service)
+    title = None if ballot is None else describe_ballot_title(service, council, ballot)
     return (
         language.gettext("a vote")
         if title is None
@@ -48,7 +46,8 @@ def describe_withdrawal(names: PeopleNames, ballot: Ballot) -> str | None:
 
     None if no one wants to withdraw it, or if it was counted.
     """
-    by, is_by_voters = ballot.called_off(), all(request.who in ballot.roll for request in ballot.withdrawals.values())
+    by = ballot.called_off()
+    is_by_voters = all(request.who in ballot.roll for request in ballot.withdrawals.values())
     voters = "the members who could vote" if ballot.body.committee is not None and is_by_voters else "the council"
     if ballot.withdrawn():
         return (
@@ -126,7 +125,8 @@ def describe_ballot_operation(
 
 def _describe_absence(council: Council, id: bytes, body: CloseBody) -> str:
     """Return a clause which says that the teller of a close missed the deadline. Empty if it did not."""
-    absent, ballot = ", but was off or cut off at the deadline", council.box.ballots.get(body.ballot)
+    absent = ", but was off or cut off at the deadline"
+    ballot = council.box.ballots.get(body.ballot)
     if not body.attended:
         return absent
     if ballot is None or all(was_online(ballot, one, one.closes[id]) for one in ballot.instances if id in one.closes):

@@ -185,7 +185,8 @@ def _describe_figures(result: ResultLine, language: Language, adopted: bool) -> 
     adopted: whether the proposal was approved.
     """
     answers = result.answers
-    yes, no = answers.get("yes", answers.get("agree")), answers.get("no", answers.get("disagree"))
+    yes = answers.get("yes", answers.get("agree"))
+    no = answers.get("no", answers.get("disagree"))
     if result.against:
         classes = language.format_list(result.against)
         return language.gettext(

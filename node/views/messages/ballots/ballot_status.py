@@ -85,7 +85,8 @@ def shorten_ballot_status(status: StatusText, ballot: BallotLine, language: Lang
 
 def _describe_text_result(ballot: BallotAnswer | BallotLine, result: ResultLine, language: Language) -> StatusText:
     """Say how a ballot ended, and what became of its text if that was decided in another way."""
-    status, is_same = describe_result(result, language), ballot.adopted_since == "same"
+    status = describe_result(result, language)
+    is_same = ballot.adopted_since == "same"
     if ballot.adopted_since is None or (result.adopted and not (result.lapsed or result.idle or result.withdrawn)):
         return status
     if result.lapsed == lapse_reasons.OTHER_VERSION_ADOPTED:
@@ -238,7 +239,8 @@ def _add_stop(text: str, ballot: BallotAnswer | BallotLine, language: Language) 
     """Add to what a closed ballot waits for whether its voting is over, or may still be extended."""
     if not ballot.may_continue:
         return " ".join((language.gettext("Voting is over."), text))
-    paused, outlook = language.gettext("No answers are taken now."), language.gettext("Voting may then continue.")
+    paused = language.gettext("No answers are taken now.")
+    outlook = language.gettext("Voting may then continue.")
     return f"{paused} {text} {outlook}"
 
 
@@ -383,7 +385,8 @@ def _describe_not_asked(ballot: BallotAnswer, reader: Reader) -> StatusText:
 
 def _describe_cast_vote(ballot: BallotAnswer, last: LastAnswer, reader: Reader) -> StatusText:
     """Return the reader's line in a running ballot, with the turnout or the reason for an extension."""
-    language, line = reader.language, describe_fate(last, ballot, reader)
+    language = reader.language
+    line = describe_fate(last, ballot, reader)
     if line.name == "void":  # As a ballot's status, that name says that the whole ballot has no effect.
         line = line._replace(name="lost")
     if extended := describe_extension(ballot, reader):

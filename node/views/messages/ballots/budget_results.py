@@ -40,7 +40,8 @@ def _spends_the_rest(question: QuestionAnswer) -> bool:
 
 def describe_completion(question: QuestionAnswer, result: Mapping[str, Any], language: Language) -> list[str]:
     """Explain how a budget vote spent the money that equal shares would have left. Empty if it did not."""
-    sentences, rounds = [], result["rounds"]
+    sentences = []
+    rounds = result["rounds"]
     if any("by" in round for round in rounds):
         sentences.append(
             language.gettext("That would have left money unspent, so everyone’s share was raised by the same amount.")
@@ -73,7 +74,8 @@ def get_money_left(question: QuestionAnswer, result: Mapping[str, Any]) -> int:
 
 def list_affordable_options(question: QuestionAnswer, result: Mapping[str, Any]) -> list[tuple[str, int]]:
     """List `(name, cost)` for the options that a budget vote did not fund, but that the money left would cover."""
-    left, costs = get_money_left(question, result), question.settings["costs"]
+    left = get_money_left(question, result)
+    costs = question.settings["costs"]
     return [
         (name, costs[index])
         for index, name in enumerate(question.options)

@@ -227,7 +227,8 @@ def _describe_round(question: QuestionAnswer, number: int, votes: Sequence[Any],
 
 
 def _describe_pairs(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
-    round, names = result["rounds"][0], question.options
+    round = result["rounds"][0]
+    names = question.options
     wins = round["pairwise"]
     yield language.gettext(
         "For each pair, we see which one more of us ranked higher. The one that beats all the others is chosen."
@@ -314,7 +315,8 @@ def _describe_budget(question: QuestionAnswer, result: Data, language: Language)
 
 def _describe_draws(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
     for draw in result["rounds"]:
-        chosen, others = draw["order"][: draw["seats"]], draw["order"][draw["seats"] :]
+        chosen = draw["order"][: draw["seats"]]
+        others = draw["order"][draw["seats"] :]
         if draw["name"]:
             yield language.gettext("From “%(part)s”:", part=draw["name"])
         if chosen:
@@ -343,7 +345,8 @@ def _describe_lots(question: QuestionAnswer, result: Data, language: Language) -
     if not lots and not is_lottery:
         return
     for lot in lots[-_MAX_LINES:] if not lots or "digest" not in lots[0] else ():
-        tied, name = _join_options(question, lot["among"], language), question.options[lot["chosen"]]
+        tied = _join_options(question, lot["among"], language)
+        name = question.options[lot["chosen"]]
         if lot["purpose"] == "exclude":
             yield language.gettext(
                 "%(options)s were tied. %(option)s was eliminated by lot.", options=tied, option=name

@@ -26,7 +26,8 @@ NEEDS_BACKING: Final = gettext_noop(
 
 def list_ballot_needs(council: Council, ballot: Ballot, language: Language) -> list[str]:
     """List what a running ballot needs besides its own terms, or why it cannot take effect."""
-    state, effect = council.coming(), read_effect(ballot.body.effect)
+    state = council.coming()
+    effect = read_effect(ballot.body.effect)
     if not _meets_door(state, ballot, effect):
         return []
     if ballot.drawn:
@@ -67,7 +68,8 @@ def list_lot_warnings(state: EpochState, office: str, pool: frozenset[Membership
 
 def count_effective_turnout(council: Council, ballot: Ballot, needed: int) -> int:
     """Return how many have to vote for a ballot's result to take effect. needed: how many for any result."""
-    state, effect = council.coming(), read_effect(ballot.body.effect)
+    state = council.coming()
+    effect = read_effect(ballot.body.effect)
     if not _meets_door(state, ballot, effect) or (effect is None and ballot.assembly is None):
         return needed
     return _raise_turnout(state, _build_consent(ballot), needed)

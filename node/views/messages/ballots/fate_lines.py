@@ -74,7 +74,8 @@ def describe_fate(last: LastAnswer, ballot: BallotAnswer | FateSetting, reader: 
 
 def list_fate_sentences(last: LastAnswer, setting: FateSetting, reader: Reader) -> Iterator[str]:
     """Yield the sentences of a voter's line, the most important one first."""
-    language, fate = reader.language, last.fate
+    language = reader.language
+    fate = last.fate
 
     def word(key: str, choice: Any, **values: str) -> str:
         if choice is None:
@@ -122,7 +123,8 @@ def list_fate_sentences(last: LastAnswer, setting: FateSetting, reader: Reader) 
 
 def _list_next_steps(last: LastAnswer, setting: FateSetting, reader: Reader) -> Iterator[str]:
     """Say what her answer still waits for, and whether she can change it."""
-    language, deadline = reader.language, setting.deadline
+    language = reader.language
+    deadline = setting.deadline
     if last.fate == "sent" or (last.standing and not (last.received or last.asked or setting.is_counted)):
         yield language.ngettext(
             "Waiting for the counting computer.", "Waiting for the counting computers.", setting.tellers

@@ -42,7 +42,8 @@ def describe_counting_choices(names: PeopleNames, ballot: Ballot) -> list[str]:
 
 
 def _describe_labels(names: PeopleNames, ballot: Ballot, question: BallotQuestion) -> Iterator[str]:
-    language, candidates = names.language, list_candidates(ballot.body)
+    language = names.language
+    candidates = list_candidates(ballot.body)
     bearers: dict[str, set[bytes]] = {}
     for id, member in ballot.whole.items() if candidates else ():
         bearers.setdefault(normalize_appearance(names.own_name(id) or ""), set()).update((id, member.person))
@@ -125,7 +126,8 @@ def _describe_majority(question: BallotQuestion, language: Language) -> Iterator
 
 
 def _describe_winning(ballot: Ballot, question: BallotQuestion, language: Language) -> Iterator[str]:
-    candidates, status_quo = list_candidates(ballot.body), question.settings.get("status_quo")
+    candidates = list_candidates(ballot.body)
+    status_quo = question.settings.get("status_quo")
     has_winners = candidates or question.seats < len(question.options)
     if question.seats > 1 and has_winners and COUNTING_RULES[question.rule].takes is not BudgetElection:
         yield language.gettext("Number of winners: %(number)s.", number=min(question.seats, len(question.options)))

@@ -55,7 +55,8 @@ def describe_needs(question: PledgeQuestion, people: int, language: Language) ->
     """
     sentences = []
     for need in question.needs:
-        total, each = language.number(need.whole), language.number(need.each(question.shares or people))
+        total = language.number(need.whole)
+        each = language.number(need.each(question.shares or people))
         if question.shares is None:
             text = language.gettext(
                 "We need %(need)s. If each of us gives %(each)s, that is enough.", need=total, each=each
@@ -157,7 +158,8 @@ def list_effective_pledges(result: ResultLine) -> list[GivenLine]:
     # The lengths can differ: `given` is empty if the pledges were not enough for the parent council.
     for line, remaining in zip(result.given, list_current_pledges(result), strict=False):
         level = len(line.sums) - 1 if line.enough is None else line.enough
-        sums, short = remaining.sums[: level + 1], max(line.need - remaining.sums[level], 0)
+        sums = remaining.sums[: level + 1]
+        short = max(line.need - remaining.sums[level], 0)
         lines.append(replace(remaining, need=line.need, sums=sums, enough=None if short else level, short=short))
     return lines
 

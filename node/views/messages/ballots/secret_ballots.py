@@ -325,7 +325,8 @@ def _count_possible_answers(question: QuestionAnswer) -> int:
     from protocol.counting.elections import QuestionElection, RankedElection, ScoreElection
     from protocol.counting.rules import COUNTING_RULES
 
-    election_type, options = COUNTING_RULES[question.rule].takes, len(question.options)
+    election_type = COUNTING_RULES[question.rule].takes
+    options = len(question.options)
     if election_type is QuestionElection:
         return len(question.answers)
     if election_type is RankedElection:

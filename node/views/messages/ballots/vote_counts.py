@@ -28,7 +28,8 @@ def format_choice(question: QuestionAnswer | BallotQuestion, choice: Any, langua
     from protocol.counting.elections import BudgetElection, QuestionElection, RankedElection, ScoreElection
     from protocol.counting.rules import COUNTING_RULES
 
-    rule, options = COUNTING_RULES[question.rule], question.options
+    rule = COUNTING_RULES[question.rule]
+    options = question.options
     if (pledge_question := read_pledge_question(question)) is not None:
         return format_amounts(pledge_question, choice, language)
     if rule.takes is QuestionElection:
@@ -92,7 +93,9 @@ def describe_count_chart(question: QuestionAnswer, result: dict[str, Any] | None
         return None
     if read_pledge_question(question) is not None:
         return language.gettext("Each bar shows what we would give together. The line shows what we need.")
-    rule, first, elected = COUNTING_RULES[question.rule], rounds[0], result["elected"]
+    rule = COUNTING_RULES[question.rule]
+    first = rounds[0]
+    elected = result["elected"]
     if rule.takes is QuestionElection:
         return _describe_answers(dict(first["answers"]), language)
     if is_election(question):
@@ -126,7 +129,8 @@ def describe_count_chart(question: QuestionAnswer, result: dict[str, Any] | None
             "%(options)s has the best ratings.", "%(options)s have the best ratings.", len(names), options=listed
         )
     if "pairwise" in first:
-        wins, best = first["pairwise"], elected[0]
+        wins = first["pairwise"]
+        best = elected[0]
         beaten = [
             Fraction(wins[best][other]) > Fraction(wins[other][best]) for other in range(len(wins)) if other != best
         ]

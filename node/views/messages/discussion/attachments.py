@@ -168,10 +168,8 @@ def describe_version(service: CouncilSource, council: Council, version: bytes) -
 
     For a terminal, it is `version 2 of “Heat the hall”` if the proposal has several versions.
     """
-    language, proposal = (
-        audience_language(service),
-        council.talk.proposals.get(council.talk.proposal_of.get(version, b"")),
-    )
+    language = audience_language(service)
+    proposal = council.talk.proposals.get(council.talk.proposal_of.get(version, b""))
     title = format_version_title(service, council, version)
     if proposal is None or not language.is_precise or len(proposal.versions) == 1:
         return title if proposal is None else language.gettext("“%(title)s”", title=title)
@@ -193,13 +191,12 @@ def format_version_title(service: CouncilSource, council: Council, version: byte
 
     A placeholder such as `an untitled proposal` is returned if no title is available.
     """
-    language, proposal = (
-        audience_language(service),
-        council.talk.proposals.get(council.talk.proposal_of.get(version, b"")),
-    )
+    language = audience_language(service)
+    proposal = council.talk.proposals.get(council.talk.proposal_of.get(version, b""))
     if proposal is None:
         return language.gettext("a text that is not available here")
-    title, titled = proposal_title(service, council, proposal, proposal.versions.get(version)), proposal.titled(version)
+    title = proposal_title(service, council, proposal, proposal.versions.get(version))
+    titled = proposal.titled(version)
     if title is None and titled is not None and titled.body.title not in council.erased(titled.id):
         return language.gettext("a text that is not available here")
     title = title or language.gettext("an untitled proposal")

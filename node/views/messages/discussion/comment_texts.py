@@ -43,7 +43,8 @@ def comment_text(service: CouncilSource, council: Council, comment: bytes) -> st
 
 def list_earlier_texts(service: CouncilSource, council: Council, comment: bytes) -> list[CommentVersion]:
     """Return what a comment said before it was edited, the latest text first. Empty if it was not edited."""
-    edits, remark = list_edits(council, comment), council.talk.remarks[comment]
+    edits = list_edits(council, comment)
+    remark = council.talk.remarks[comment]
     original = attachment_text(service, council, comment, remark.text)
     texts = [CommentVersion(remark.time, original)]
     texts += [CommentVersion(edit.time, _read_edit(service, council, edit, original)) for edit in edits]

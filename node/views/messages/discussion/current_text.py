@@ -56,7 +56,8 @@ def list_latest_versions(council: Council, proposal: Proposal) -> list[Version]:
     They are not its text. This only serves programs that rely on the key `latest`, or agree without naming a version.
     Erased versions are ignored, unless nothing else is left.
     """
-    latest, versions = proposal.latest(), proposal.versions
+    latest = proposal.latest()
+    versions = proposal.versions
     if len(versions) == 1 or not (council.talk.erasures or council.head.erased):
         return latest
     adopted = council.head.adopted.get(proposal.id)

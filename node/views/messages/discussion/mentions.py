@@ -31,7 +31,8 @@ class MentionFinder:
     def __init__(self, names: Mapping[bytes, str]) -> None:
         """names: the name of each membership."""
         self.names: Final = names
-        whole, short = defaultdict[str, set[bytes]](set), defaultdict[str, set[bytes]](set)
+        whole = defaultdict[str, set[bytes]](set)
+        short = defaultdict[str, set[bytes]](set)
         for member, name in names.items():
             whole[_fold(name)].add(member)
             words = _fold(name).split()
@@ -45,7 +46,9 @@ class MentionFinder:
     def find_all(self, text: str) -> Iterator[Mention]:
         """Yield the mentions in a text, in reading order."""
         for match in _SIGN.finditer(text):
-            rest, typed, found = match[1], "", None
+            rest = match[1]
+            typed = ""
+            found = None
             for length, char in enumerate(rest, start=1):
                 typed += _fold(char)
                 if typed not in self._prefixes:

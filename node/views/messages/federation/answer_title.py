@@ -32,10 +32,12 @@ def find_answered_question(service: CouncilSource, ballot: Ballot) -> Ballot | N
 
     Return None for any other terms, under which a no might help a minority to win.
     """
-    body, effect = ballot.body, read_effect(ballot.body.effect)
+    body = ballot.body
+    effect = read_effect(ballot.body.effect)
     if not isinstance(effect, Instruct) or effect.split != [(1, 1, "yes")] or effect.allowed:
         return None
-    question, parent = BallotQuestion("majority-simple/1"), service.councils.get(effect.parent)
+    question = BallotQuestion("majority-simple/1")
+    parent = service.councils.get(effect.parent)
     plain = OpenBallot(body.epoch, question, body.title, body.deadline, body.text, effect=body.effect)
     above = None if parent is None or body != plain else parent.box.ballots.get(effect.ballot)
     return above if above is not None and above.endorsing else None
@@ -47,7 +49,8 @@ def read_tier_instruction(service: CouncilSource, council: Council, ballot: Ball
     effect = read_effect(body.effect) if body.question.rule == TIER_RULE and ballot.asks_councils else None
     if not isinstance(effect, Instruct) or [part[:2] for part in effect.split] != [(1, 1)] or effect.allowed:
         return None
-    parent, deadline = service.councils.get(effect.parent), body.deadline
+    parent = service.councils.get(effect.parent)
+    deadline = body.deadline
     has_had_seat = parent is not None and bool(parent.branch.seats_of(council.id))
     if effect.parent not in council.head.parents and not has_had_seat:
         return None  # Otherwise each ballot of a chain in one council could take its title from the one before.
@@ -61,6 +64,7 @@ def read_tier_instruction(service: CouncilSource, council: Council, ballot: Ball
 
 def has_standard_words(service: CouncilSource, council: Council, ballot: Ballot, title: str = ANSWER_TITLE) -> bool:
     """Return whether a ballot has this title, and no text, file or reason."""
-    body, envelope = ballot.body, service.find_envelope(council.id, ballot.id)
+    body = ballot.body
+    envelope = service.find_envelope(council.id, ballot.id)
     has_more = envelope is None or len(envelope.operation.contents) > 1 or (body.effect or {}).get("why")
     return not has_more and attachment_text(service, council, ballot.id, body.title) == title

@@ -65,7 +65,8 @@ class Majorities(NamedTuple):
 
 def list_voting_communes(council: Council, names: PeopleNames) -> Sequence[Commune]:
     """List the communes that a federation would ask today about a matter that binds them all."""
-    seats, voters = council.head.seats, council.head.list_voters()
+    seats = council.head.seats
+    voters = council.head.list_voters()
     return [
         _Seat(names.council(link.council), link.people, bool(list_inner_seats(names.service, council, link)))
         for seat, link in seats.items()
@@ -82,8 +83,10 @@ def count_majorities(charter: Charter, communes: Sequence[Commune], language: La
     """Return what an endorsement by these communes takes. None if there are none, or the charter does not ask them."""
     if charter.endorsement is None or not communes:
         return None
-    people, threshold = sum(one.people or 1 for one in communes), charter.endorsement.threshold
-    needed, people_needed = threshold.needed(len(communes)), threshold.needed(people)
+    people = sum(one.people or 1 for one in communes)
+    threshold = charter.endorsement.threshold
+    needed = threshold.needed(len(communes))
+    people_needed = threshold.needed(people)
     blockers = describe_blockers(communes, needed, people_needed, language)
     return Majorities(needed, len(communes), people_needed, people, blockers, are_federations(communes))
 
@@ -93,7 +96,8 @@ def describe_newcomer(council: Council, names: PeopleNames, name: str, people: i
 
     Empty if its size is unknown, or if no communes are asked about decisions.
     """
-    language, communes = names.language, [*list_voting_communes(council, names), _Seat(name, people)]
+    language = names.language
+    communes = [*list_voting_communes(council, names), _Seat(name, people)]
     if not people or len(communes) < 2 or (after := count_majorities(council.charter, communes, language)) is None:
         return []
     share = language.gettext(
@@ -115,7 +119,8 @@ def count_applicant_people(council: Council, application: bytes) -> int | None:
 
 def describe_applicant_share(council: Council, names: PeopleNames, application: bytes) -> list[str]:
     """Return `describe_newcomer` for an application. Empty once it was granted, and for the reviewer, which has no vote."""
-    carried, check = council.fold.seats.carried.get(application), council.charter.check
+    carried = council.fold.seats.carried.get(application)
+    check = council.charter.check
     if carried is None or application in council.branch.people or (check and check.id == carried.links[0].council):
         return []
     name = names.council(carried.links[0].council)

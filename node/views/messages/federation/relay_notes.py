@@ -29,7 +29,8 @@ def build_relay_notes(service: CouncilSource, ballot: Ballot | None) -> RelayNot
     """Return the notes on a relay. They are empty for any other ballot."""
     if ballot is None or not is_relay(ballot):
         return RelayNotes()
-    words, language = read_relayed_words(service, ballot), audience_language(service)
+    words = read_relayed_words(service, ballot)
+    language = audience_language(service)
     if words.dropped_by is not None:
         missing = language.gettext(
             "You cannot say yes, because %(name)s passed this on without its wording. Ask them to upgrade Folkmoot on their counting computers.",

@@ -56,7 +56,8 @@ def describe_new_questions(service: CouncilSource, council: Council, names: Peop
     reviewer = council.charter.check
     if reviewer is None or reviewer.id != effect["child"] or effect["left"]:
         return ""
-    seat, links = effect["seat"], council.branch.links
+    seat = effect["seat"]
+    links = council.branch.links
     epoch = next(
         index for index, link in enumerate(links) if seat in link.seats and link.seats[seat].digest == effect["epoch"]
     )

@@ -25,7 +25,8 @@ def describe_settled_seat(entry: VoterAnswer, language: Language, *, unseen: boo
     entry: the entry of the delegate's council in the ballot's list of voters.
     unseen: whether votes are hidden until the end, so that councils cannot decide how their delegates vote.
     """
-    seat, name = entry.seat, entry.voter.name
+    seat = entry.seat
+    name = entry.voter.name
     if seat is None:
         return None
     if seat.says is not None:
@@ -114,7 +115,9 @@ def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) 
 
     entry: the council's entry in the ballot's list of voters.
     """
-    seat, name, language = entry.seat, entry.voter.name, reader.language
+    seat = entry.seat
+    name = entry.voter.name
+    language = reader.language
     if seat is None or ballot.endorsement is not None or (ballot.brief and ballot.brief.outcome == "lapsed"):
         return ()
     notes = []

@@ -53,7 +53,8 @@ def describe_asked_effect(asked: AskedEffect, language: Language, *, is_frozen: 
 
     is_frozen: whether programs read it, as they do whatever is in the terminal's language.
     """
-    sheet, variant = asked.sheet, get_variant(asked.sheet.effect.data())
+    sheet = asked.sheet
+    variant = get_variant(asked.sheet.effect.data())
     lines = [language.gettext("What the delegates proposed:")]
     if (is_frozen or language.is_precise) and variant != "charter":
         lines.append(fill_in((_CONSEQUENCES | SHEET_TEXTS)[variant], sheet, language))

@@ -93,9 +93,11 @@ def describe_ballot_title(service: CouncilSource, council: Council, ballot: Ball
     Commands and programs find a ballot by the opener's title, so they get that alone. The standard title of a ballot
     on a question from above is replaced by the subject of that question.
     """
-    asked, language = find_asked_effect(service, council, ballot), audience_language(service)
+    asked = find_asked_effect(service, council, ballot)
+    language = audience_language(service)
     if (above := find_answered_question(service, ballot)) and has_standard_words(service, council, ballot):
-        parent, words = service.councils[above.council], read_relayed_words(service, above)
+        parent = service.councils[above.council]
+        words = read_relayed_words(service, above)
         is_text = find_asked_effect(service, parent, above) is None
         about = words.title if is_text else describe_ballot_title(service, parent, above)
         asker = language.gettext("%(name)s asks us", name=format_one_line(words.origin or parent.charter.name))
@@ -178,7 +180,8 @@ def build_sheet(service: CouncilSource, council: Council, data: Mapping[str, Any
     names = PeopleNames(service, council)
     bare = {"effect": data, "council": names.council(council.id), "members": len(council.head.members), "names": []}
     sheet = msgspec.convert(bare, EffectSheet, builtin_types=(bytes,))
-    effect, before = sheet.effect, None
+    effect = sheet.effect
+    before = None
     if isinstance(effect, CharterChange):
         replaced = (one for one in reversed(council.charters) if one.digest() == effect.replaces)
         before = next(replaced, council.charter).data()

@@ -24,10 +24,12 @@ def list_leaving_consequences(
 
     voluntary: True if the member leaves, False if the others remove them.
     """
-    head, language = council.head, names.language
+    head = council.head
+    language = names.language
     if len(head.members) == 1:
         return []
-    warnings, name = [], names.person(membership).name
+    warnings = []
+    name = names.person(membership).name
     coming = council.coming()  # This includes a teller that was chosen a moment ago.
     next_state = replace(head, tellers=coming.tellers)
     # A teller that belongs to a member council stays with that council when its delegate leaves.
@@ -46,7 +48,8 @@ def list_leaving_consequences(
             note = language.gettext("While it is off, nothing takes effect.")
             text = f"{text} {note}"
         warnings.append(ConsequenceAnswer(kind="counts", words=text))
-    remaining, min_size = len(head.members) - 1, head.charter.size.min
+    remaining = len(head.members) - 1
+    min_size = head.charter.size.min
     if remaining < min_size <= len(head.members):
         text = language.ngettext(
             "That leaves one of us, and we cannot decide anything new until there are %(smallest)s again.",
@@ -69,7 +72,8 @@ def list_leaving_consequences(
     if classes is not None:
         voters = filter_voters(head.members, None)
         rest = {id: member for id, member in voters.items() if id != membership}
-        before, after = divide_roll(classes, voters), divide_roll(classes, rest)
+        before = divide_roll(classes, voters)
+        after = divide_roll(classes, rest)
         for class_name in sorted(after):
             if before[class_name] and not after[class_name]:
                 text = language.gettext(
@@ -89,7 +93,9 @@ def list_parting_warnings(council: Council, names: PeopleNames, parent_id: bytes
 
     They say if the parent would have too few members to decide, and which tiers above it the council would leave too.
     """
-    councils, language, name = names.service.councils, names.language, names.council(parent_id)
+    councils = names.service.councils
+    language = names.language
+    name = names.council(parent_id)
     parent = councils.get(parent_id)
     if parent is None:
         return [
@@ -157,7 +163,8 @@ def _list_opener_consequences(council: Council, names: PeopleNames, membership: 
 
     That happens if the charter reserves this right for an office, and the member is its only holder who is not away.
     """
-    head, office = council.head, council.charter.ballots.openers
+    head = council.head
+    office = council.charter.ballots.openers
     holders = head.offices.get(office, ()) if office else ()
     others = [member for member in holders if member != membership and not head.members[member].absent]
     if membership not in holders or others:

@@ -22,7 +22,8 @@ def describe_assignment(answer: UndertakingAnswer | None, reader: Reader) -> str
     if answer is None:
         return language.gettext("No one has taken this on yet.")
     names = join_names([person.name for person in answer.people], language) if answer.people else ""
-    count, is_done = len(answer.people), answer.stands == "done"
+    count = len(answer.people)
+    is_done = answer.stands == "done"
     sentences = [] if answer.stands is None else [language.gettext(_PROGRESS_TEXTS[answer.stands])]
     if is_done and names:
         sentences = [language.gettext("Done by %(people)s.", people=names)]

@@ -84,7 +84,8 @@ def _describe_figures(
     if field == "endorsement.threshold":
         both = count_majorities(new, list_voting_communes(council, names), language)
         return "" if both is None else f"{both.describe(language)}. {both.blockers}".strip()
-    before, after = count_needed(council, old, field), count_needed(council, new, field)
+    before = count_needed(council, old, field)
+    after = count_needed(council, new, field)
     if after is None:
         return ""
     if before is None or before.number == after.number:

@@ -42,7 +42,8 @@ def list_charter_warnings(
         old, new = parse_charter(before), parse_charter(after)
     except (Malformed, UnknownRules):
         return []
-    warnings, admission = [], new.thresholds["admission"]
+    warnings = []
+    admission = new.thresholds["admission"]
     if not admission.majority and _is_lower(admission, old.thresholds["admission"]):
         warnings.append(
             language.gettext(

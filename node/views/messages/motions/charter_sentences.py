@@ -64,7 +64,8 @@ def word_charter(charter: Charter, language: Language, name_of: NameOf = str) ->
 
 def word_changes(old: Charter, new: Charter, language: Language, name_of: NameOf = str) -> list[RuleChange]:
     """Return the changed rules. Values are compared, so neither a translation nor a namesake can hide a row."""
-    sides, changes = (list_values(old), list_values(new)), []
+    sides = (list_values(old), list_values(new))
+    changes = []
     for rule in sorted(find_changed_rules(old, new), key=get_position):
         before, after = (
             word_rule(rule, side[rule], language, name_of, charter=charter) if rule in side else ""
@@ -80,7 +81,8 @@ def word_changes(old: Charter, new: Charter, language: Language, name_of: NameOf
 
 def find_changed_rules(old: Charter, new: Charter) -> set[Rule]:
     """Return the rules whose values differ."""
-    before, after = list_values(old), list_values(new)
+    before = list_values(old)
+    after = list_values(new)
     return {rule for rule in before.keys() | after.keys() if before.get(rule) != after.get(rule)}
 
 

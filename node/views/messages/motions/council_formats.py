@@ -48,7 +48,10 @@ class CouncilFormats(EffectFormats):
         self, service: CouncilSource, council: Council, names: PeopleNames, effect: Mapping[str, Any], id: bytes | None
     ) -> None:
         super().__init__(effect, names.language)
-        self._service, self._council, self._names, self._id = service, council, names, id
+        self._service = service
+        self._council = council
+        self._names = names
+        self._id = id
 
     @cached_property
     def _before(self) -> EarlierState:

@@ -48,6 +48,7 @@ def find_decision_subject(effect: Mapping[str, Any] | None) -> tuple[str, str] |
     """
     if effect is None or effect["kind"] not in _SUBJECT_FIELDS:
         return None
-    kind, field = effect["kind"], _SUBJECT_FIELDS[effect["kind"]]
+    kind = effect["kind"]
+    field = _SUBJECT_FIELDS[effect["kind"]]
     name = "" if field is None else str(effect[field])
     return _EQUIVALENT_KINDS.get(kind, kind), normalized_name(name) if field in ("office", "committee") else name

@@ -28,7 +28,8 @@ class EarlierState:
     """The state before the motion, ballot or certificate `id` was settled. The present one if it is not, or for None."""
 
     def __init__(self, council: Council, id: bytes | None) -> None:
-        self._council, links = council, council.branch.links
+        self._council = council
+        links = council.branch.links
         reasons = sorted(council.box.ballots[id].certificates) if id in council.box.ballots else [id]
         settled = next((council.settled[one] for one in reasons if one in council.settled), None)
         if settled is not None and (referral := find_entry_referral(council, settled[1])) is not None:
@@ -43,7 +44,8 @@ class EarlierState:
 
     def _list_backwards(self, parent: bytes, *kinds: str) -> Iterator[EpochEntry]:
         """Yield the earlier entries of some kinds about a parent, the latest first, back to when the council left it."""
-        council, kinds = self._council, (*kinds, "part")
+        council = self._council
+        kinds = (*kinds, "part")
         numbers = {number for kind in kinds for number, _ in list_entries(council, kind) if number <= self.link.number}
         for entries in (self._since, *(council.branch.links[number].effects for number in sorted(numbers)[::-1])):
             for entry in reversed(entries):
@@ -79,7 +81,8 @@ class EarlierState:
         members, remit = ((), "") if committee is None else (committee.members, committee.remit)
         for entry in self._since:
             if entry["kind"] in ("form", "reform") and entry["committee"] == name:
-                members, remit = entry["members"], (find_entry_effect(self._council, entry) or {}).get("remit") or remit
+                members = entry["members"]
+                remit = (find_entry_effect(self._council, entry) or {}).get("remit") or remit
         return members, remit
 
     def map_delegates(self, parent: bytes, at: int = 0) -> dict[bytes, bytes]:

@@ -38,7 +38,8 @@ class EffectFormats:
     """The values of one effect. The format `x` is the method `format_x`; without that, its values are unknown."""
 
     def __init__(self, effect: Mapping[str, Any], language: Language) -> None:
-        self.effect, self.language = effect, language
+        self.effect = effect
+        self.language = language
         self._plan = TABLE["unsaid"][effect["kind"]]
         self._values: dict[str, Any] = {}
 
@@ -56,7 +57,8 @@ class EffectFormats:
     def _look_up(self, name: str) -> Any:
         if name not in self._values:
             format, *fields = (self._plan["values"] | self._plan.get("state", {})).get(name, "unknown").split()
-            method, arguments = getattr(self, f"format_{format}", None), [self.effect.get(one) for one in fields]
+            method = getattr(self, f"format_{format}", None)
+            arguments = [self.effect.get(one) for one in fields]
             self._values[name] = None if method is None or None in arguments else method(*arguments)
         return self._values[name]
 
@@ -87,7 +89,9 @@ class EffectFormats:
 
     def format_rules(self, _: object) -> Items:
         """List the changed rules, or all of them if the replaced charter is unknown."""
-        old, new, language = self.find_old_charter(), self._new_charter, self.language
+        old = self.find_old_charter()
+        new = self._new_charter
+        language = self.language
         if new is None:
             return [{"new": word_sentence("unreadable", language)}]
         if old is None:

@@ -120,7 +120,8 @@ def format_phrase(
     is_done: bool = False,
 ) -> str:
     """Say what an effect would do or, for an entry of an epoch's record, what it did."""
-    variant, values = get_variant(effect), _map_values(service, council, names, effect, title_of)
+    variant = get_variant(effect)
+    values = _map_values(service, council, names, effect, title_of)
     if variant in ("office", "elect"):
         count = min(2, len(effect["members"])) if variant == "office" else 1
         variant = f"{'treasurer' if effect['office'] == 'treasurer' else 'role'} {count}"

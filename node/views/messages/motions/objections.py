@@ -50,9 +50,11 @@ def list_objected_proposals(service: CouncilSource, council: Council) -> set[byt
 
 def _load_objections(service: CouncilSource, council: Council) -> dict[bytes, list[bytes]]:
     """Map operations to the comments that object to them. The result is cached until something changes."""
-    cache, size = _OBJECTION_CACHE.setdefault(service.changed, {}), len(council.dag.ids)
+    cache = _OBJECTION_CACHE.setdefault(service.changed, {})
+    size = len(council.dag.ids)
     if council.id not in cache or cache[council.id][0] != size:
-        objections, remarks = defaultdict[bytes, list[bytes]](list), council.talk.remarks
+        objections = defaultdict[bytes, list[bytes]](list)
+        remarks = council.talk.remarks
         for id in service.list_operations_by_prefix(council.id, OBJECTION_SIGN):
             if id in remarks:
                 objections[remarks[id].on].append(id)

@@ -89,7 +89,8 @@ def list_new_behaviours(old_rules: Any, new_rules: Any) -> list[str]:
     """
     if not (isinstance(old_rules, list) and isinstance(new_rules, list)):
         return []
-    old, new = get_rules(old_rules), get_rules(new_rules)
+    old = get_rules(old_rules)
+    new = get_rules(new_rules)
     texts = [
         *_BEHAVIOUR_TEXTS,
         *(_BEHAVIOUR_TEXTS_BY_RULE[rule] for rule in _BEHAVIOUR_TEXTS_BY_RULE if rule in new_rules),

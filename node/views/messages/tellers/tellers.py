@@ -60,7 +60,9 @@ def describe_teller_quorum(profile: str) -> str | None:
 
     profile: the charter's setting for the tellers, a key of `TELLER_PROFILES`.
     """
-    n, f, q = (limits := TELLER_PROFILES[profile]).n, limits.f, limits.q
+    n = (limits := TELLER_PROFILES[profile]).n
+    f = limits.f
+    q = limits.q
     if n == 1:
         return None
     if needs_all_tellers(profile):
@@ -165,7 +167,8 @@ def describe_abandoned_tellers(tellers: Iterable[TellerAnswer], language: Langua
 
 def describe_teller_replacement(council: CouncilAnswer, *, by_signatures: bool = False) -> str:
     """Say how to replace a council's tellers by as many, with a motion or else with the members' signatures."""
-    count, command = len(council.tellers), "moot council tellers replace" if by_signatures else "moot motion tellers"
+    count = len(council.tellers)
+    command = "moot council tellers replace" if by_signatures else "moot motion tellers"
     if count == 1:
         return f"To choose another counting computer, type on that one: moot node teller {council.council}. Then type here, with the text that this prints: {command} OFFER"
     return (

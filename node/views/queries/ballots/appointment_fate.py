@@ -31,7 +31,8 @@ def find_last_appointment(council: Council, assembly: Assembly, member: Membersh
         return None
     if member not in council.head.members:
         return LastAppointment("void", None)
-    standing, devices = find_given_proxy(council, assembly, member), council.head.members[member].devices
+    standing = find_given_proxy(council, assembly, member)
+    devices = council.head.members[member].devices
     chosen = None if standing is None else standing.choice
     proxy = find_present_member(council, chosen) if isinstance(chosen, bytes) else None
     last = list_last_votes(council, [one for one in given if not (standing and _is_disowned(council, one, standing))])

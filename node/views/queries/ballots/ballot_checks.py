@@ -56,7 +56,8 @@ def find_obstacle(
 
     Return None if this node sees no obstacle. Tellers judge by their own clocks, and by what has reached them.
     """
-    head, now = council.head, local.clock()
+    head = council.head
+    now = local.clock()
     refusal = council.box.judge(BallotOperation(_UNSIGNED, head.number, now, _UNSIGNED, opener, body, tuple(deps), {}))
     if refusal is not None:
         return None if refusal in REQUESTS_TO_TELLERS else refusal

@@ -44,7 +44,8 @@ _MIN_SECRET_VOTERS: Final = 3
 
 def build_ballot_draft(local: NodeContext, council: Council, asked: BallotAsked) -> BallotDraft:
     """Return what a member has to sign to open a ballot. Raise `Refused` if it would not be counted."""
-    opener, now = Membership(parse_operation_id(asked.membership)), local.clock()
+    opener = Membership(parse_operation_id(asked.membership))
+    now = local.clock()
     if opener not in council.head.members:
         raise Refused("not-member", "Only a member of this council can start a vote.")
     if asked.endorses is not None:
@@ -134,8 +135,10 @@ def _list_supports(local: NodeContext, council: Council, opener: Membership, bod
 
     For a recall, these are the assents to its motions. Raise `Refused` if there are too few.
     """
-    effect, voters = read_effect(body.effect), filter_voters(council.head.members, None)
-    petition, needed = get_petition_threshold(effect, council.charter), council.charter.ballots.supporters
+    effect = read_effect(body.effect)
+    voters = filter_voters(council.head.members, None)
+    petition = get_petition_threshold(effect, council.charter)
+    needed = council.charter.ballots.supporters
     supports: dict[bytes, bytes] = {}
     if petition is not None:
         needed = min(petition.needed(len(voters)), MAX_SUPPORTERS)
@@ -190,7 +193,8 @@ def _check_office(local: NodeContext, council: Council, opener: Membership) -> N
 
 def _list_secret_keys(local: NodeContext, council: Council, body: OpenBallot) -> list[bytes]:
     """Return the ids of the tellers' keys for a secret ballot. Raise `Refused` if there cannot be one now."""
-    answer, committee = build_secrecy_answer(local.service, council), council.head.committees.get(body.committee or "")
+    answer = build_secrecy_answer(local.service, council)
+    committee = council.head.committees.get(body.committee or "")
     if not answer.on:
         raise Refused("secret-rules", "This council does not allow secret votes yet.")
     if len(council.head.members if committee is None else committee.members) < _MIN_SECRET_VOTERS:

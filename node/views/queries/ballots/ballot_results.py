@@ -127,7 +127,8 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
     if certified is None:
         return None
     names = PeopleNames(service, council)
-    fields, question = _get_record_fields(certified), build_shown_question(names, ballot)
+    fields = _get_record_fields(certified)
+    question = build_shown_question(names, ballot)
     outcome: Literal["decided", "no quorum", "lapsed"] = fields["outcome"]
     voter = "council" if ballot.endorsing else "person"
     data: dict[str, Any] | None = fields.get("result")
@@ -137,13 +138,12 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
     epoch_effect = find_epoch_effect(council, ballot)
     dropped = _list_dropped_options(council, ballot, fields)
     if outcome == "lapsed":
-        headline, figure = "There is no result: each time the vote ended, too few of the tellers were on.", "lapsed"
+        headline = "There is no result: each time the vote ended, too few of the tellers were on."
+        figure = "lapsed"
         explanation = [f"After {ballot.current.number} extensions, the ballot ended without a result."]
     elif data is None:
-        headline, figure = (
-            f"Without effect: only {fields['voted']} of {fields['people']} voted, which is too few.",
-            "no quorum",
-        )
+        headline = f"Without effect: only {fields['voted']} of {fields['people']} voted, which is too few."
+        figure = "no quorum"
         if (shares := count_share_turnout(ballot, _list_voters(ballot))) and shares.voted < shares.needed:
             headline = f"Without effect: those who voted hold {shares.voted} of {shares.all} shares, which is too few."
         explanation = [_explain_missed_turnout(ballot, fields)]
@@ -158,7 +158,9 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
         verb = "has" if departed == 1 else "have"
         explanation = [*explanation, f"{fields['people'] + departed} were asked, and {departed} {verb} left since."]
     if (withdrawn := describe_withdrawal(names, ballot)) is not None:
-        headline, figure, explanation = f"{withdrawn[:1].upper()}{withdrawn[1:]}.", "withdrawn", []
+        headline = f"{withdrawn[:1].upper()}{withdrawn[1:]}."
+        figure = "withdrawn"
+        explanation = []
     return ResultAnswer(
         outcome=outcome,
         words=headline,
@@ -212,7 +214,8 @@ def _describe_count(
     council: Council, names: PeopleNames, ballot: Ballot, certified: VerifiedDecision, question: BallotQuestion
 ) -> str:
     """Return the headline of a ballot whose votes were counted, in English."""
-    fields, epoch_effect = _get_record_fields(certified), find_epoch_effect(council, ballot)
+    fields = _get_record_fields(certified)
+    epoch_effect = find_epoch_effect(council, ballot)
     lapsed = _find_lapse_reason(council, ballot, certified, epoch_effect)
     # Programs read these texts, so they stay as they are under older rules.
     if epoch_effect is None and council.charter.behaviour.one_door:
@@ -315,7 +318,8 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
     certified = find_certificate(ballot)
     if certified is None:
         return None
-    fields, question = _get_record_fields(certified), build_shown_question(names, ballot)
+    fields = _get_record_fields(certified)
+    question = build_shown_question(names, ballot)
     dropped = _list_dropped_options(council, ballot, fields)
     data = _remove_winners(fields.get("result") or {}, dropped)
     rounds = data.get("rounds") or [{}]
@@ -324,7 +328,8 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
     if elected and (candidates := list_candidates(ballot.body)):
         # The option for no one can win one of several seats, which then stays free.
         elected = [question.options[one] for one in data["elected"] if candidates[one] is not None] or elected
-    is_final, totals = ballot.id in council.head.decided, sum_pledges(question, data)
+    is_final = ballot.id in council.head.decided
+    totals = sum_pledges(question, data)
     heads = get_required_result_by_heads(fields)
     return ResultLine(
         outcome=fields["outcome"],

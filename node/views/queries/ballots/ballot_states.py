@@ -98,7 +98,8 @@ def find_standing(service: CouncilSource, council: Council, ballot: Ballot) -> S
     end = ballot.get_end(ballot.current, now)
     if ballot.final is not None:
         return Standing("failed" if ballot.listed() is None or ballot.withdrawn() else "decided", end, "certified")
-    state, void = _get_uncertified_state(ballot, is_due=now >= end), find_void_reason(service, council, ballot)
+    state = _get_uncertified_state(ballot, is_due=now >= end)
+    void = find_void_reason(service, council, ballot)
     if state == "declined" or void is not None:
         return Standing("failed", end, state, void, never_opened=ballot.refused())
     if state == "closed":
@@ -216,7 +217,9 @@ def describe_status(service: CouncilSource, council: Council, ballot: Ballot, st
 
     Programs read these texts in JSON, so they are final. Word a new state only in `messages/ballots/ballot_status.py`.
     """
-    people, state, void_reason = len(ballot.roll), standing.state, standing.void
+    people = len(ballot.roll)
+    state = standing.state
+    void_reason = standing.void
     if void_reason is not None and state != "declined":
         withdrawn = (
             describe_withdrawal(PeopleNames(service, council), ballot) if void_reason == BALLOT_WITHDRAWN else None

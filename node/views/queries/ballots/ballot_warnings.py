@@ -28,7 +28,8 @@ _RECENT_MS: Final = 300 * DAY_MS
 
 def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballot, language: Language) -> list[str]:
     """List the warnings about a running ballot. They can arise after members have voted."""
-    warnings, effect = [describe_reversal(council, ballot, language)], read_effect(ballot.body.effect)
+    warnings = [describe_reversal(council, ballot, language)]
+    effect = read_effect(ballot.body.effect)
     warnings += list_handover_warnings(service, council, ballot.body, language)
     if isinstance(effect, Elect):
         warnings.append(_describe_departed(service, council, effect, language))
@@ -70,7 +71,8 @@ def describe_reversal(council: Council, ballot: Ballot, language: Language) -> s
     effect = read_effect(ballot.body.effect)
     if not list_subjects(effect):
         return ""
-    state, dag = council.coming(), council.dag
+    state = council.coming()
+    dag = council.dag
     undone = [*filter(None, map(state.history.settled.get, _list_undone(state, effect, ballot.current.deadline)))]
     if is_election := isinstance(effect, Elect | ElectDelegates):
         if ballot.assembly is not None:

@@ -91,7 +91,8 @@ def find_ballot_title(service: CouncilSource, council: Council, ballot: Ballot) 
 
 def _build_head(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot) -> BallotHead:
     now, standing = service.earliest_clock(), find_standing(service, council, ballot)
-    state, voted = standing.state, count_voters(council, ballot)
+    state = standing.state
+    voted = count_voters(council, ballot)
     return BallotHead(
         ballot=format_operation_id(ballot.id),
         title=find_ballot_title(service, council, ballot),
@@ -135,7 +136,8 @@ def list_ballots(service: CouncilSource, council: Council, since: int = 0) -> li
 
     since: leave out ballots that ended before this time (ms).
     """
-    ballots, running = council.box.ballots.values(), council.box.running
+    ballots = council.box.ballots.values()
+    running = council.box.running
     return _build_sorted_lines(
         service, council, [ballot for ballot in ballots if ballot.id in running or ballot.current.deadline > since]
     )
@@ -186,10 +188,13 @@ def build_ballot_answer(
     voter: a membership, to leave all other voters out of `votes`.
     """
     names = PeopleNames(service, council)
-    body, charter, people = ballot.body, ballot.charter, len(ballot.roll)
+    body = ballot.body
+    charter = ballot.charter
+    people = len(ballot.roll)
     head = _build_head(service, council, names, ballot)
     effect = None if body.effect is None else read_effect(body.effect)
-    quorum, is_item = ballot.quorum, ballot.quorum_rules is not None
+    quorum = ballot.quorum
+    is_item = ballot.quorum_rules is not None
     asked = find_asked_effect(service, council, ballot)
     wording = word_asked_effect(asked, names.language) if asked else word_decision(service, council, names, ballot.id)
     return BallotAnswer(

@@ -23,10 +23,13 @@ def build_election(
     local: NodeContext, council: Council, asked: BallotAsked, office: str
 ) -> tuple[BallotQuestion, Elect]:
     """Return the question and the effect for a request with `elect`. Raise `Refused` if it is no valid election."""
-    options, rule, settings = list(asked.options), asked.rule, asked.settings
+    options = list(asked.options)
+    rule = asked.rule
+    settings = asked.settings
     if len(options) < asked.seats:
         raise Refused("ballot-election", "An election needs at least as many candidates in `options` as it has seats.")
-    roll, is_ticked = list_members(local.service, council), rule is None and not settings
+    roll = list_members(local.service, council)
+    is_ticked = rule is None and not settings
     people = [None if one == settings.get("status_quo") else _find_candidate(roll, one) for one in options]
     ids = [None if one is None else one.membership for one in people]
     effect = build_election_effect(office, list(council.head.offices), [*ids, None] if is_ticked else ids)
@@ -53,6 +56,7 @@ def _find_candidate(roll: Sequence[MemberAnswer], text: str) -> MemberAnswer:
 
 def _name_candidate(roll: Sequence[MemberAnswer], member: MemberAnswer) -> str:
     """Return a name that voters can tell from the others. A petname is private, so it must not reach the log."""
-    name, others = member.own_name or "", ["", NO_ONE, *(one.own_name or "" for one in roll if one is not member)]
+    name = member.own_name or ""
+    others = ["", NO_ONE, *(one.own_name or "" for one in roll if one is not member)]
     is_unclear = normalized_name(name) in map(normalized_name, others)
     return f"{name} ({member.person[-_KEY_ENDING:]})".strip() if is_unclear else name

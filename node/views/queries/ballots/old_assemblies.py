@@ -41,7 +41,8 @@ def find_alarm_end(council: Council, epoch: int) -> int | None:
     It lasts for 30 days after more than a quarter of the members have signed anything since. The teller and its
     accomplices could backdate their own operations until it has expired.
     """
-    dag, times = council.dag, dict[bytes, int]()
+    dag = council.dag
+    times = dict[bytes, int]()
     for row in range(dag.rows[council.branch.links[epoch].operation], len(dag.ids)):
         if dag.epoch[row] >= epoch and dag.is_kept(row) and (who := council.membership_of(dag.ids[row])):
             times.setdefault(who, dag.time[row])

@@ -19,10 +19,12 @@ def find_given_proxy(council: Council, assembly: Assembly, member: Membership) -
     Its `choice` is a membership, or None if no one does. What a revoked phone or computer signed is left out, since it
     does not count.
     """
-    persons, roll = council.branch.persons, council.head.members
+    persons = council.branch.persons
+    roll = council.head.members
     if member not in roll:
         return None
-    memberships, devices = persons.all(member), roll[member].devices
+    memberships = persons.all(member)
+    devices = roll[member].devices
     grants = [cast for cast in assembly.proxies.kept.values() if cast.voter in memberships and cast.device in devices]
     return max(
         grants, key=lambda cast: (memberships.index(Membership(cast.voter)), cast.revision, cast.time), default=None

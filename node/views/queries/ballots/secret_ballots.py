@@ -27,7 +27,8 @@ _ENGLISH: Final = Language()
 
 def build_secrecy_answer(service: CouncilSource, council: Council, language: Language = _ENGLISH) -> SecrecyAnswer:
     """Return whether a secret ballot can be opened now, with which keys, and who could read the votes."""
-    link, charter = council.branch.links[-1], council.charter
+    link = council.branch.links[-1]
+    charter = council.charter
     quorum = charter.profile().q
     keys = council.box.keys.to_name([teller.key for teller in link.tellers])
     # Votes are sealed for each possible quorum, so only eight of ten tellers can open them.
@@ -85,7 +86,8 @@ def build_sealing(ballot: Ballot, voter: bytes) -> SealingAnswer | None:
 
     voter: the voter's membership.
     """
-    votes, question = ballot.votes, ballot.body.question
+    votes = ballot.votes
+    question = ballot.body.question
     if votes is None:
         return None
     kind, answers, options = get_choice_format(question)

@@ -13,7 +13,8 @@ def find_safe_deadline(local: NodeContext, council: Council, notice: int, needed
     notice: the shortest time that the charter allows, in seconds.
     needed: how many tellers have to accept in time. By default f + 1, whom the others then join.
     """
-    service, margin = local.service, get_notice_margin(council.charter)
+    service = local.service
+    margin = get_notice_margin(council.charter)
     if not margin:
         return None
     ready = local.network.list_connected_peers() - service.peer_branches.list_refusing_peers(council.id)

@@ -53,7 +53,8 @@ def map_version_ballots(council: Council) -> Mapping[bytes, list[bytes]]:
 
 def _list_voted_copies(service: CouncilSource, council: Council, id: bytes) -> list[bytes]:
     """List the versions that have the same wording as `id`, and were ever put to a vote."""
-    versions, voted = locate_version(council, id)[0].versions, map_version_ballots(council)
+    versions = locate_version(council, id)[0].versions
+    voted = map_version_ballots(council)
     return [one for one in versions if one in voted and is_same_wording(service, council, id, one)]
 
 
@@ -104,7 +105,8 @@ def list_blocks(council: Council, id: bytes, versions: Collection[bytes]) -> lis
         is_hidden_vote = ballot.body.hidden and not (ballot.secret or ballot.withdrawn())
         opened = (find_counted_votes(ballot) if is_hidden_vote else None) or {}
         for cast in ballot.casts.values():
-            member, choice = ballot.now(Membership(cast.voter)), opened.get(cast.id, cast).choice
+            member = ballot.now(Membership(cast.voter))
+            choice = opened.get(cast.id, cast).choice
             answers.append((cast.id, member, Block(member, cast.id) if choice == "block" else None))
     if not any(block for *_, block in answers):
         return []

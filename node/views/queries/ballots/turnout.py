@@ -14,14 +14,16 @@ def count_needed_voters(ballot: Ballot, people: int) -> int:
 
     A secret ballot needs at least three, since fewer votes are never decrypted.
     """
-    rules, earlier = ballot.quorum_rules, ballot.earlier if isinstance(ballot, ItemBallot) else None
+    rules = ballot.quorum_rules
+    earlier = ballot.earlier if isinstance(ballot, ItemBallot) else None
     quorum = 1 if rules is not None and rules.of == "shares" else ballot.quorum.needed(people)
     return max(quorum, MIN_VOTES if ballot.secret else 0, 0 if earlier is None else earlier.needed_votes)
 
 
 def count_share_turnout(ballot: Ballot, voters: Iterable[bytes]) -> ShareTurnout | None:
     """Return the shares of `voters`, and how many are needed. None if the ballot only needs a number of people."""
-    rules, earlier = ballot.quorum_rules, ballot.earlier if isinstance(ballot, ItemBallot) else None
+    rules = ballot.quorum_rules
+    earlier = ballot.earlier if isinstance(ballot, ItemBallot) else None
     by_quorum = rules is not None and rules.of in ("shares", "both")
     by_round = 0 if earlier is None else earlier.needed_shares
     if not by_quorum and not by_round:

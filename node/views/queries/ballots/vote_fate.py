@@ -38,9 +38,14 @@ class BallotFacts:
     """What the fates of all votes in one ballot depend on. It is valid until the council or the time changes."""
 
     def __init__(self, service: CouncilSource, council: Council, ballot: Ballot) -> None:
-        self.service, self.council, self.ballot, self.roll = service, council, ballot, ballot.roll
-        self.revoked, self.counted = list_revoked_devices(council, ballot), find_counted_votes(ballot)
-        self.is_sealed, self.needed = ballot.secret or ballot.body.hidden, ballot.profile.q
+        self.service = service
+        self.council = council
+        self.ballot = ballot
+        self.roll = ballot.roll
+        self.revoked = list_revoked_devices(council, ballot)
+        self.counted = find_counted_votes(ballot)
+        self.is_sealed = ballot.secret or ballot.body.hidden
+        self.needed = ballot.profile.q
 
     @cached_property
     def standing(self) -> Standing:
@@ -125,7 +130,8 @@ def build_proxy_answer(facts: BallotFacts, owner: Membership, proxy: Membership)
     """Return what became of the last vote that `proxy` cast for `owner` at an assembly. None if she cast none."""
     if not (votes := list_proxy_votes(facts.ballot, owner, proxy)):
         return None
-    verdict, standing = _judge(facts, votes), facts.assembly_votes.get(owner)
+    verdict = _judge(facts, votes)
+    standing = facts.assembly_votes.get(owner)
     if verdict.fate != "lapsed" and standing not in votes:
         if standing is not None and not isinstance(standing, ProxyVote):
             verdict = _Verdict("void", verdict.answer, standing, why="owner")
@@ -211,7 +217,8 @@ def _judge_delegate(facts: BallotFacts, seat: Membership, votes: Sequence[CastVo
 
 def _judge(facts: BallotFacts, votes: Sequence[CastVote], allowed: Sequence[CastVote] | None = None) -> _Verdict:
     """Judge one signer's votes for one voter. allowed: those that no instruction rules out; None for all."""
-    council, counted = facts.council, facts.counted
+    council = facts.council
+    counted = facts.counted
     if facts.has_lapsed:
         return _Verdict("lapsed", list_last_votes(council, votes)[0])
     valid = [vote for vote in (votes if allowed is None else allowed) if not facts.is_void(vote)]
@@ -256,7 +263,9 @@ def _drop_disowned(facts: BallotFacts, votes: Sequence[CastVote], best: CastVote
 
 
 def _format_verdict(facts: BallotFacts, verdict: _Verdict, reader: Membership, has_revision: bool) -> LastAnswer:
-    standing, instruction, ballot = verdict.standing, verdict.instruction, facts.ballot
+    standing = verdict.standing
+    instruction = verdict.instruction
+    ballot = facts.ballot
     decided = None
     if instruction is not None and instruction.split:
         decided = describe_instruction(build_shown_question(facts.names, ballot), instruction)

@@ -44,7 +44,8 @@ def build_ballot_progress(service: CouncilSource, council: Council, ballot: Ball
 
 def build_vote_progress(service: CouncilSource, council: Council, ballot: Ballot, id: bytes) -> ProgressAnswer:
     """Return whether a vote was counted or is confirmed and would count, and the fate of its signer's last answer."""
-    facts, vote = BallotFacts(service, council, ballot), ballot.cast(id)
+    facts = BallotFacts(service, council, ballot)
+    vote = ballot.cast(id)
     signer = ballot.now(Membership(vote.voter))
     if isinstance(vote, ProxyVote):
         last = build_proxy_answer(facts, ballot.now(vote.owner), signer)
@@ -56,10 +57,13 @@ def build_vote_progress(service: CouncilSource, council: Council, ballot: Ballot
 
 
 def _follow_vote(facts: BallotFacts, id: bytes) -> ProgressAnswer:
-    service, council, ballot = facts.service, facts.council, facts.ballot
+    service = facts.service
+    council = facts.council
+    ballot = facts.ballot
     if (failure := _find_ballot_failure(_describe_ballot(service, council, ballot))) is not None:
         return failure
-    counted, cast = facts.counted, ballot.casts.get(id)
+    counted = facts.counted
+    cast = ballot.casts.get(id)
     if counted is not None and id in counted:
         return _COUNTED
     if cast is None:  # Only the count shows whether a proxy's vote is used.
@@ -87,7 +91,9 @@ def _follow_vote(facts: BallotFacts, id: bytes) -> ProgressAnswer:
 
 def _find_vote_failure(facts: BallotFacts, cast: CastVote) -> ProgressAnswer | None:
     """Return why a vote does not count even if it was on time, or None."""
-    service, council, ballot = facts.service, facts.council, facts.ballot
+    service = facts.service
+    council = facts.council
+    ballot = facts.ballot
     voter = ballot.now(Membership(cast.voter))
     if facts.is_void(cast) or voter not in ballot.roll:
         return ProgressAnswer.failed("cancelled", "The key that signed this vote was removed, or the voter has left.")

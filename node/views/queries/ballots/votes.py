@@ -48,14 +48,18 @@ def list_votes(
     counted, proxy_votes = facts.counted, ballot.proxy_votes if isinstance(ballot, ItemBallot) else {}
     result = build_ballot_result(service, council, ballot)
     class_of = {} if ballot.drawn else {id: name for name, members in ballot.division.items() for id in members}
-    answers, by_voter = [], {cast.voter: cast for cast in (counted or {}).values() if cast.id in proxy_votes}
+    answers = []
+    by_voter = {cast.voter: cast for cast in (counted or {}).values() if cast.id in proxy_votes}
     suffix = ", final" if result is not None and result.beyond_recall else ""
     certified = None if result is None else f"{result.certified}{suffix}"
-    roll, question = ballot.roll, build_shown_question(names, ballot)
+    roll = ballot.roll
+    question = build_shown_question(names, ballot)
     own_votes = map_own_votes(ballot, [id for id in roll if only in (None, id)])
     unseen = map_unseen_annotations(council, ballot) if state == "open" else {}
     for membership, casts in own_votes.items():
-        seat, place, shown = roll[membership].seat, ballot.place(membership), None
+        seat = roll[membership].seat
+        place = ballot.place(membership)
+        shown = None
         present = facts.select_present(membership, casts)
         last = build_last_answer(facts, membership, present)
         if counted is not None:
@@ -98,7 +102,10 @@ def _build_vote(
     certified: str | None,
     last: LastAnswer | None,
 ) -> CastAnswer:
-    service, council, ballot, counted = facts.service, facts.council, facts.ballot, facts.counted
+    service = facts.service
+    council = facts.council
+    ballot = facts.ballot
+    counted = facts.counted
     is_revoked = facts.is_void(cast)
     choice = read_choice(ballot, cast)
     helper = find_helper(service, council, cast.id, cast.voter)

@@ -17,7 +17,8 @@ def has_stopped(ballot: Ballot) -> bool:
     """
     if ballot.final is not None:
         return True
-    profile, closes = ballot.profile, ballot.current.closes.values()
+    profile = ballot.profile
+    closes = ballot.current.closes.values()
     closed = {close.teller for close in closes}
     attended = {close.teller for close in closes if close.attended or not profile.f}
     return len(attended) >= profile.q - profile.f or profile.n - len(closed) <= profile.f

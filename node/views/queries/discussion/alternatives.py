@@ -85,7 +85,8 @@ def arrange_versions(
     named: the ids of the versions that are in a running vote, on an agenda, or waiting for endorsement.
     matters: version id -> its subject. Versions with different subjects are not equal.
     """
-    current, support = find_current_text(council, proposal), _map_support(council, proposal, motions)
+    current = find_current_text(council, proposal)
+    support = _map_support(council, proposal, motions)
     supported = {id for id, count in support.items() if count.yes}
     others = [version for version in proposal.ordered() if version is not current.version]
     erased = {version.id for version in others if is_version_erased(council, version.id)}
@@ -121,7 +122,8 @@ def _map_support(council: Council, proposal: Proposal, motions: Iterable[Motion]
 
 def _list_recent(council: Council, proposal: Proposal, text: Version, others: Sequence[Version]) -> set[bytes]:
     """Return the ids of those `others` that need neither an agreement nor a vote to be an alternative."""
-    dag, adopted = council.dag, council.head.adopted.get(proposal.id)
+    dag = council.dag
+    adopted = council.head.adopted.get(proposal.id)
     recent = {one.id for one in others if adopted is None or dag.epoch[dag.rows[one.id]] >= adopted.epoch}
     if recent:
         recent -= {version.id for version in list_bases(proposal, text)}
@@ -152,9 +154,11 @@ _FOLLOWED: "WeakKeyDictionary[Council, dict[bytes, tuple[set[bytes], set[bytes]]
 
 def _list_followed(council: Council, proposal: Proposal, versions: Sequence[Version]) -> set[bytes]:
     """Return the ids of those `versions` that are in the past of another of them by the same author."""
-    cache, ids = _FOLLOWED.setdefault(council, {}), {version.id for version in versions}
+    cache = _FOLLOWED.setdefault(council, {})
+    ids = {version.id for version in versions}
     if proposal.id not in cache or cache[proposal.id][0] != ids:
-        dag, rows_by_author = council.dag, defaultdict[Membership, list[int]](list)
+        dag = council.dag
+        rows_by_author = defaultdict[Membership, list[int]](list)
         for version in versions:
             rows_by_author[version.author].append(dag.rows[version.id])
         followed = set[bytes]()
@@ -191,7 +195,8 @@ def _group_equal(
 
     ranked = sorted(shown, key=lambda version: -len(motions[version.id].yes) if version.id in motions else 0)
     keys = {version.id: get_key(version) for version in (current.version, *ranked)}
-    sizes, groups = Counter(keys.values()), defaultdict[object, list[Version]](list)
+    sizes = Counter(keys.values())
+    groups = defaultdict[object, list[Version]](list)
     for id, key in keys.items():
         is_unlike = sizes[key] > 1 and carries_data(service, council, id)
         groups[id if is_unlike else key].append(proposal.versions[id])

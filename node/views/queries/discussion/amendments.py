@@ -87,7 +87,10 @@ class AmendmentTracer:
     def __init__(
         self, service: CouncilSource, council: Council, proposal: Proposal, motions: Mapping[bytes, Adopt]
     ) -> None:
-        self._service, self._council, self._proposal, self._motions = service, council, proposal, motions
+        self._service = service
+        self._council = council
+        self._proposal = proposal
+        self._motions = motions
         self._contents = dict[bytes, _Content | None]()
         self._is_complete = True
         adoptions = _ADOPTIONS.setdefault(council, CachedValue()).of((council.head,), lambda: _map_adoptions(council))
@@ -100,7 +103,8 @@ class AmendmentTracer:
         """Return the amendments that someone still stands behind, the best supported first."""
         if len(self._history) < 2:
             return Amendments()
-        versions, rounds = self._proposal.versions, self._list_rounds()
+        versions = self._proposal.versions
+        rounds = self._list_rounds()
         cache = _TRACED.setdefault(self._council, {})
         key = (
             self._history,
@@ -113,7 +117,8 @@ class AmendmentTracer:
             cache[self._proposal.id] = key if self._is_complete else None, past
         latest = {one.author: one.id for one in self._proposal.ordered() if not self._is_erased(one.id)}
         bases = {one.id for one in list_bases(self._proposal, versions[self._history[-1][1]])}
-        carried, origins = list[Carried](), dict(past.origins)
+        carried = list[Carried]()
+        origins = dict(past.origins)
         for one in past.carried:
             signed = next((other for other in alternatives if self._is_merge(other.version.id, one)), None)
             origins |= {id: one.origin for id in (signed.ids if signed else ()) if self._is_merge(id, one)}
@@ -129,7 +134,8 @@ class AmendmentTracer:
 
     def _list_rounds(self) -> list[list[bytes]]:
         """Return for each adopted text but the last the ids of the versions that were to replace it, in log order."""
-        dag, rounds = self._council.dag, [list[bytes]() for _ in self._history]
+        dag = self._council.dag
+        rounds = [list[bytes]() for _ in self._history]
         for version in self._proposal.ordered():
             written = dag.epoch[dag.rows[version.id]]
             targets = {self._motions[id].replaces for id in self._motions_of[version.id]}
@@ -139,7 +145,9 @@ class AmendmentTracer:
         return rounds[:-1]
 
     def _replay(self, rounds: Sequence[Sequence[bytes]]) -> Amendments:
-        versions, carried, origins = self._proposal.versions, list[Carried](), dict[bytes, Version]()
+        versions = self._proposal.versions
+        carried = list[Carried]()
+        origins = dict[bytes, Version]()
         for ids, (_, base), (epoch, decided) in zip(rounds, self._history, self._history[1:], strict=False):
             merges = {content: one for one in carried if (content := self._get_merge(one)) is not None}
             groups = dict(merges)
@@ -173,7 +181,8 @@ class AmendmentTracer:
         base, ours, theirs = map(self._read, (one.base, decided.id, one.origin.id))
         if base is None or ours is None or theirs is None or carries_data(self._service, self._council, decided.id):
             return one._replace(text=None)
-        title, files = _choose(base.title, ours.title, theirs.title), _choose(base.files, ours.files, theirs.files)
+        title = _choose(base.title, ours.title, theirs.title)
+        files = _choose(base.files, ours.files, theirs.files)
         text = None if title is None or files is None else merge_amendment(base.text, ours.text, theirs.text)
         return one._replace(title=title or "", text=text, files=decided if files == ours.files else one.origin)
 
@@ -195,7 +204,9 @@ class AmendmentTracer:
     def _read(self, id: bytes) -> _Content | None:
         """Return all that a version consists of, or None if a part is not here."""
         if id not in self._contents:
-            service, council, version = self._service, self._council, self._proposal.versions[id]
+            service = self._service
+            council = self._council
+            version = self._proposal.versions[id]
             title = proposal_title(service, council, self._proposal, version) or ""
             text = attachment_text(service, council, id, version.body.text)
             listed = list_attached_files(service, council, id, version.body.files or ())
@@ -208,7 +219,8 @@ class AmendmentTracer:
 
     def _list_supporters(self, versions: Iterable[bytes]) -> frozenset[Membership]:
         """Return the members whose agreement to one of these versions ended only because another was decided."""
-        council, assents = self._council, list[bytes]()
+        council = self._council
+        assents = list[bytes]()
         for id in (id for version in versions for id in self._motions_of[version]):
             if (motion := council.pending().motions.get(id)) is not None:
                 assents += motion.assents.keys() - motion.withdrawn

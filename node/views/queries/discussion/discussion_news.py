@@ -116,7 +116,8 @@ def list_discussion_events(
     by_subject = defaultdict[bytes, list[DiscussionEvent]](list)
     for operation in (*also, *recent):
         id = (draft := _find_shared_draft(council, operation)) or operation
-        on, remark = draft or blocks.get(id) or _find_target(council, id), council.talk.remarks.get(id)
+        on = draft or blocks.get(id) or _find_target(council, id)
+        remark = council.talk.remarks.get(id)
         if on is None or (author := get_writer(council, id)) == me:
             continue
         if remark is not None or id in council.talks.said or council.beside.suggestion(id):
@@ -136,7 +137,8 @@ def list_discussion_events(
         ):
             is_topic = on in council.talks.said or on in council.talk.proposal_of or on in council.box.ballots
             is_plain = is_topic and remark and parse_objection(comment_text(service, council, id)) is None
-            kind, is_personal = "answered", not is_plain
+            kind = "answered"
+            is_personal = not is_plain
         if is_personal or not personal:
             subject = find_discussion(council, on)
             by_subject[subject].append(DiscussionEvent(kind, id, subject, author, council.time_of(id), is_personal))
@@ -250,13 +252,15 @@ def _find_taking_version(
             return first
         if version.time <= since or council.dag.rows[version.id] < council.dag.rows[annotation.id]:
             return None
-        first, version = version, proposal.versions.get(version.replaces or b"")
+        first = version
+        version = proposal.versions.get(version.replaces or b"")
     return None
 
 
 def _has_suggestion(service: CouncilSource, council: Council, annotation: Annotation, version: Version) -> bool:
     """Return whether a version has all changes of a suggestion. False if one of the texts is missing, erased or long."""
-    body, known = annotation.body, _CACHES.setdefault(council, _Cache()).contained
+    body = annotation.body
+    known = _CACHES.setdefault(council, _Cache()).contained
     assert isinstance(body, Suggest)
     proposal = council.talk.proposals[council.talk.proposal_of[version.id]]
     suggested = read_suggested_text(service, council, annotation.id)

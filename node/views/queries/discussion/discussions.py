@@ -86,7 +86,9 @@ def find_comment_target(council: Council, operation: bytes) -> bytes:
 
 def find_discussion(council: Council, operation: bytes) -> bytes:
     """Return the subject of the discussion to which a comment, version, ballot or other operation belongs."""
-    remarks, roots, chain = council.talk.remarks, _get_cache(council).roots, list[bytes]()
+    remarks = council.talk.remarks
+    roots = _get_cache(council).roots
+    chain = list[bytes]()
     if len(roots) > _MAX_CACHED:
         roots.clear()
     while operation in remarks:
@@ -162,7 +164,8 @@ def read_announced_text(service: CouncilSource, council: Council, id: bytes) -> 
     if (suggestion := council.beside.suggestion(id)) is not None:
         is_gone = suggestion.text in erased or is_base_erased(council, suggestion)
         return None if is_gone else attachment_text(service, council, id, suggestion.note) or ""
-    index, plain = council.talk.remarks[id].text, _get_cache(council).plain
+    index = council.talk.remarks[id].text
+    plain = _get_cache(council).plain
     if index in erased:
         return None
     if id not in plain:

@@ -81,7 +81,8 @@ def map_proposed_matters(council: Council, proposal: Proposal) -> dict[bytes, st
         and motion.effect.proposal == proposal.id
         and motion.effect.version in versions
     ]
-    by_version, by_depth = dict[bytes, str](), dict[int, str]()
+    by_version = dict[bytes, str]()
+    by_depth = dict[int, str]()
     is_disputed = len({motion.get_effect(Adopt).matter for motion in motions}) > 1
 
     def get_rank(motion: Motion) -> tuple[bool, bool, int, bytes]:
@@ -112,7 +113,8 @@ def map_proposed_matters(council: Council, proposal: Proposal) -> dict[bytes, st
 
 def list_comment_ids(council: Council, roots: Iterable[bytes]) -> list[bytes]:
     """Return the ids of the comments on the operations `roots`, such as proposals, and of all nested replies."""
-    ids, stack = list[bytes](), list(roots)
+    ids = list[bytes]()
+    stack = list(roots)
     while stack:
         replies = council.talk.thread.get(stack.pop(), ())
         ids += replies
@@ -143,7 +145,8 @@ class ProposalStatuses:
 
     @cached_property
     def _open_motions(self) -> Mapping[bytes, list[Motion]]:
-        motions, pending = defaultdict[bytes, list[Motion]](list), self._council.pending().motions
+        motions = defaultdict[bytes, list[Motion]](list)
+        pending = self._council.pending().motions
         for motion in sorted(pending.values(), key=lambda motion: (motion.time, motion.id)):
             if isinstance(motion.effect, Adopt):
                 motions[motion.effect.proposal].append(motion)
@@ -152,7 +155,8 @@ class ProposalStatuses:
     @cached_property
     def agendas(self) -> Mapping[bytes, list[tuple[Assembly, bytes]]]:
         """Proposal id -> the confirmed assemblies that have yet to decide on it, each with the announced version."""
-        council, now = self._council, self._service.earliest_clock()
+        council = self._council
+        now = self._service.earliest_clock()
         decided = {item[:2] for item in council.head.items}
         agendas = defaultdict[bytes, list[tuple[Assembly, bytes]]](list)
         for assembly in council.assemblies.values():
@@ -194,7 +198,8 @@ class ProposalStatuses:
 
     def list_open_alternatives(self, proposal: Proposal) -> list[Wording]:
         """List the alternatives to which members can agree, the best supported first."""
-        council, adopted = self._council, self._council.head.adopted.get(proposal.id)
+        council = self._council
+        adopted = self._council.head.adopted.get(proposal.id)
         if council.withdrawn(proposal.id) or is_reserved(council, proposal.id):
             return []
         return [one for one in self.arrange(proposal).alternatives if adopted is None or adopted.version not in one.ids]
@@ -205,9 +210,11 @@ class ProposalStatuses:
         if proposal.id not in self._traced:
             motions = {fact.id: get_adoption(fact) for fact in self.adoptions.get(proposal.id, ())}
             tracer = AmendmentTracer(self._service, self._council, proposal, motions)
-            alternatives, head = self.list_open_alternatives(proposal), self._council.head
+            alternatives = self.list_open_alternatives(proposal)
+            head = self._council.head
             if head.seats:  # Under another subject, the same words bind other councils.
-                matters, matter = map_proposed_matters(self._council, proposal), head.adopted[proposal.id].matter
+                matters = map_proposed_matters(self._council, proposal)
+                matter = head.adopted[proposal.id].matter
                 alternatives = [one for one in alternatives if matters[one.version.id] == matter]
             self._traced[proposal.id] = tracer.trace(alternatives)
         return self._traced[proposal.id]
@@ -264,14 +271,13 @@ class ProposalStatuses:
 
     def build_standing(self, proposal: Proposal, wording: Wording | None = None) -> StandingAnswer:
         """Build the API's answer about how close the text of a proposal, or another wording, is to adoption."""
-        council, head = self._council, self._council.head
+        council = self._council
+        head = self._council.head
         motions, versions = self.adoptions.get(proposal.id, []), self.arrange(proposal)
         text = wording or versions.text
-        best, ballot, earlier = (
-            text.best,
-            self.find_ballot(proposal, text),
-            versions.earlier if text is versions.text else (),
-        )
+        best = text.best
+        ballot = self.find_ballot(proposal, text)
+        earlier = versions.earlier if text is versions.text else ()
         adopted = head.adopted.get(proposal.id)
         assents = None if adopted is None else self.find_adopting_assents(proposal, adopted.version)
         vote = None if ballot is None else find_standing(self._service, council, ballot)
@@ -350,7 +356,8 @@ class ProposalStatuses:
 
     def is_rejected(self, proposal: Proposal, wording: Wording) -> bool:
         """Return whether a vote rejected a wording, with no later agreement to it and no running vote on it."""
-        vote, rows = self.find_rejecting_vote(wording), self._council.dag.rows
+        vote = self.find_rejecting_vote(wording)
+        rows = self._council.dag.rows
         result = None if vote is None else self._council.box.ballots[parse_operation_id(vote)].final
         if result is None or self.find_ballot(proposal, wording) is not None:
             return False
@@ -410,7 +417,8 @@ def _has_result(council: Council, assembly: Assembly, position: int) -> bool:
 
 def _map_open_ballots(service: CouncilSource, council: Council) -> Mapping[bytes, list[VersionBallot]]:
     """Map the id of each proposal that is being voted on to its ballots, the one that ends first at the start."""
-    ballots, proposal_of = defaultdict[bytes, list[VersionBallot]](list), council.talk.proposal_of
+    ballots = defaultdict[bytes, list[VersionBallot]](list)
+    proposal_of = council.talk.proposal_of
     for ballot, _ in list_running(service, council):
         versions = list_ballot_versions(council, ballot)
         for version in versions:

@@ -156,10 +156,12 @@ def build_proposal_answer(
     texts: the ids of the only versions whose text is read, since a member can write any number of long ones.
     """
     statuses = statuses or ProposalStatuses(service, council, PeopleNames(service, council))
-    names, adopted = statuses.names, council.head.adopted.get(proposal.id)
+    names = statuses.names
+    adopted = council.head.adopted.get(proposal.id)
     adoptions = statuses.adoptions.get(proposal.id, [])
     latest = {version.id for version in list_latest_versions(council, proposal)}
-    versions, arranged = proposal.ordered(), statuses.arrange(proposal)
+    versions = proposal.ordered()
+    arranged = statuses.arrange(proposal)
     roots = [version.id for version in versions] + [fact.id for fact in adoptions]
     annotations = council.beside.about(*proposal.versions)
     # Members can also reply to annotations, such as a statement by someone who is strongly affected.
@@ -292,10 +294,8 @@ def _build_version(
     matters: version id -> its subject, such as `transport`, if it binds only the member councils that delegated that
         subject.
     """
-    body, base = (
-        version.body,
-        council.talk.proposals[council.talk.proposal_of[version.id]].versions.get(version.replaces or b""),
-    )
+    body = version.body
+    base = council.talk.proposals[council.talk.proposal_of[version.id]].versions.get(version.replaces or b"")
     # Without a title, programs would look past the erased one, and show one to which no supporter has agreed.
     has_lost_title = body.title is None and base is not None and base.body.title in council.erased(base.id)
     title = attachment_text(service, council, version.id, body.title)

@@ -59,7 +59,8 @@ def build_suggestion_answer(
 
 def list_unanswered_suggestions(council: Council, proposal: Proposal) -> list[Annotation]:
     """List the suggestions by others to which the proposer has neither replied, nor reacted with a later version."""
-    talk, dag = council.talk, council.dag
+    talk = council.talk
+    dag = council.dag
     waiting = [
         annotation
         for annotation, body in list_suggestions(council, proposal)

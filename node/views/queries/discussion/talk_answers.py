@@ -36,7 +36,8 @@ def list_talk_lines(service: CouncilSource, council: Council, most: int | None =
 
 def build_talk_answer(service: CouncilSource, council: Council, talk: Talk) -> TalkAnswer:
     """Build the API's full answer about a talk."""
-    names, body = PeopleNames(service, council), talk.body
+    names = PeopleNames(service, council)
+    body = talk.body
     return TalkAnswer(
         talk=format_operation_id(talk.id),
         council=format_operation_id(council.id),

@@ -28,7 +28,8 @@ def _is_announced(service: CouncilSource, council: Council, proposal: Proposal, 
 @cached_by_proposals_and_ballots
 def _index_by_talk(council: Council) -> dict[bytes, list[bytes]]:
     """Map the id of each talk to those of the proposals that build directly on it, the oldest first."""
-    dag, index = council.dag, dict[bytes, list[bytes]]()
+    dag = council.dag
+    index = dict[bytes, list[bytes]]()
     for id in council.talk.proposals:
         for row in dag.deps(dag.rows[id]):
             if dag.ids[row] in council.talks.said:

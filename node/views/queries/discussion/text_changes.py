@@ -51,7 +51,8 @@ class _Cache:
     def remember(self, old: bytes, new: bytes, found: Differences) -> Differences:
         """Store a comparison, and return it."""
         if self.size > _MAX_CACHED:
-            self.size, self.compared = 0, {}
+            self.size = 0
+            self.compared = {}
         self.size += found.size + 500 * (found.total + 1)
         return self.compared.setdefault((old, new), found)
 
@@ -113,7 +114,8 @@ def find_basis(
 
 def find_discarded(council: Council, id: bytes) -> bytes | None:
     """Return the decided version that lacks endorsement, and that adopting the version `id` would replace, if any."""
-    proposal, state = council.talk.proposal_of[id], council.coming()
+    proposal = council.talk.proposal_of[id]
+    state = council.coming()
     decided = state.adopted[proposal].version if proposal in state.referred else None
     return None if decided == id else decided
 
@@ -154,7 +156,8 @@ def find_lookalike(service: CouncilSource, council: Council, id: bytes) -> bytes
     for proposal in head.adopted:
         text = head.in_force(proposal)
         if text is not None and (other := _load_outline(service, council, text.version)) is not None:
-            has_title, shared = own[0] == other[0], len(own[1] & other[1])
+            has_title = own[0] == other[0]
+            shared = len(own[1] & other[1])
             is_alike = has_title or 2 * shared >= len(other[1]) > 0
             if is_alike and is_rule(council, proposal) is not False and not council.erased(text.version):
                 matches.append((has_title, shared, text.epoch, text.version))
@@ -174,7 +177,8 @@ def list_text_warnings(service: CouncilSource, council: Council, names: PeopleNa
 def _load_outline(service: CouncilSource, council: Council, id: bytes) -> tuple[int, frozenset[int]] | None:
     outlines = _get_cache(council).outlines
     if id not in outlines and id in council.talk.proposal_of:
-        text, title = read_whole_text(service, council, id), _read_title(service, council, id)
+        text = read_whole_text(service, council, id)
+        title = _read_title(service, council, id)
         if text is not None and title:
             paragraphs = list_paragraphs(text[:MAX_TEXT_LENGTH])
             outlines[id] = _hash_letters(title), frozenset(_hash_letters(one.text) for one in paragraphs)
@@ -192,7 +196,8 @@ def compare_versions(
 
     quick: whether long texts count as not comparable, unless their comparison is remembered.
     """
-    cache, found = _get_cache(council), Differences(is_known=False)
+    cache = _get_cache(council)
+    found = Differences(is_known=False)
     before, after = (read_whole_text(service, council, id) for id in (old, new))
     if before is not None and after is not None:
         if (old, new) in cache.compared:
@@ -236,7 +241,8 @@ def _list_missing(files: Sequence[_File], others: Sequence[_File]) -> list[str]:
 
 def _list_files(service: CouncilSource, council: Council, version: Version) -> list[_File]:
     """Return the identity and the name of each file of a version. A file that is not here is unlike every other."""
-    digests, files = _get_cache(council).digests, list[_File]()
+    digests = _get_cache(council).digests
+    files = list[_File]()
     for position, file in enumerate(list_attached_files(service, council, version.id, version.body.files or ())):
         key = version.id, file.index
         if key not in digests and (content := service.find_attachment(council.id, *key)) is not None:

@@ -34,7 +34,8 @@ class Advice(NamedTuple):
 
 def normalize_choice(question: BallotQuestion, choice: Any) -> Any:
     """Return a choice in a form in which equal answers are equal. None if it is not a valid vote."""
-    rule, size = get_rule(question), len(question.options)
+    rule = get_rule(question)
+    size = len(question.options)
     if check_choice(question, choice) is not None:
         return None
     if is_election(question) and choice and read_ticks(choice, size) is None:
@@ -101,7 +102,8 @@ def _keeps_lead(question: BallotQuestion, choice: Any, advised: Any) -> bool:
 
 def _rate_options(question: BallotQuestion, choice: Any) -> list[int]:
     """Return how much a ranking, or a vote of grades or ticks, supports each option. 0 is not at all."""
-    takes, options = get_rule(question).takes, range(len(question.options))
+    takes = get_rule(question).takes
+    options = range(len(question.options))
     if takes is ScoreElection:
         return list(choice)
     tiers = choice if takes is RankedElection else [choice]
@@ -143,7 +145,8 @@ def _add_projects(question: BallotQuestion, choices: Sequence[Any], seed: bytes)
 def _add_rankings(question: BallotQuestion, choices: Sequence[Any], seed: bytes) -> Advice:
     """Rank the options as a count among these members would. Like the form, allow a tie only for the last place."""
     firsts = [sum(option in one[0] for one in choices if one) for option in range(len(question.options))]
-    named, result = {option for one in choices for tier in one for option in tier}, _count(question, choices, seed)
+    named = {option for one in choices for tier in one for option in tier}
+    result = _count(question, choices, seed)
     ranking = result.get("ranking", ())
     if result and not has_unnamed_last(get_rule(question)):
         ranking = _rank_losers_by_pairs(question, choices, result["elected"], seed)

@@ -30,7 +30,8 @@ def plan_answer_votes(local: NodeContext, council: Council, question: bytes, ask
     above = next((one for _, one in list_questions(service, council) if one.id == question), None)
     if above is None or not above.endorsing or find_answer_window(service, council, above) is None:
         raise Refused("unknown-endorsement", "No federation is asking this council about that now.")
-    skipped, opening = set(map(parse_operation_id, asked.skipped)), None
+    skipped = set(map(parse_operation_id, asked.skipped))
+    opening = None
     running = [one for one in list_answer_ballots(service, council, above) if one.id not in skipped]
     if asked.answer != "abstain" and needs_answer_ballot(service, council, above, running):
         terms = encode({"effect": Instruct(above.council, above.id, [(1, 1, "yes")]).data()})

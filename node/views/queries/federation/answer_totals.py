@@ -56,7 +56,8 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
     question = build_shown_question(names, ballot)
     if read_pledge_question(question) is not None:
         return None
-    end, tier = find_standing(service, top, ballot).end, find_tier_question(service, council, ballot.id)
+    end = find_standing(service, top, ballot).end
+    tier = find_tier_question(service, council, ballot.id)
 
     def map_answers(until: int) -> dict[bytes, Any]:
         by_ballot = tier.map_answers(until) if tier is not None and tier.middle is council else {}
@@ -67,7 +68,8 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
     options = map(OptionTotal, get_rule(question).answers or question.options, advice.totals)
     is_bound, holder, cast = _find_vote(service, council, ballot)
     if tier is not None and tier.middle is not council:
-        holder, cast = tier.middle, _find_tier_answer(tier, council)
+        holder = tier.middle
+        cast = _find_tier_answer(tier, council)
     totals = AnswerTotals(
         answered=answered,
         measure=advice.measure,
@@ -87,7 +89,8 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
         if is_bound:
             return totals
         earlier = advice_before.choice if is_known else None
-        advised, voted = (earlier, advice.choice), normalize_choice(question, cast.choice)
+        advised = (earlier, advice.choice)
+        voted = normalize_choice(question, cast.choice)
         totals = replace(
             totals,
             delegate=get_delegate_name(service, holder, council.id, delegate[0]),

@@ -61,7 +61,8 @@ AskTeller = Callable[[Council, bytes | None], Awaitable[tuple[bytes, bytes] | No
 
 async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Council, id: bytes) -> AskedItem | None:
     """Return a ballot or proposal above as the members of `home` read it. None if it is unknown, or not for them."""
-    answer, names = await _build_answer(service, home, id), PeopleNames(service, home)
+    answer = await _build_answer(service, home, id)
+    names = PeopleNames(service, home)
     is_here = answer is not None and _has_log(service, parse_operation_id(answer.council))
     if not is_here and (report := await _fetch_report(ask, home, id, AskedItem)):
         # A teller must not replace the question that a member is about to answer.
@@ -146,7 +147,8 @@ def _build_ended(service: CouncilSource, home: Council, id: bytes, result: Decid
         found = (one for one in list_texts_above(service, home) if one.text.id == format_operation_id(id))
         if (binding := next(found, None)) is None:
             return None
-        text, result = binding.text.text, binding.build_decision()
+        text = binding.text.text
+        result = binding.build_decision()
     assert result.council is not None
     return AskedItem(
         id=result.id,
@@ -197,7 +199,8 @@ async def _fetch_report(
 
 
 def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
-    found, questions = dict[About, tuple[Council, bytes, bool]](), list(list_questions(service, home))
+    found = dict[About, tuple[Council, bytes, bool]]()
+    questions = list(list_questions(service, home))
     shared = [path[-1] for path in list_readable_paths(service, home) if shares_debate(path[-1])]
     for top in shared:
         unsettled = _list_open_proposals(service, top)
@@ -230,8 +233,11 @@ def _build_line(service: CouncilSource, council: Council, id: bytes, is_open: bo
 async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> AskedItem | None:
     if (item := find_item_above(service, home, id)) is None:
         return None
-    council, about, path = item.council, item.about, item.path
-    names, ballot = PeopleNames(service, council), council.box.ballots.get(item.id)
+    council = item.council
+    about = item.about
+    path = item.path
+    names = PeopleNames(service, council)
+    ballot = council.box.ballots.get(item.id)
     is_open = takes_votes(service, council, ballot) if ballot else item.id in _list_open_proposals(service, council)
     line = _build_line(service, council, item.id, is_open)
     line = replace(line, council=format_operation_id(about.council), council_name=names.council(about.council))
@@ -267,10 +273,12 @@ async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | Non
     council, id = item.find_origin()
     if (ballot := council.box.ballots.get(id)) is None:
         version = find_debated_version(service, council, id)
-        texts, words = [build_pinned_text(service, council, PeopleNames(service, council), version)], []
+        texts = [build_pinned_text(service, council, PeopleNames(service, council), version)]
+        words = []
     else:
         answer = build_ballot_answer(service, council, ballot, voter=NO_VOTER)
-        texts, words = answer.texts, [answer.effect_words, answer.text]
+        texts = answer.texts
+        words = [answer.effect_words, answer.text]
         if ballot.endorsing:
             words = [] if texts else [get_endorsement(service, item.council, item.id).text]
     changes = [] if ballot is None else list_voted_rules(service, council, ballot)
@@ -282,9 +290,11 @@ async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | Non
 
 def _list_arguments(tiers: Sequence[SubjectReader]) -> list[CommuneArguments]:
     """List each argument once, from the highest log in which members may read it. tiers: from their own upwards."""
-    groups, carried = list[CommuneArguments](), set[bytes]()
+    groups = list[CommuneArguments]()
+    carried = set[bytes]()
     for below, tier in reversed(list(pairwise(tiers))):
-        seat, is_shared = find_seat(tier.council, below.council.id), shares_debate(tier.council)
+        seat = find_seat(tier.council, below.council.id)
+        is_shared = shares_debate(tier.council)
         if is_shared or (seat is not None and below is tiers[0]):
             passes = [one for one in tier.list_passes() if one.onward_source not in carried]
             groups += tier.group_arguments(passes, only=None if is_shared else seat)
@@ -296,7 +306,8 @@ def _trace_passes(tiers: Sequence[SubjectReader]) -> dict[str, str]:
     """Return `AskedItem.arrived`. A copy with other words does not count."""
     arrived = dict[str, str]()
     for own in tiers[0].list_passes():
-        source, words = own.onward_source, tiers[0].read_pass(own)
+        source = own.onward_source
+        words = tiers[0].read_pass(own)
         for below, tier in pairwise(tiers):
             copies = tier.council.passes.copies(find_seat(tier.council, below.council.id), source)
             if words is None or not copies or tier.read_pass(copies[0]) != words:

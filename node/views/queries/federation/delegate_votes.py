@@ -74,13 +74,15 @@ def list_delegate_votes(council: Council, ballot: Ballot, only: bytes | None = N
 
     only: the one seat to list.
     """
-    obedience, final = ballot.obedience(), find_counted_votes(ballot)
+    obedience = ballot.obedience()
+    final = find_counted_votes(ballot)
     counted = None if final is None else {cast.voter: cast for cast in final.values()}
     void = set(list_revoked_devices(council, ballot))
     casts: dict[bytes, list[CastVote]] = {}
     for cast in ballot.casts.values():
         casts.setdefault(ballot.now(Membership(cast.voter)), []).append(cast)
-    roll, opening = ballot.roll, council.branch.links[ballot.epoch].members
+    roll = ballot.roll
+    opening = council.branch.links[ballot.epoch].members
     answered = casts.keys() | {seat for seat in obedience if ballot.now(seat) == seat}
     members = {**{seat: member for seat, member in opening.items() if seat in answered}, **roll}
     votes = _BallotVotes(ballot, roll, {**members, **opening}, obedience, casts, counted, void)
@@ -109,13 +111,16 @@ class _BallotVotes(NamedTuple):
 
 
 def _build_vote(council: Council, votes: _BallotVotes, seat: Membership) -> DelegateVote:
-    ballot, compliance, casts = votes.ballot, votes.obedience.get(seat), votes.casts.get(seat, [])
+    ballot = votes.ballot
+    compliance = votes.obedience.get(seat)
+    casts = votes.casts.get(seat, [])
     instruction = None if compliance is None else compliance.point.instruction
     device = _find_device(council, votes, seat)
     counted = _find_counted_vote(votes, seat, device)
     # Prefer a vote that was on time to a later one that was not.
     on_time = [*(() if compliance is None else compliance.said), *(() if counted is None else (counted,))]
-    recorded, latest = council.head.seats.get(seat), _find_latest_state(council, seat)
+    recorded = council.head.seats.get(seat)
+    latest = _find_latest_state(council, seat)
     is_running = not has_stopped(ballot)
     return DelegateVote(
         seat=seat,
@@ -182,7 +187,8 @@ def _find_latest_state(council: Council, seat: Membership) -> EpochLink | None:
 
     This includes states that the tellers of `council` have yet to record. None if the member council has left.
     """
-    recorded, pool = council.head.seats.get(seat), council.pending().carried.get(seat)
+    recorded = council.head.seats.get(seat)
+    pool = council.pending().carried.get(seat)
     if recorded is None or pool is None:
         return recorded
     later = pool.onwards(recorded, council.head.believed.get(seat))

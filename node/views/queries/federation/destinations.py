@@ -18,7 +18,8 @@ class _Way(NamedTuple):
 
 
 def _map_ways(service: CouncilSource, home: Council) -> dict[bytes, _Way]:
-    ways, reached = dict[bytes, _Way](), [home]
+    ways = dict[bytes, _Way]()
+    reached = [home]
     for child in reached:
         for id in sorted(child.head.parents - ways.keys() - {home.id}):
             ways[id] = _Way(id if child is home else ways[child.id].first, child)

@@ -25,7 +25,8 @@ def build_endorsement_draft(
     local: NodeContext, council: Council, opener: Membership, asked: BallotAsked
 ) -> BallotDraft:
     """Return what to sign for a request with `endorses`, or the ballot that is running. Raise `Refused` otherwise."""
-    charter, named = council.charter, parse_subject(asked.endorses or "")
+    charter = council.charter
+    named = parse_subject(asked.endorses or "")
     source = council if asked.parent is None else local.get_council(asked.parent)
     if charter.endorsement is None and named not in council.head.waiting():
         raise Refused("endorsement", "Under this council's charter, decisions do not need endorsement.")
@@ -35,7 +36,9 @@ def build_endorsement_draft(
             "The charter no longer requires endorsement. Adopt the text again, and it comes into force at once.",
         )
     decision = get_endorsement(local.service, source, named)
-    subject, effect, parts = parse_subject(decision.subject), None, [asked.text]
+    subject = parse_subject(decision.subject)
+    effect = None
+    parts = [asked.text]
     if asked.parent is not None:
         if decision.ballot is None:
             raise Refused("unknown-endorsement", "The parent council has not asked about this.")

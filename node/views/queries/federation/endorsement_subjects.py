@@ -72,7 +72,8 @@ def _build_effect_subject(
     service: CouncilSource, id: bytes, asked: AskedEffect, referral: Referral | None
 ) -> EndorsementSubject:
     language = audience_language(service)
-    title, epoch = format_effect_title(asked.sheet, language), 0 if referral is None else referral.epoch
+    title = format_effect_title(asked.sheet, language)
+    epoch = 0 if referral is None else referral.epoch
     return EndorsementSubject(
         id, f"'{title}'" if language.is_precise else title, epoch=epoch, asked=asked, referral=referral
     )
@@ -80,14 +81,16 @@ def _build_effect_subject(
 
 def get_ballot_subject(service: CouncilSource, council: Council, ballot: Ballot) -> EndorsementSubject:
     """Return the text or charter that a ballot asks the member councils to endorse."""
-    subject, effect = ballot.body.endorses, read_effect(ballot.body.effect)
+    subject = ballot.body.endorses
+    effect = read_effect(ballot.body.effect)
     assert subject is not None
     if (asked := find_asked_effect(service, council, ballot)) is not None:
         if isinstance(effect, Instruct):
             return _build_effect_subject(service, subject, asked, None)._replace(passes=effect)
         return _build_effect_subject(service, subject, asked, find_referral(council, subject, ballot.epoch))
     if isinstance(effect, Instruct):
-        top, words = list_relayed_ballots(service.councils, ballot)[-1], read_relayed_words(service, ballot)
+        top = list_relayed_ballots(service.councils, ballot)[-1]
+        words = read_relayed_words(service, ballot)
         if words.copy is None and words.dropped_by is None:
             title = get_ballot_subject(service, service.councils[top.council], top).title
             return EndorsementSubject(subject, title, passes=effect)

@@ -219,12 +219,15 @@ def _build_answer(
         else list_answers(service, council, ballot)
     )
     yes = [endorser for endorser in endorsers if endorser.state == "yes"]
-    people, people_endorsed = sum(endorser.people for endorser in endorsers), sum(endorser.people for endorser in yes)
-    needed, people_needed = rule.threshold.needed(len(endorsers)), rule.threshold.needed(people)
+    people = sum(endorser.people for endorser in endorsers)
+    people_endorsed = sum(endorser.people for endorser in yes)
+    needed = rule.threshold.needed(len(endorsers))
+    people_needed = rule.threshold.needed(people)
     tally = f"{len(yes)} of {len(endorsers)} councils agree, with {people_endorsed} of {people} people"
     requirement = f"{needed} councils with {people_needed} people are needed"
     if (concerned := _find_concerned(council, subject, endorsers)) is not None:
-        yes, people_needed = [one for one in yes if one is not concerned], 0
+        yes = [one for one in yes if one is not concerned]
+        people_needed = 0
         needed = _count_needed_others(subject, rule, endorsers, concerned)
         tally = f"{len(yes)} of the councils other than {concerned.name} agree"
         requirement = f"{needed} are needed"
@@ -233,7 +236,8 @@ def _build_answer(
         requirement = f"that is enough so far, but {_describe_wait(endorsers, takes_answers=standing.takes_votes)}"
     tally += f"; {requirement}"
     outcome = outcome or find_outcome(service, council, subject.id, ballot, subject.referral)
-    state, details = TERMS[outcome].state, {"tally": tally, "refusals": _describe_refusals(endorsers)}
+    state = TERMS[outcome].state
+    details = {"tally": tally, "refusals": _describe_refusals(endorsers)}
     description = _word_outcome(service, council, subject, ballot, outcome, details)
     if again and outcome in ("asked", "unrecorded"):
         description += f"; they are asked again because {_VOID_CAUSES[again]}"
@@ -351,7 +355,8 @@ def _word_outcome(
 
     details: the `tally` and the `refusals`, in words.
     """
-    referral, questions = subject.referral, len(list_open_questions(council.head, subject.id))
+    referral = subject.referral
+    questions = len(list_open_questions(council.head, subject.id))
     if outcome == "failed" and referral is not None:
         return f"did not take effect: {describe_failure(find_referral_failure(service, council, referral))}"
     if outcome in ("ineffective", "unanswered") and ballot is not None:
@@ -374,7 +379,8 @@ def _word_outcome(
 
 
 def _describe_ineffective(council: Council, ballot: Ballot) -> str:
-    cause, reason = find_void_cause(council, ballot), find_lapse_reason(council, ballot)
+    cause = find_void_cause(council, ballot)
+    reason = find_lapse_reason(council, ballot)
     if cause is None and reason is not None and ballot.body.endorses not in council.head.pending:
         return f"is not changed by these answers: {reason}"
     why = "the answers had no effect" if cause is None else _VOID_CAUSES[cause]

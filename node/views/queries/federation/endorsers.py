@@ -59,7 +59,8 @@ def list_future_endorsers(service: CouncilSource, council: Council, matter: str)
 
     These are the ones that let this council decide on the subject (all, if it is empty), except suspended ones.
     """
-    names, head = PeopleNames(service, council), council.head
+    names = PeopleNames(service, council)
+    head = council.head
     endorsers = []
     for seat in list_bound_seats(head, matter):
         member = head.members[Membership(seat)]
@@ -98,7 +99,8 @@ def _build_endorser_answer(
         if given is not None and not given.alone and [share for share, _ in given.split] == [1]:
             for answer in _ANSWER_TEXTS:
                 if answer == given.split[0][1]:
-                    state, instruction = answer, given
+                    state = answer
+                    instruction = given
     is_federation = has_seats(service, council, seat)
     too_few_agreed = state == "no" and (child_ballot is not None or is_federation)
     if too_few_agreed:

@@ -63,7 +63,8 @@ class FederationMargin:
     @property
     def needed(self) -> int:
         """How many seats an ordinary decision takes, if they have enough people."""
-        rule, total = self.state.charter.endorsement, len(self.voting)
+        rule = self.state.charter.endorsement
+        total = len(self.voting)
         if rule is None:
             return max(0, self._count_needed_delegates("adoption") - len(self.in_person))
         return max(rule.threshold.needed(total), total // 2 + 1)
@@ -74,7 +75,8 @@ class FederationMargin:
 
         Only the latter is possible while `missing_members` is positive.
         """
-        rule, yes = self.state.charter.endorsement, self.answering
+        rule = self.state.charter.endorsement
+        yes = self.answering
         if rule is None:
             return self.has_delegates("adoption")
         return len(yes) >= self.needed and rule.threshold.met(self.count_people(yes), self.count_people(self.voting))
@@ -130,15 +132,18 @@ class FederationMargin:
             return False
         if charter.endorsement is None or not charter.behaviour.delegates_only_propose:
             return True
-        yes, others = len(self.answering - {seat}), len(self.voting - {seat})
+        yes = len(self.answering - {seat})
+        others = len(self.voting - {seat})
         if yes == others and believes:
             return True
         is_met = yes == others or charter.endorsement.threshold.met(yes, others)
         return is_met and 2 * len(self.answering) > len(self.voting)
 
     def _count_needed_delegates(self, matter: str) -> int:
-        charter, voters = self.state.charter, len(self.voting) + len(self.in_person)
-        by_motion, by_ballot = charter.thresholds[matter].needed(voters), charter.ballots.quorum.needed(voters)
+        charter = self.state.charter
+        voters = len(self.voting) + len(self.in_person)
+        by_motion = charter.thresholds[matter].needed(voters)
+        by_ballot = charter.ballots.quorum.needed(voters)
         return min(by_motion, max(by_ballot, 1 if matter == "adoption" else voters // 2 + 1))
 
     def _iterate_repairs(self) -> Iterator[tuple[bytes, "FederationMargin"]]:
@@ -159,7 +164,8 @@ def assess_federation(service: CouncilSource, parent: Council, present: bytes = 
 
     present: a seat that is known not to be dormant, because its delegate is asking.
     """
-    head, now = parent.head, service.clock()
+    head = parent.head
+    now = service.clock()
     voters = head.list_voters() if head.seats else {}
     if not (voting := frozenset(head.seats.keys() & voters.keys())):
         return None
@@ -175,7 +181,8 @@ def find_way(parent: Council, margin: FederationMargin, effect: SeatDecision) ->
 
     A ballot takes longer, but needs fewer delegates, counts the seat concerned, and lets communes without one instruct.
     """
-    head, seat = parent.head, b""
+    head = parent.head
+    seat = b""
     if isinstance(effect, CharterChange):
         can_pass = margin.decides and margin.has_delegates("charter")
     else:

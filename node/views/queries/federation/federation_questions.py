@@ -207,7 +207,9 @@ class _Histories:
     """Sorts the versions, motions and ballots of a federation into questions."""
 
     def __init__(self, service: CouncilSource, council: Council) -> None:
-        self._service, self._council, self._names = service, council, PeopleNames(service, council)
+        self._service = service
+        self._council = council
+        self._names = PeopleNames(service, council)
         self._questions: dict[bytes, FederationQuestion] = {}
         self._by_reason: dict[bytes, FederationQuestion] = {}
         """The id of a motion or certificate -> its question."""
@@ -256,7 +258,9 @@ class _Histories:
         return question
 
     def _add_motions(self) -> None:
-        council, groups, pending = self._council, group_twins(self._council), self._council.pending().motions
+        council = self._council
+        groups = group_twins(self._council)
+        pending = self._council.pending().motions
         for fact in council.motions.values():
             assert isinstance(fact.body, Move)
             effect = fact.body.effect
@@ -272,14 +276,16 @@ class _Histories:
                 question.entry = question.entry if entry["kind"] == "lapse" else entry
             elif (motion := pending.get(fact.id)) is not None:
                 count = council.count(motion)
-                assents, question.needed = count.assents, count.needed
+                assents = count.assents
+                question.needed = count.needed
                 is_live = assents and not is_text and not find_superseded_reason(council, motion, self._service.clock())
                 if is_live or council.passed(fact.id):
                     question.stage = "delegates"
             question.assents |= {member: one for one in assents if (member := council.membership_of(one))}
 
     def _add_vote(self, ballot: Ballot) -> None:
-        council, effect = self._council, read_effect(ballot.body.effect)
+        council = self._council
+        effect = read_effect(ballot.body.effect)
         question = self._note(ballot.adopts or ballot.id, ballot.id)
         question.ballots.append(ballot)
         question.needs_communes = effect is not None and needs_endorsement(council, effect)
@@ -304,7 +310,8 @@ class _Histories:
     def _add_open_texts(self) -> None:
         for version, needed in list_open_texts(self._service, self._council):
             if (question := self._note(version, version)).stage != "voting" and needed is not None:
-                question.stage, question.needed = "delegates", needed
+                question.stage = "delegates"
+                question.needed = needed
 
     def _add_asking(self, ballot: Ballot) -> None:
         council, subject, effect = self._council, ballot.body.endorses, read_effect(ballot.body.effect)
@@ -313,7 +320,9 @@ class _Histories:
                 one.id for one in self._questions.values() if one.subject == subject and self._continues(ballot, one)
             )
             question = self._note(next(same, ballot.id), ballot.id)
-            question.relays, question.proposer, question.subject = effect, None, subject
+            question.relays = effect
+            question.proposer = None
+            question.subject = subject
         elif (referral := find_referral(council, subject, ballot.epoch)) is not None:
             question = self._note(self._by_reason[referral.reason].id, ballot.id)
         else:
@@ -333,9 +342,11 @@ class _Histories:
     def _settle(self, question: FederationQuestion) -> None:
         """Give a question that the delegates have decided or relayed its stage, and any question its standing."""
         if question.entry is not None and not is_referred(question.entry):
-            question.stage, question.needs_communes = "decided", False
+            question.stage = "decided"
+            question.needs_communes = False
         elif question.entry is not None or question.relays is not None:
-            question.subject, question.needs_communes = question.subject or question.id, True
+            question.subject = question.subject or question.id
+            question.needs_communes = True
             question.asking = self._find_asking(question, question.subject)
             outcome = find_outcome(self._service, self._council, question.subject, question.asking, question.referral)
             question.stage = TERMS[outcome].stage
@@ -344,7 +355,8 @@ class _Histories:
             question.standing = find_standing(self._service, self._council, ballot)
 
     def _find_asking(self, question: FederationQuestion, subject: bytes) -> Ballot | None:
-        council, referral = self._council, question.referral
+        council = self._council
+        referral = question.referral
         asked = [one for one in question.ballots if one.endorsing]
         if question.relays is not None:
             return find_endorsement_ballot(council, subject, 0, question.relays) or asked[-1]

@@ -133,7 +133,8 @@ def _list_warnings(
     """Yield the warnings about computers that the federation's margin would have after the start."""
     names = {council.id: " ".join(council.charter.name.split())} | {one.link.council: one.name for one in seated}
     state = replace(council.head, members={}, seats={one.link.council: one.link for one in seated})
-    seats, none = frozenset(state.seats), frozenset[bytes]()
+    seats = frozenset(state.seats)
+    none = frozenset[bytes]()
     margin = FederationMargin(state, voting=seats, quiet=none, unheard=none, speaking=seats, missing=none)
     yield from list_host_risks(local, language, margin, names.__getitem__)
     for one in seated:
@@ -206,7 +207,8 @@ def _list_applicants(local: NodeContext, council: Council) -> list[_Applicant]:
 def _read_applicant(
     local: NodeContext, council: Council, name: str, pool: CarriedEpochPool, application: bytes | None
 ) -> _Applicant:
-    links, first = {id: link for id, (link, _) in pool.links.items()}, pool.begin()
+    links = {id: link for id, (link, _) in pool.links.items()}
+    first = pool.begin()
     assert first is not None, "every application begins with a founding"
     newest = sorted(links.values(), key=lambda link: (-link.number, link.digest))
     code = compute_applicant_code(links, newest[0], council.id)

@@ -37,7 +37,9 @@ def map_seat_tellers(local: NodeContext, parent: Council) -> dict[bytes, Literal
 
 def build_activity(local: NodeContext, parent: Council) -> FederationActivity:
     """Describe a federation's seats and tellers, as seen from this node."""
-    tellers, answers, seats = map_seat_tellers(local, parent), map_last_answers(parent), []
+    tellers = map_seat_tellers(local, parent)
+    answers = map_last_answers(parent)
+    seats = []
     for seat, link in parent.head.seats.items():
         member = parent.head.members[Membership(seat)]
         until = member.seat.until if member.devices and member.seat and member.seat.speaks(local.clock()) else None

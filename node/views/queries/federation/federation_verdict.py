@@ -42,8 +42,10 @@ def judge_federation(local: NodeContext, margin: FederationMargin, readable: Set
 
     readable: the ids of the councils whose logs the reader may learn from.
     """
-    council, margin = local.service.councils[margin.state.council], margin.observed
-    awaited, needed = check_tellers(local, council), council.charter.profile().q
+    council = local.service.councils[margin.state.council]
+    margin = margin.observed
+    awaited = check_tellers(local, council)
+    needed = council.charter.profile().q
     working = {node for node, seen in get_last_seen(local, council).items() if seen is None}
     if local.service.node in working and local.teller.is_waiting_for_administrator(council.id):
         working.remove(local.service.node)
@@ -84,7 +86,8 @@ def _leave_out(margin: FederationMargin, seats: Seats) -> FederationMargin:
 def _judge_seat(
     local: NodeContext, parent: Council, link: EpochLink, readable: Set[bytes]
 ) -> Literal["answers", "stopped", "checking", "unknown"]:
-    service, nodes = local.service, {node for _, node in link.tellers}
+    service = local.service
+    nodes = {node for _, node in link.tellers}
     # A commune's own computer may be off at night or behind a router, but a host can always be dialled.
     if is_hosted := all(map(local.network.is_resting, nodes)):
         local.network.check_resting_peers(nodes, SILENCE_MS / 1000)

@@ -34,7 +34,9 @@ def format_seats(names: PeopleNames, margin: FederationMargin, seats: Iterable[b
 
 def describe_shortage(names: PeopleNames, margin: FederationMargin) -> FederationWarning | None:
     """Return a warning if a federation is locked, or if silent seats have used up its margin."""
-    language, name, lock = names.language, names.council(margin.state.council), margin.lock
+    language = names.language
+    name = names.council(margin.state.council)
+    lock = margin.lock
     if lock == "unheard":
         message = language.gettext("%(name)s cannot decide any more.", name=name)
         advice = language.gettext(
@@ -67,7 +69,8 @@ def describe_shortage(names: PeopleNames, margin: FederationMargin) -> Federatio
 
 def describe_obstacle(names: PeopleNames, verdict: Verdict) -> FederationObstacle | None:
     """Say why a federation cannot decide although enough seats may answer, or return None."""
-    language, name = names.language, names.council(verdict.margin.state.council)
+    language = names.language
+    name = names.council(verdict.margin.state.council)
     if verdict.margin.missing_members and verdict.obstacle != "tellers":
         return _describe_missing_members(language, name, verdict.margin)
     if verdict.obstacle is None:
@@ -138,8 +141,11 @@ def list_host_risks(
 
 def list_risks(local: NodeContext, names: PeopleNames, margin: FederationMargin) -> Iterator[FederationWarning]:
     """Yield warnings about computers on which too much depends, and about too little time for all tiers."""
-    language, state, councils = names.language, margin.state, local.service.councils
-    name, rule = names.council(state.council), state.charter.endorsement
+    language = names.language
+    state = margin.state
+    councils = local.service.councils
+    name = names.council(state.council)
+    rule = state.charter.endorsement
     yield from list_host_risks(local, language, margin, names.council)
     for seat, nodes in list_doubled_tellers(local.service, councils[state.council]):
         if len(nodes) > TELLER_PROFILES[state.profile].f:

@@ -34,8 +34,10 @@ class SubjectReader:
     """
 
     def __init__(self, service: CouncilSource, council: Council, *about: About) -> None:
-        self._service, self._about = service, about
-        self.council, self.names = council, PeopleNames(service, council)
+        self._service = service
+        self._about = about
+        self.council = council
+        self.names = PeopleNames(service, council)
 
     def _is_subject(self, council: bytes, on: bytes) -> bool:
         return find_subject(self._service.councils, council, on) in self._about
@@ -67,14 +69,16 @@ class SubjectReader:
         return DebateAnswer(name=self.names.council(council.id), comments=comments, earlier=len(ids[:-_MAX_COMMENTS]))
 
     def _read(self, id: bytes) -> ForeignComment:
-        council, language = self.council, self.names.language
+        council = self.council
+        language = self.names.language
         author = self.names.person(get_writer(council, id)).name
         if (suggestion := council.beside.suggestion(id)) is not None:
             note = attachment_text(self._service, council, id, suggestion.note) or ""
             label = language.gettext("Suggestion")
             parts = (label, note, *self._describe_suggestion(id, suggestion))
             return self._build(id, author, "\n\n".join(filter(None, parts)), _MAX_COMMENT_LENGTH)
-        text, on = comment_text(self._service, council, id), council.talk.remarks[id].on
+        text = comment_text(self._service, council, id)
+        on = council.talk.remarks[id].on
         if (objection := parse_objection(text)) is not None:
             text = objection or language.gettext("I disagree")
         return replace(
@@ -85,7 +89,9 @@ class SubjectReader:
 
     def _describe_suggestion(self, id: bytes, suggestion: Suggest) -> Iterator[str]:
         """Yield the lines that a suggestion would replace, and its own. Readers below cannot open its page."""
-        service, council, language = self._service, self.council, self.names.language
+        service = self._service
+        council = self.council
+        language = self.names.language
         if (text := read_suggested_text(service, council, id)) is None:
             return
         base = council.talk.proposals[council.talk.proposal_of[suggestion.on]].versions[suggestion.on]

@@ -41,7 +41,8 @@ def describe_lone_decisions(service: CouncilSource, parent: Council) -> list[str
 
 
 def _describe_entry(service: CouncilSource, parent: Council, names: PeopleNames, entry: EpochEntry) -> str:
-    wording, language = word_entry(service, parent, names, entry), names.language
+    wording = word_entry(service, parent, names, entry)
+    language = names.language
     if wording is None or (language.is_precise and entry["kind"] != "charter"):
         return describe_effect(service, parent, names, entry)
     if entry["kind"] != "charter":
@@ -72,7 +73,8 @@ _list_notable_epochs = fold_epochs(list[int], _add_notable_epoch)
 @cached_by_epochs
 def list_lone_decisions(parent: Council) -> list[EpochEntry]:
     """List the entries of epochs by which a council's founder alone changed something that a start does not change."""
-    links, entries = parent.branch.links, list[EpochEntry]()
+    links = parent.branch.links
+    entries = list[EpochEntry]()
     founder = Membership(parent.id)
     notable = [links[number] for number in _list_notable_epochs(parent)]
     alone = {link.digest for link in notable if link.members.keys() == {founder}}

@@ -72,7 +72,8 @@ def load_recent_report(service: CouncilSource, council: Council, teller: bytes, 
 def save_report(service: CouncilService, council: Council, teller: bytes, data: bytes, *, below: bool) -> None:
     """Store a teller's report, and forget outdated ones and those of former tellers. Raise `Malformed` if it is none."""
     decode_report(data)
-    now, others = service.clock(), {one.node for one in council.head.tellers} - {teller}
+    now = service.clock()
+    others = {one.node for one in council.head.tellers} - {teller}
     held = _load_received(service, council, below=below)
     kept = [one for one in held if one.teller in others and now - one.time < _OUTDATED_MS]
     stored = msgspec.msgpack.encode([_Received(teller, now, data), *kept])

@@ -96,9 +96,11 @@ def list_proposed_instructions(council: Council, ballot: bytes) -> list[Proposed
     """
     choices: list[ProposedInstruction] = []
     for motion in list_instruction_motions(council, ballot):
-        count, effect = council.count(motion), motion.effect
+        count = council.count(motion)
+        effect = motion.effect
         assert isinstance(effect, Instruct)
-        yes, reasons = frozenset(count.yes), (effect.why,) if effect.why and count.yes else ()
+        yes = frozenset(count.yes)
+        reasons = (effect.why,) if effect.why and count.yes else ()
         index = next(
             (index for index, choice in enumerate(choices) if _is_same_instruction(choice.effect, effect)), None
         )

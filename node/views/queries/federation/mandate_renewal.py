@@ -105,7 +105,8 @@ def offer_mandate_ballot(
 
     supporters: how many agree to the motion, if the vote is only to be offered once they are enough for a petition.
     """
-    rules, petition = council.charter.ballots, get_petition_threshold(effect, council.charter)
+    rules = council.charter.ballots
+    petition = get_petition_threshold(effect, council.charter)
     if petition is None and (rules.supporters > 1 or council.head.offices.get(rules.openers)):
         return None
     running = find_mandate_ballot(service, council, effect)

@@ -191,7 +191,8 @@ def get_delegate_name(
 
 def list_child_delegates(service: CouncilSource, parent: Council) -> list[VoiceAnswer]:
     """List the current, substitute and former delegates of the member councils of `parent`, the current ones first."""
-    names, answers = PeopleNames(service, parent), []
+    names = PeopleNames(service, parent)
+    answers = []
     for seat, link in parent.head.seats.items():
         current = link.mandates.get(parent.id)
         for device, (person, mandate) in list_seat_delegates(parent, seat).items():

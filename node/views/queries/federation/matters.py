@@ -37,7 +37,8 @@ def list_matter_periods(council: Council) -> list[MatterPeriod]:
         for effect in link.effects:
             if effect["kind"] not in ("hand-up", "part"):
                 continue
-            parent, time = effect["parent"], council.time_of(link.operation)
+            parent = effect["parent"]
+            time = council.time_of(link.operation)
             if effect["kind"] == "hand-up" and effect["handed"]:
                 ongoing[parent, effect["matter"]] = len(periods)
                 periods.append(MatterPeriod(parent, effect["matter"], time))
@@ -80,7 +81,8 @@ def build_matters(service: CouncilSource, council: Council) -> MattersAnswer:
 
     A matter is a subject on which the parent may then decide.
     """
-    names, head = PeopleNames(service, council), council.head
+    names = PeopleNames(service, council)
+    head = council.head
     return MattersAnswer(
         handed=sorted(
             [

@@ -42,7 +42,8 @@ def find_prior_join_motion(council: Council, motion: Motion) -> Motion | None:
     Choosing a delegate has no effect before the council has decided to join, so the member whose signature would pass
     `motion` has to sign both. Return None unless exactly one more signature would pass `motion`.
     """
-    effect, count = motion.effect, council.count(motion)
+    effect = motion.effect
+    count = council.count(motion)
     if not isinstance(effect, Mandated) or effect.parent in council.coming().parents:
         return None
     if count.met or len(count.yes) + 1 < count.needed:

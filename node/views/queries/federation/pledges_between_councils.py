@@ -21,7 +21,8 @@ def find_matching_ballot(service: CouncilSource, source: Council, ballot: Ballot
 
     This is the latest ballot that asks for pledges for the same needs under the same title. None if there is none.
     """
-    wanted, title = find_pledge_question(ballot), find_ballot_title(service, source, ballot)
+    wanted = find_pledge_question(ballot)
+    title = find_ballot_title(service, source, ballot)
     if wanted is None or title is None:
         return None
     matches = [

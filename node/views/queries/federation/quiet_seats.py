@@ -92,10 +92,13 @@ def list_quiet_seats(parent: Council, now: int) -> frozenset[bytes]:
     With too few delegates, questions find no second supporter. So after six months of silence, any three ballots or
     open motions are enough, or that the seat has had no delegate all that time.
     """
-    answered, results, quiet = map_last_answers(parent), _read_results(parent).values(), set[bytes]()
+    answered = map_last_answers(parent)
+    results = _read_results(parent).values()
+    quiet = set[bytes]()
     moved = list(map(parent.time_of, parent.pending().motions))
     for seat, link in parent.head.seats.items():
-        mandate, member = link.mandates.get(parent.id), parent.head.members[Membership(seat)]
+        mandate = link.mandates.get(parent.id)
+        member = parent.head.members[Membership(seat)]
         since, until = (0, 0) if mandate is None else (mandate.since, mandate.until)
         heard = max(answered.get(seat, 0), find_last_signature(parent, member, now), since)
         questions = [one.missed.get(seat, []) for one in results]

@@ -23,8 +23,10 @@ def list_readings(service: CouncilSource, person: bytes | None, only: bytes | No
         is_teller = any(teller.node == service.node for teller in child.head.tellers)
         if person not in (None, delegate) or is_teller or (parent is not None and parent.entitled(service.node)):
             continue
-        names, own = PeopleNames(service, child), service.own_passes.find(id, device)
-        state, issued = _find_state(service, child, own), max(service.clock(), own.issued + 1 if own else 0)
+        names = PeopleNames(service, child)
+        own = service.own_passes.find(id, device)
+        state = _find_state(service, child, own)
+        issued = max(service.clock(), own.issued + 1 if own else 0)
         yield ReadingAnswer(
             council=format_operation_id(id),
             name=names.council(id),
@@ -43,7 +45,8 @@ def list_readings(service: CouncilSource, person: bytes | None, only: bytes | No
 def _find_state(service: CouncilSource, child: Council, own: ReadingPass | None) -> ReadingState:
     if own is None or own.until < service.clock():
         return "needed"
-    answers, parent = service.own_passes.answers.get(own.council, {}), service.councils.get(own.council)
+    answers = service.own_passes.answers.get(own.council, {})
+    parent = service.councils.get(own.council)
     verdicts = set(answers.values())
     witnesses = {answers[teller.node] for teller in child.head.tellers if teller.node in answers}
     if "replaced" in witnesses:
@@ -55,7 +58,8 @@ def _find_state(service: CouncilSource, child: Council, own: ReadingPass | None)
 
 
 def _describe(service: CouncilSource, names: PeopleNames, child: Council, id: bytes, state: ReadingState) -> str:
-    language, council = names.language, names.council(id)
+    language = names.language
+    council = names.council(id)
     if state == "reading":
         return language.gettext("You have allowed a copy of the records of %(council)s here.", council=council)
     if state == "outdated":

@@ -28,7 +28,8 @@ def list_answers(service: CouncilSource, council: Council, ballot: Ballot) -> tu
     def get_order(one: Ballot) -> tuple[int, int]:
         return one.epoch, council.time_of(one.id)
 
-    endorsers, same = list_endorsers(service, council, ballot), list_same_questions(council, ballot)
+    endorsers = list_endorsers(service, council, ballot)
+    same = list_same_questions(council, ballot)
     order, latest_first = get_order(ballot), sorted(same, key=get_order, reverse=True)
     previous = next((one for one in latest_first if get_order(one) < order and one.accepted()), None)
     if previous is None or (cause := find_void_cause(council, previous)) is None:

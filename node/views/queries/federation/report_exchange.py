@@ -39,12 +39,14 @@ class ReportExchange:
     """
 
     def __init__(self, service: CouncilService) -> None:
-        self._service, self._view = service, VisitorView(service)
+        self._service = service
+        self._view = VisitorView(service)
         self._written = dict[tuple[bytes, bool], CachedValue[bytes]]()
 
     def list_wanted(self) -> Iterator[tuple[Council, bool]]:
         """Yield `(council, below)` for each report that would tell of a council whose log is not here."""
-        councils, node = self._view.councils, self._service.node
+        councils = self._view.councils
+        node = self._service.node
         for council in list(councils.values()):
             if has_logs_above(self._view, council):
                 continue
@@ -81,7 +83,8 @@ def write_report(service: VisitorView, council: Council, *, below: bool) -> byte
 
     below: write it for the members of its member councils instead.
     """
-    outcomes, results = OutcomesAbove(service, council), list[ReportedResult]()
+    outcomes = OutcomesAbove(service, council)
+    results = list[ReportedResult]()
     for _, id in outcomes.list_candidates():
         if len(results) >= MAX_RESULTS:
             break

@@ -76,7 +76,8 @@ def _list_from_motions(
 
 def _count_support(council: Council, fact: GoverningOperation) -> tuple[set[Membership | None], int, bool]:
     """Return `(supporting members, number of supporters needed, whether it has passed)` for the motion `fact`."""
-    settled, motion = council.settled.get(fact.id), council.pending().motions.get(fact.id)
+    settled = council.settled.get(fact.id)
+    motion = council.pending().motions.get(fact.id)
     if settled is not None:
         people = {council.membership_of(id) for id in settled[1].get("assents", ())}
         return people, len(people), bool(settled[1]["kind"] != "lapse")

@@ -144,7 +144,8 @@ def list_effects_to_sign(council: Council, repair: SeatRepair, me: bytes) -> lis
 
     A `resume` is left out while it would get ahead of a repetition, as when someone has moved it alone.
     """
-    effects, is_ahead = list[Repetition | Resume](), False
+    effects = list[Repetition | Resume]()
+    is_ahead = False
     for effect in repair.effects:
         motion = _find_motion(council, effect)
         count = None if motion is None else council.count(motion)
@@ -171,7 +172,8 @@ def describe_split(names: PeopleNames, child: bytes, parent: bytes) -> str:
 
 def build_repair(service: CouncilSource, council: Council, me: bytes | None) -> RepairAnswer:
     """Build the API's answer about a council's repair, with the steps that the member `me` can sign."""
-    repair, names = find_repair(service, council), PeopleNames(service, council)
+    repair = find_repair(service, council)
+    names = PeopleNames(service, council)
     if repair is None:
         return RepairAnswer(splits=[], lost=[], steps=[], obstacle=None, needs_rules=None)
     has_vote = any(id == me and member.has_vote for id, member in council.head.members.items())

@@ -85,8 +85,12 @@ class SeatVotes:
     """
 
     def __init__(self, service: CouncilSource, parent: Council, ballot: Ballot, names: PeopleNames) -> None:
-        self._service, self._parent, self._ballot, self._names = service, parent, ballot, names
-        self._roll, self._is_certified = ballot.roll, bool(ballot.certified)
+        self._service = service
+        self._parent = parent
+        self._ballot = ballot
+        self._names = names
+        self._roll = ballot.roll
+        self._is_certified = bool(ballot.certified)
         self._is_over = has_stopped(ballot)
         self._keys: dict[Membership, bytes | None] = {}
         self._instructions: dict[Membership, SeatInstructions] = {}
@@ -111,7 +115,9 @@ class SeatVotes:
     def find_instructions(self, seat: Membership) -> SeatInstructions:
         """Return the instructions of a seat on the ballot's roll."""
         if seat not in self._instructions:
-            ballot, compliance, child = self._ballot, self._obedience.get(seat), self._roll[seat].person
+            ballot = self._ballot
+            compliance = self._obedience.get(seat)
+            child = self._roll[seat].person
             received = None if compliance is None else compliance.point.instruction
             later = _find_later_instruction(self._service, self._parent, ballot, seat, child, received)
             binding = received if later is None or self._is_over else later
@@ -121,7 +127,8 @@ class SeatVotes:
 
     def find_position(self, seat: Membership, casts: list[CastVote]) -> SeatPosition:
         """Return the facts that `build` puts into words. It takes the same arguments."""
-        instructions, device = self.find_instructions(seat), self.find_delegate_key(seat)
+        instructions = self.find_instructions(seat)
+        device = self.find_delegate_key(seat)
         own_votes = choose_casts(cast for cast in casts if cast.device == device)
         former_votes = _list_former_votes(self._obedience.get(seat), casts, device, over=self._is_over)
         can_vote = not self._is_over and not self._ballot.endorsing and device is not None
@@ -134,7 +141,10 @@ class SeatVotes:
         seat: the member council's membership.
         casts: all votes cast for it, as in `Ballot.own`.
         """
-        service, parent, ballot, question = self._service, self._parent, self._ballot, self._question
+        service = self._service
+        parent = self._parent
+        ballot = self._ballot
+        question = self._question
         child, compliance, is_over = self._roll[seat].person, self._obedience.get(seat), self._is_over
         (received, later, binding), device, own_votes, former_votes, is_asked = self.find_position(seat, casts)
         delegates = list_seat_delegates(parent, seat)
@@ -212,7 +222,8 @@ def list_predecessor_votes(
     service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership
 ) -> list[FormerVote]:
     """List how a member council's delegates voted in a ballot before they were recalled or replaced."""
-    compliance, delegates = ballot.obedience().get(seat), list_seat_delegates(parent, seat)
+    compliance = ballot.obedience().get(seat)
+    delegates = list_seat_delegates(parent, seat)
     instruction = None if compliance is None else compliance.point.instruction
     question = build_shown_question(PeopleNames(service, parent), ballot)
     return [
@@ -267,7 +278,8 @@ def _find_later_instruction(
     if later == received:
         return None
     # After a `resume`, a lower number can be the later one. But this node's copy of the log may also be behind.
-    log, followed = service.councils.get(child), parent.head.seats.get(seat)
+    log = service.councils.get(child)
+    followed = parent.head.seats.get(seat)
     is_current = log is None or (followed is not None and is_on_branch(log, followed))
     return later if is_current else None
 
@@ -350,7 +362,8 @@ def find_delegate_key(parent: Council, ballot: Ballot, seat: Membership) -> byte
     if not ballot.has_delegate(ballot.roll[seat]):
         return None  # A delegate who is chosen after this ballot opened can only vote in later ones.
     compliance = ballot.obedience().get(seat)
-    member, link = parent.head.members.get(seat), parent.head.seats.get(seat)
+    member = parent.head.members.get(seat)
+    link = parent.head.seats.get(seat)
     is_running = not ballot.certified and member is not None and member.seat is not None
     if is_running and link is not None and (compliance is None or not compliance.point.is_read_from(link)):
         # The member council may have chosen another delegate, and that change will reach the ballot soon.
@@ -374,7 +387,9 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
     missed: whether the council's latest decision reached the ballot, but its tellers did not list it.
     hidden: whether the votes are hidden, so that `vote` may not show the one that counts.
     """
-    delegate, instruction, choice = vote.delegate, vote.told, vote.said
+    delegate = vote.delegate
+    instruction = vote.told
+    choice = vote.said
     no_vote = "did not vote" if over else "has not voted"
     own_vote = (
         ""
@@ -414,7 +429,8 @@ def list_replaceable_votes(ballot: Ballot, voter: Membership) -> list[CastVote]:
 
     A new delegate continues the revisions of her predecessors, unless they have used up half and she can start again.
     """
-    latest, member = ballot.latest(voter), ballot.roll[voter]
+    latest = ballot.latest(voter)
+    member = ballot.roll[voter]
     if member.seat is None or not ballot.charter.behaviour.delegates_only_propose:
         return latest
     own = [cast for cast in ballot.own(voter) if cast.device in member.devices]

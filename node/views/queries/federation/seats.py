@@ -249,7 +249,8 @@ def list_applications(
 def list_parents(service: CouncilSource, council: Council, names: PeopleNames) -> list[ParentAnswer]:
     """List the councils of which `council` is a member, each with its name and the state of that membership."""
     addresses = list_parent_addresses(service, council) if council.head.parents else {}
-    unbelieving, split = list_unbelieving_parents(service, council), find_split_parents(service, council)
+    unbelieving = list_unbelieving_parents(service, council)
+    split = find_split_parents(service, council)
     answers = []
     for id in sorted(council.head.parents):
         parent = service.councils.get(id)

@@ -26,7 +26,8 @@ def check_start(local: NodeContext, council: Council, batch: Sequence[Envelope])
     for envelope in batch:
         if not isinstance(trial.insert(envelope), InsertedOperation):
             raise _build_lapse("one of its steps is not valid here")
-    epoch, ids = trial.compose(), [envelope.operation.id for envelope in batch]
+    epoch = trial.compose()
+    ids = [envelope.operation.id for envelope in batch]
     entries = [entry for entry in (() if epoch is None else epoch.effects) if entry["kind"] not in OWN_ACTS]
     for entry in entries:
         if entry.get("reason") not in ids:

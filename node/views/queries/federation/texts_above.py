@@ -48,7 +48,8 @@ def list_texts_above(service: CouncilSource, home: Council, *, below: bool = Fal
 
     below: list only those that the members of its member councils may read.
     """
-    found, reports = dict[str, BindingText](), [one for one in list_held_reports(service, home) if not one.is_past]
+    found = dict[str, BindingText]()
+    reports = [one for one in list_held_reports(service, home) if not one.is_past]
     for path in list_paths(service, home):
         if not reports or has_current_log(service, path[-1].id):
             for text in _list_logged(service, (home, *path), below=below):
@@ -69,9 +70,11 @@ def _list_logged(service: CouncilSource, way: Sequence[Council], *, below: bool)
     """
     *_, child, top = way
     between = way[:-1] if below else way[1:-1]
-    is_shared, is_relayed = is_debate_readable((*between, top)), all(one.head.refers for one in between)
+    is_shared = is_debate_readable((*between, top))
+    is_relayed = all(one.head.refers for one in between)
     for adoption in filter(None, map(top.head.in_force, top.head.adopted)):
-        id, is_endorsed = adoption.version, bool(list_endorsements_about(top, adoption.version))
+        id = adoption.version
+        is_endorsed = bool(list_endorsements_about(top, adoption.version))
         is_readable = is_shared or (is_endorsed and is_relayed)
         if not is_readable or not is_bound_by(child, top.id, adoption.matter) or is_ending(service, top, id):
             continue

@@ -113,7 +113,9 @@ class TierQuestion:
     @cached_property
     def opened(self) -> list[TierBallot]:
         """All ballots on an answer, the best supported first."""
-        service, middle, found = self.service, self.middle, []
+        service = self.service
+        middle = self.middle
+        found = []
         for one in list_instructing_ballots(middle, self.above.id):
             effect = read_tier_instruction(service, middle, one)
             if effect is not None and effect.parent == self.origin.id:

@@ -15,10 +15,12 @@ def count_tiers(service: CouncilSource, council: Council) -> int:
 
     A member council whose log is not here counts as a commune.
     """
-    tiers, councils = 1, [council] if council.head.seats else []
+    tiers = 1
+    councils = [council] if council.head.seats else []
     while councils and tiers <= len(service.councils):  # Councils can have seats in each other.
         below = {link.council for one in councils for link in one.head.seats.values()} & service.councils.keys()
-        tiers, councils = tiers + 1, [service.councils[id] for id in below if service.councils[id].head.refers]
+        tiers = tiers + 1
+        councils = [service.councils[id] for id in below if service.councils[id].head.refers]
     return tiers
 
 

@@ -84,7 +84,8 @@ def _build_refusal(question: TierQuestion) -> Refused:
 
 def _plan_openings(local: NodeContext, question: TierQuestion, asked: TierAnswerAsked) -> list[tuple[Any, BallotDraft]]:
     """Open both sides at once. Otherwise a late first answer would leave its opponents without a ballot."""
-    above, running = question.above, [one.choice for one in question.running]
+    above = question.above
+    running = [one.choice for one in question.running]
     sides = [one for one in ("yes", "no", "agree", "disagree") if check_choice(above.body.question, one) is None]
     wanted = [asked.choice, *(one for one in sides if one != asked.choice)]
 

@@ -93,7 +93,8 @@ def is_split(service: CouncilSource, parent: Council, seat: bytes) -> bool:
 
 def list_believable_epochs(parent: Council, seat: bytes) -> list[bytes]:
     """Return the digests of the epochs with new tellers that a seat would follow if its parent believed them."""
-    pool, tip = parent.pending().carried.get(seat, CarriedEpochPool()), parent.head.seats[seat]
+    pool = parent.pending().carried.get(seat, CarriedEpochPool())
+    tip = parent.head.seats[seat]
 
     def follow(believed: bytes | None) -> set[bytes]:
         return {link.digest for link, _ in pool.onwards(tip, believed)}

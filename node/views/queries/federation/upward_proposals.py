@@ -146,7 +146,8 @@ def build_upward_plan(
     destination: by default the only council to which the text is proposed, or else the only parent.
     matter: the subject as typed. Only the motion in the destination can name one.
     """
-    home, member = council, council.head.members.get(Membership(me))
+    home = council
+    member = council.head.members.get(Membership(me))
     if version not in council.talk.proposal_of and member is not None and member.seat is not None:
         home = service.councils.get(member.person, council)
     if not can_propose_up(home, version):
@@ -242,8 +243,10 @@ def _build_answer(
     service: CouncilSource, home: Council, about: About, request: _Request, below: tuple[bytes, ...] = ()
 ) -> UpwardProposalAnswer:
     """Follow a text as far as the logs are here. below: the councils that it has passed, which may form a circle."""
-    names, proposal = PeopleNames(service, home), home.talk.proposals[home.talk.proposal_of[about.on]]
-    parent, version = service.councils.get(request.parent), proposal.versions[about.on]
+    names = PeopleNames(service, home)
+    proposal = home.talk.proposals[home.talk.proposal_of[about.on]]
+    parent = service.councils.get(request.parent)
+    version = proposal.versions[about.on]
     wording = compute_wording_digest(service, home, proposal, version)
     copies = [] if parent is None or wording is None else _list_copies(service, home, parent, wording)
     if parent is not None and about.council == HIGHEST and _ends_in(service, parent, copies):
@@ -254,19 +257,24 @@ def _build_answer(
     amended = [one for one in found if not one.is_intact and one.withdrawn_at is None]
     changed = format_operation_id(amended[0].id) if amended and not intact else None
     followed = next(iter(moved or amended or ([] if intact else found)), None)
-    reached, arrived, latest = names.council(home.id), None, None
+    reached = names.council(home.id)
+    arrived = None
+    latest = None
     if parent is not None and followed is not None:
-        reached, latest = names.council(parent.id), _describe_copy(names.council(parent.id), followed)
+        reached = names.council(parent.id)
+        latest = _describe_copy(names.council(parent.id), followed)
         if parent.id == about.council:
             arrived = format_operation_id(followed.id) if moved else None
         elif parent.id not in below and (
             onward := _follow_onward(service, about, request, followed, (*below, home.id))
         ):
             if moved:
-                arrived, changed = onward.arrived, onward.changed
+                arrived = onward.arrived
+                changed = onward.changed
             if onward.last_copy is not None:
                 amended_in = onward.last_copy.amended_in or latest.amended_in
-                reached, latest = onward.reached, replace(onward.last_copy, amended_in=amended_in)
+                reached = onward.reached
+                latest = replace(onward.last_copy, amended_in=amended_in)
     known = {} if about.council in service.councils else map_destinations(service, home)
     known[HIGHEST] = reached if arrived else names.language.gettext("the highest council")
     state: Literal["waiting", "taken up", "unknown"] = "taken up" if moved else "waiting"

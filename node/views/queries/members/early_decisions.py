@@ -33,7 +33,8 @@ class _OldNames(PeopleNames):
         self.by_key = {one.person: self._old.own_name(id) for id, one in old.branch.people.items()}
 
     def person(self, membership: bytes | None, device: bytes | None = None) -> PersonAnswer:
-        answer, member = super().person(membership, device), self.find_member(membership or b"")
+        answer = super().person(membership, device)
+        member = self.find_member(membership or b"")
         if member is None or member.seat is not None:
             return answer
         return replace(answer, name=self._old.key_holder(member.person))
@@ -45,7 +46,8 @@ def find_continued_council(service: CouncilSource, new: Council, member: Member)
     Only the hall on which it was founded has a record, and its founder need not write one into the log. Elsewhere, it is
     a council that she joined earlier, that knows the founder, and whose members are largely the same.
     """
-    recorded, people = find_predecessor(service, new), set(new.head.persons())
+    recorded = find_predecessor(service, new)
+    people = set(new.head.persons())
     if new.charter.chooses and recorded is None:
         return None
     for old in service.councils.values():

@@ -36,8 +36,10 @@ def list_sent_invitations(service: CouncilSource, council: Council, now: int) ->
 
     now: the current time, in ms since 1970.
     """
-    names, pending = PeopleNames(service, council), council.pending()
-    joined, asked = defaultdict[bytes, list[str]](list), defaultdict[bytes, list[str]](list)
+    names = PeopleNames(service, council)
+    pending = council.pending()
+    joined = defaultdict[bytes, list[str]](list)
+    asked = defaultdict[bytes, list[str]](list)
     for request, (invitation, _, body) in pending.requests.items():
         asked[invitation].append(names.applicant(request, body.person))
     for membership in council.head.members:
@@ -51,7 +53,8 @@ def list_sent_invitations(service: CouncilSource, council: Council, now: int) ->
         state: Literal["open", "used", "over", "withdrawn"] = (
             "withdrawn" if record.withdrawn else "used" if is_used_up else "over" if is_expired else "open"
         )
-        inviter, time = names.person(record.inviter), signed_at(service, council, id)
+        inviter = names.person(record.inviter)
+        time = signed_at(service, council, id)
         invitations.append(SentInvitation(id, inviter, time, state, record.uses, record.expires, joined[id], asked[id]))
     return sorted(invitations, key=lambda sent: (sent.state != "open", -sent.time, sent.invitation))
 

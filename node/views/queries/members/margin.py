@@ -46,7 +46,9 @@ _SIGNATURES: "WeakKeyDictionary[Council, _Signatures]" = WeakKeyDictionary()
 
 def _read_new_rows(council: Council) -> _Signatures:
     """Add the operations that have arrived since the last call. Those of a member's programs are no sign of life."""
-    found, dag, standings = _SIGNATURES.setdefault(council, _Signatures()), council.dag, council.standings.all
+    found = _SIGNATURES.setdefault(council, _Signatures())
+    dag = council.dag
+    standings = council.standings.all
     for number, time in zip(dag.standing[found.rows :], dag.time[found.rows :], strict=True):
         standing = standings[number]
         if standing.role == "device" and (member := standing.membership) is not None:

@@ -46,7 +46,8 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
 
     They are built one by one, because most members have written more than is shown.
     """
-    talk, ballots = council.talk, council.box.ballots
+    talk = council.talk
+    ballots = council.box.ballots
     times = {item.id: item.versions[item.id].time for item in talk.proposals.values() if item.author == membership and item.id in item.versions and not item.withdrawn}  # fmt: skip
     times |= {
         ballot.id: signed_at(service, council, ballot.id)

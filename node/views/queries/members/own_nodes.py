@@ -29,7 +29,8 @@ def list_own_nodes(council: Council, me: bytes, here: bytes) -> list[OwnNodeAnsw
 
     here: the key of the node that answers.
     """
-    head, links = council.head, council.branch.links
+    head = council.head
+    links = council.branch.links
     member = head.members.get(Membership(me))
     if member is None or member.seat is not None:
         return []
@@ -118,7 +119,8 @@ def _map_listings(council: Council) -> dict[bytes, dict[bytes, _Listing]]:
 
 def _find_companion(council: Council, listing: EpochEntry, enrolments: list[EnrolDeviceEntry]) -> bytes | None:
     """Return the device that a node's signer enrolled just before it, as `moot device enrol` does for a new computer."""
-    time, signer = council.time_of(listing["reason"]), _get_signer(council, listing)
+    time = council.time_of(listing["reason"])
+    signer = _get_signer(council, listing)
     gaps = [
         (gap, one["device"])
         for one in enrolments

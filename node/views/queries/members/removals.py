@@ -43,7 +43,9 @@ def find_removal(service: CouncilSource, council: Council, device: bytes) -> Rem
             _revokes(one, member.membership, device) for one in link.effects
         ):
             return None
-        names, motion, reason = PeopleNames(service, council), council.motions.get(entry["reason"]), None
+        names = PeopleNames(service, council)
+        motion = council.motions.get(entry["reason"])
+        reason = None
         if motion is not None and isinstance(motion.body, Move):
             words = attachment_text(service, council, motion.id, motion.body.reason)
             reason = (names.person(motion.membership), words) if words else None

@@ -24,11 +24,10 @@ def build_signed_operations(service: CouncilSource, council: Council, me: bytes,
         for standing in council.standings.all
         if standing.role in ("device", "program") and standing.membership == me
     ]
-    signed, ids = (
-        {standing.number: _list_signed_rows(council, standing.number) for standing in standings},
-        council.dag.ids,
-    )
-    links, names = council.branch.links, PeopleNames(service, council)
+    signed = {standing.number: _list_signed_rows(council, standing.number) for standing in standings}
+    ids = council.dag.ids
+    links = council.branch.links
+    names = PeopleNames(service, council)
     devices = [
         DeviceAnswer(
             device=format_did_key(standing.key),
@@ -89,7 +88,9 @@ def _list_signed_rows(council: Council, standing: int) -> Sequence[int]:
 
 def _find_positions(values: "array[int]", number: int) -> Iterator[int]:
     """Yield the indexes at which `number` occurs in an array. Searching the raw bytes is much faster than a loop."""
-    data, width, needle = values.tobytes(), values.itemsize, array(values.typecode, [number]).tobytes()
+    data = values.tobytes()
+    width = values.itemsize
+    needle = array(values.typecode, [number]).tobytes()
     offset = data.find(needle)
     while offset >= 0:
         if offset % width:
@@ -117,7 +118,8 @@ def _build_deed(service: CouncilSource, council: Council, names: PeopleNames, id
 
 def _find_subject(service: CouncilSource, council: Council, id: bytes, body: Any) -> tuple[bytes | None, str | None]:
     """Return the id and the title of the proposal or ballot that an operation is about, or two Nones."""
-    talk, effect = council.talk, body.get("effect")
+    talk = council.talk
+    effect = body.get("effect")
     # In a malformed body, these fields can have other types.
     ids = {field: value for field, value in body.items() if isinstance(value, bytes)}
     candidates = [id, *(ids.get(field) for field in ("ballot", "proposal", "on"))]

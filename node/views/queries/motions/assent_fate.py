@@ -138,7 +138,8 @@ def _list_values(answers: Sequence[SignedAnswer]) -> set[str | None]:
 
 
 def _find_decision(council: Council, motions: Sequence[bytes]) -> Decided | None:
-    effect, coming = get_effect(council, motions[0]), council.head.number + 1
+    effect = get_effect(council, motions[0])
+    coming = council.head.number + 1
     entries = [(coming, entry) for entry in council.coming_effects()]
     if isinstance(effect, Instruct):
         for epoch, entry in reversed([*list_entries(council, "instruct"), *entries]):
@@ -155,7 +156,8 @@ def _find_decision(council: Council, motions: Sequence[bytes]) -> Decided | None
 
 def _list_end_reasons(service: CouncilSource, council: Council, motions: Sequence[bytes]) -> set[str | None]:
     """Return why the pending motions among these are of no use any more. It has None if members can still answer."""
-    effect, pending = get_effect(council, motions[0]), council.pending().motions
+    effect = get_effect(council, motions[0])
+    pending = council.pending().motions
     if isinstance(effect, Instruct):
         parent = find_asking_council(service.councils, effect.parent, effect.ballot)
         ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
@@ -168,7 +170,8 @@ def _list_end_reasons(service: CouncilSource, council: Council, motions: Sequenc
 
 
 def _judge_open(service: CouncilSource, council: Council, found: AssentFate) -> AssentFate:
-    latest, values = found.last[0], _list_values(found.standing)
+    latest = found.last[0]
+    values = _list_values(found.standing)
     if rivals := [one.id for one in found.last if one.value != latest.value]:
         # A restore can hide from one device what it signed before. Its own dates need no margin.
         is_one_device = len({_find_device(service, council, one) for one in found.last}) == 1
@@ -181,7 +184,8 @@ def _judge_open(service: CouncilSource, council: Council, found: AssentFate) -> 
 
 
 def _judge_decided(service: CouncilSource, council: Council, found: AssentFate, decided: Decided) -> AssentFate:
-    latest, choice = found.last[0], build_choice_key(decided.effect)
+    latest = found.last[0]
+    choice = build_choice_key(decided.effect)
     opposed = [one for one in found.last if (one.choice == choice) != one.agrees]
     is_overtaken = found.used is not None and any(_get_epoch(council, one) < decided.epoch for one in opposed)
     is_crossed = len(_list_values(found.last)) > 1

@@ -106,7 +106,8 @@ def select_last(council: Council, answers: Sequence[SignedAnswer]) -> list[Signe
 
 def select_standing(council: Council, answers: Sequence[SignedAnswer]) -> list[SignedAnswer]:
     """Return a member's assents that count towards a motion which is still open."""
-    pending, standing = council.pending().motions, []
+    pending = council.pending().motions
+    standing = []
     for one in answers:
         motion = pending.get(one.motion)
         if motion and one.id in motion.assents and one.id not in motion.withdrawn and not council.passed(motion.id):
@@ -136,7 +137,8 @@ def list_changed_answers(council: Council) -> list[tuple[bytes, bytes]]:
     Only members who withdrew, or signed for two instructions, are examined, so that the others cost next to nothing.
     """
     decided, withdrawn, groups = dict(_list_recent_decisions(council)), council.fold.withdrawals, group_twins(council)
-    changed, first = dict[tuple[bytes, bytes | None], bytes](), dict[tuple[bytes, bytes | None], bytes]()
+    changed = dict[tuple[bytes, bytes | None], bytes]()
+    first = dict[tuple[bytes, bytes | None], bytes]()
     for motion in (*(twin for id in reversed(decided) for twin in groups.list_group(id)), *council.pending().motions):
         assents = council.fold.list_assents(motion)
         members = [council.membership_of(id) for id in assents if id in withdrawn]
@@ -146,7 +148,8 @@ def list_changed_answers(council: Council) -> list[tuple[bytes, bytes]]:
         if members:
             question = min(list_question_motions(council, motion))
             changed.update({(question, who): motion for who in members})
-    found, counted = [], {id for assents in decided.values() for id in assents}
+    found = []
+    counted = {id for assents in decided.values() for id in assents}
     for (_, member), motion in changed.items():
         assert member is not None
         answers = list_answers(council, list_question_motions(council, motion), member)

@@ -66,7 +66,8 @@ def _list_answer_sentences(
     def list_names(answers: Iterable[SignedAnswer]) -> list[str]:
         return sorted({name(get_effect(council, one.motion)) for one in answers if one.agrees})
 
-    standing, decided = list_names(found.standing), found.decided and name(found.decided.effect)
+    standing = list_names(found.standing)
+    decided = found.decided and name(found.decided.effect)
     if found.fate == "instructed":
         ours = " ".join(council.charter.name.split())
         yield language.gettext("%(council)s decided “%(answer)s”. That counts instead.", council=ours, answer=decided)

@@ -52,10 +52,8 @@ def build_assent_plan(service: CouncilSource, council: Council, target: bytes, m
                 f"This did not go ahead: {describe_failure(settled[1]['why'])}. If you still want it, propose it again."
             )
             raise Refused("motion-lapsed", message)
-        plan, effect = (
-            _build_plan(council, _list_equal_motions(council, target), None, [], me),
-            _get_effect(council.motions[target]),
-        )
+        plan = _build_plan(council, _list_equal_motions(council, target), None, [], me)
+        effect = _get_effect(council.motions[target])
         return (
             _limit_to_withdrawal(council, effect.proposal, plan, me)
             if isinstance(effect, Adopt) and settled is None
@@ -222,7 +220,8 @@ def _build_plan(
     effect: the change, used to start a new motion if none of them is open.
     needs: the ids of the operations that a new motion has to depend on.
     """
-    pending, groups = council.pending().motions, group_twins(council)
+    pending = council.pending().motions
+    groups = group_twins(council)
     motions = [motion for motion in motions if groups.is_lead(motion.id)]
     counts = {motion.id: council.count(pending[motion.id]) for motion in motions if motion.id in pending}
     own_assents = {

@@ -17,7 +17,8 @@ def get_assignment(council: Council, decision: bytes) -> Assignment:
     decision: a ballot, or the adopted version of a text. If a ballot adopted the text, both ids have the same
         assignment. It continues when a later version replaces the text, unless the work was done by then.
     """
-    roll, subjects = council.head.members, set[bytes]()
+    roll = council.head.members
+    subjects = set[bytes]()
     for ids in _list_subjects(council, decision):
         report = council.beside.undertaking(*subjects, roll=roll).word
         if report is not None and isinstance(report.body, Undertake) and report.body.stands == "done":
@@ -75,7 +76,8 @@ def _is_in_force(council: Council, decision: bytes) -> bool:
 
     decision: the id of a ballot, or of a version of a proposal.
     """
-    ballot, head = council.box.ballots.get(decision), council.head
+    ballot = council.box.ballots.get(decision)
+    head = council.head
     version = decision if ballot is None else ballot.adopts
     if version is None:
         return ballot is not None and is_decision_in_force(council, ballot)
@@ -89,7 +91,8 @@ def list_contributors_since(council: Council, decision: bytes, since: int) -> fr
 
     Setting the decision's label ("rule" or "to do") does not count, since the author of a proposal does that.
     """
-    subjects, talk = set[bytes]().union(*_list_subjects(council, decision)), council.talk
+    subjects = set[bytes]().union(*_list_subjects(council, decision))
+    talk = council.talk
     contributions = [
         (annotation.author, annotation.time)
         for annotation in council.beside.about(*subjects)
@@ -111,7 +114,8 @@ def _list_subjects(council: Council, decision: bytes) -> list[set[bytes]]:
     version = ballots[decision].adopts if decision in ballots else decision
     if version not in council.talk.proposal_of:
         return [{decision}]
-    versions, subjects = council.talk.proposals[council.talk.proposal_of[version]].versions, []
+    versions = council.talk.proposals[council.talk.proposal_of[version]].versions
+    subjects = []
     while version in versions:
         subjects.append({version, *council.box.adopting.get(version, ())})
         version = versions[version].replaces

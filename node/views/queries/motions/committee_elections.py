@@ -25,7 +25,8 @@ def list_elections(service: CouncilSource, council: Council, names: PeopleNames)
     elections = [one for one in ballots if opens_election(one.body) and not has_chosen_weights(one.body)]
     latest = dict[tuple[str, str], CommitteeElection]()
     for ballot in sorted(elections, key=lambda one: _get_order(council, one), reverse=True):
-        committee, role = council.head.resolved[ballot.id], read_subject(find_ballot_title(service, council, ballot))
+        committee = council.head.resolved[ballot.id]
+        role = read_subject(find_ballot_title(service, council, ballot))
         if (role.casefold(), committee) in latest or not _has_lasted(council, committee, ballot.epoch):
             continue
         result = build_result_line(council, names, ballot)

@@ -42,7 +42,8 @@ def build_coming_state(service: CouncilSource, council: Council) -> ComingAnswer
 
     Members who propose a change have to start from this state.
     """
-    names, state = PeopleNames(service, council), council.coming()
+    names = PeopleNames(service, council)
+    state = council.coming()
     return ComingAnswer(
         offices=list_offices(service, council, state),
         committees=[
@@ -88,7 +89,8 @@ def _build_decision(
     result = build_ballot_result(service, council, ballot)
     text = "" if result is None else f"{result.words.rstrip('.')} ({result.figures})."
     if effect["kind"] == "lapse":
-        state, text = "lapsed", f"Without effect: {describe_failure(effect['why'])}."
+        state = "lapsed"
+        text = f"Without effect: {describe_failure(effect['why'])}."
     return CommitteeDecision(
         format_operation_id(ballot.id), find_ballot_title(service, council, ballot), epoch, state, text
     )

@@ -155,7 +155,8 @@ def _find_role_end_reason(council: Council, names: PeopleNames, epoch: int, effe
     epoch: the number of the council's signed state that put the decision into effect.
     effect: the change that the decision made, as plain data.
     """
-    head, language = council.head, names.language
+    head = council.head
+    language = names.language
     match effect["kind"]:
         case "office":
             holders = head.offices.get(effect["office"], ())

@@ -79,7 +79,8 @@ def list_decisions(
     with_steps: whether to keep those steps, and leave out the outcomes that do not come from a parent council.
     until: only decisions of the council itself up to this time (ms).
     """
-    names, sources = PeopleNames(service, council), list[Iterable[_Candidate]]()
+    names = PeopleNames(service, council)
+    sources = list[Iterable[_Candidate]]()
     outcomes: OutcomesAbove | None = None
     if above and list_all_parents(council):
         with service.faults.isolate("features", "the results in the councils above"):
@@ -172,7 +173,8 @@ def _is_decided_without_vote(effect: EpochEntry) -> bool:
 def _build_assented_decision(
     service: CouncilSource, council: Council, names: PeopleNames, effect: EpochEntry, time: int, epoch: int
 ) -> DecidedAnswer:
-    talk, version = council.talk, get_version(effect)
+    talk = council.talk
+    version = get_version(effect)
     proposal = talk.proposals.get(talk.proposal_of.get(version, b""))
     wording = word_entry(service, council, names, effect)
     return DecidedAnswer(

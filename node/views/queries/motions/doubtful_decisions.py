@@ -28,7 +28,8 @@ def describe_ballot_doubt(council: Council, ballot: Ballot, language: Language) 
             "This vote followed rules for assemblies that we had given up, but its result counts. "
             "If you did not know of this assembly, replace the counting computer, and then decide the question again."
         )
-    settled, certified = find_epoch_effect(council, ballot), ballot.final
+    settled = find_epoch_effect(council, ballot)
+    certified = ballot.final
     if settled is None or certified is None or ballot.endorsing or not _is_unchecked(council, certified.operation):
         return None
     effect = ballot.effect(certified)

@@ -29,7 +29,8 @@ def follow_last_answers(
     motions = {*rivals, *(one for id in ids for one in list_question_motions(council, id))}
     answers = list_answers(council, sorted(motions), me)
     after = list_last_answers(council, {one.id for one in answers})[:MAX_NAMED_ANSWERS]
-    plan, last = replace(plan, after=list(map(format_operation_id, after))), select_last(council, answers)
+    plan = replace(plan, after=list(map(format_operation_id, after)))
+    last = select_last(council, answers)
     standing = select_standing(council, answers)
     if plan.given and not council.charter.behaviour.decisions_in_sequence:  # A withdrawal then ends only one assent.
         own = (format_operation_id(one.id) for one in standing if one.motion in ids)

@@ -32,7 +32,8 @@ def list_lost_assents(service: CouncilSource, council: Council, me: bytes) -> li
     member = council.head.members.get(Membership(me))
     if member is None or member.seat is not None:
         return []
-    lost, names = [], PeopleNames(service, council)
+    lost = []
+    names = PeopleNames(service, council)
     statuses = ProposalStatuses(service, council, names)
     for motion in group_twins(council).pending:
         my_devices = [
@@ -43,7 +44,9 @@ def list_lost_assents(service: CouncilSource, council: Council, me: bytes) -> li
         ]
         if not my_devices or not member.devices.isdisjoint(my_devices):
             continue
-        effect, title, version = motion.effect, None, None
+        effect = motion.effect
+        title = None
+        version = None
         if isinstance(effect, Adopt) and (proposal := council.talk.proposals.get(effect.proposal)) is not None:
             version = effect.version
             if all(version not in one.ids for one in statuses.list_open(proposal)):

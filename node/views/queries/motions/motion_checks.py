@@ -94,7 +94,8 @@ def _check_instruction(service: CouncilSource, council: Council, effect: Instruc
     if parent is None or (ballot := parent.box.ballots.get(effect.ballot)) is None:
         return  # Members can agree to an instruction before its ballot has reached their node.
     names = PeopleNames(service, council)
-    answer, name = build_ballot_answer(service, parent, ballot, voter=NO_VOTER), names.council(parent.id)
+    answer = build_ballot_answer(service, parent, ballot, voter=NO_VOTER)
+    name = names.council(parent.id)
     if not answer.takes_votes:
         raise Refused(
             "ballot-closed",
@@ -116,7 +117,8 @@ def _check_instruction(service: CouncilSource, council: Council, effect: Instruc
 
 
 def _check_applicant(service: CouncilSource, council: Council, effect: SeatChild, network: Network | None) -> None:
-    id, names = format_operation_id(effect.application), PeopleNames(service, council)
+    id = format_operation_id(effect.application)
+    names = PeopleNames(service, council)
     for one in list_applications(service, council, names, network):
         if one.application == id and one.ended_at is not None:
             raise Refused(
@@ -139,7 +141,8 @@ def _agrees_to_join(council: Council, parent: bytes) -> bool:
 
 
 def _check_new_mandate(service: CouncilSource, council: Council, effect: Mandated) -> None:
-    eligible, retired = list_eligible_delegates(council.coming()), list_retired_keys(service, council, effect.parent)
+    eligible = list_eligible_delegates(council.coming())
+    retired = list_retired_keys(service, council, effect.parent)
     for delegate in effect.delegates:
         if not delegate.proven(council.id, effect.parent):
             raise Refused("delegate-elsewhere", "One of these offers was not signed for this council and federation.")

@@ -31,7 +31,8 @@ from protocol.ids import format_did_key, format_operation_id
 
 def list_motions(service: CouncilSource, council: Council) -> list[MotionAnswer]:
     """List all motions: open ones first, then the latest first by their authors' clocks. Twins are listed as one."""
-    names, groups = PeopleNames(service, council), group_twins(council)
+    names = PeopleNames(service, council)
+    groups = group_twins(council)
     facts = [fact for fact in council.motions.values() if groups.is_lead(fact.id)]
     answers = [build_motion_answer(service, council, names, fact) for fact in facts]
     return sorted(answers, key=lambda answer: (answer.state != "open", -answer.time, answer.motion))
@@ -55,12 +56,22 @@ def build_motion_answer(
     settled = council.settled.get(fact.id)
     kind = str(effect.data()["kind"])
     counts_all = is_idle = lacks_shares = False
-    shares, twin_ids, unaware = None, group[1:], frozenset[bytes]()
+    shares = None
+    twin_ids = group[1:]
+    unaware = frozenset[bytes]()
     if pending is not None:
         count = council.count(pending)
-        counts_all, is_idle, unaware = count.whole, count.idle, count.unaware
-        counted, yes, total, needed, met = set(count.assents), len(count.yes), count.of, count.needed, count.met
-        shares, lacks_shares, twins = count.shares, count.lacks_shares, council.twins(pending)
+        counts_all = count.whole
+        is_idle = count.idle
+        unaware = count.unaware
+        counted = set(count.assents)
+        yes = len(count.yes)
+        total = count.of
+        needed = count.needed
+        met = count.met
+        shares = count.shares
+        lacks_shares = count.lacks_shares
+        twins = council.twins(pending)
         twin_ids = [twin.id for twin in twins if twin.id != fact.id]
         assents: dict[bytes, Motion | None] = {
             id: twin
@@ -71,7 +82,11 @@ def build_motion_answer(
     else:
         recorded = () if settled is None else settled[1].get("assents", ())
         assents = dict.fromkeys(recorded)
-        counted, yes, total, needed, met = set(recorded), len(recorded), len(recorded), len(recorded), bool(recorded)
+        counted = set(recorded)
+        yes = len(recorded)
+        total = len(recorded)
+        needed = len(recorded)
+        met = bool(recorded)
     lapsed = settled is not None and settled[1]["kind"] == "lapse"
     obsolete_reason = None
     if settled is None and pending is not None:

@@ -98,7 +98,8 @@ def _find_unreachable_reason(council: Council, motion: Motion) -> str | None:
     if council.head.forming or not isinstance(effect, Remove | Rekey | Suspend | Believe):
         return None  # While the council is forming, future members may still supply the missing support.
     concerned = effect.membership if isinstance(effect, Remove | Rekey) else effect.seat
-    others, count = filter_voters(council.head.members, None).keys() - {concerned}, council.count(motion)
+    others = filter_voters(council.head.members, None).keys() - {concerned}
+    count = council.count(motion)
     if count.unaware:
         return None  # Its supporters can agree again.
     if count.lacks_shares:
@@ -188,10 +189,8 @@ def is_already_done(council: Council, reason: bytes, done: EpochEntry, effect: E
     if isinstance(effect, Mandated) and done["kind"] == "mandate" and done["parent"] == effect.parent:
         elected = done["delegates"]
         # A difference in substitutes alone is no reason to choose the same delegates for the same period again.
-        wanted, term_ms = (
-            [delegate.person for delegate in effect.delegates],
-            int(str(done["until"])) - int(str(done["since"])),
-        )
+        wanted = [delegate.person for delegate in effect.delegates]
+        term_ms = int(str(done["until"])) - int(str(done["since"]))
         is_same = wanted == [delegate["person"] for delegate in elected][: len(wanted)]
         if is_same and term_ms == effect.until - effect.since:
             return True

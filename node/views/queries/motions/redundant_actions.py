@@ -71,7 +71,8 @@ def predict_redundant_reason(council: Council, operation: Operation) -> str | No
 
     None if it would have an effect. This assumes that pending status changes take effect first.
     """
-    body, pending = parse_body(operation), council.pending()
+    body = parse_body(operation)
+    pending = council.pending()
     standing = council.standings.at(operation.author, council.head.number)
     if (
         not isinstance(body, OWN_ACT_BODIES)
@@ -79,10 +80,8 @@ def predict_redundant_reason(council: Council, operation: Operation) -> str | No
         or (council.head.forming and isinstance(body, Absent | Return))
     ):
         return None
-    state, fact = (
-        council.coming(),
-        GoverningOperation(operation.id, 0, operation.time, operation.author, standing.membership, body),
-    )
+    state = council.coming()
+    fact = GoverningOperation(operation.id, 0, operation.time, operation.author, standing.membership, body)
     for earlier in pending.acts:
         state, _ = apply_own_act(state, earlier)
     return _get_redundant_reason(council, body) if apply_own_act(state, fact)[1] is None else None

@@ -33,7 +33,9 @@ def list_related_items(
     wanted: the change, as plain data.
     by_vote: whether a ballot is to decide on it, and not a motion.
     """
-    subject, language, warnings = find_decision_subject(wanted), names.language, list[str]()
+    subject = find_decision_subject(wanted)
+    language = names.language
+    warnings = list[str]()
     if subject is None or wanted is None:
         return []
     for ballot in council.box.running.values():
@@ -71,7 +73,8 @@ def list_related_items(
 
 def _describe_rival(service: CouncilSource, council: Council, names: PeopleNames, motion: Motion) -> list[str]:
     """Return a warning about a motion on the same subject. All rules are one subject, so it may be about another."""
-    language, is_about_rules = names.language, isinstance(motion.effect, CharterChange)
+    language = names.language
+    is_about_rules = isinstance(motion.effect, CharterChange)
     what = describe_motion(service, council, names, motion.effect)
     if council.passed(motion.id):
         if is_about_rules:  # A new change builds on this one.

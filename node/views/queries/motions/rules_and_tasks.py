@@ -82,7 +82,8 @@ def _list_classified_decisions(council: Council) -> Iterator[bytes]:
     Each is given as the id of the adopted version of a text, or of the ballot.
     """
     for subject in sorted(council.beside.classified):
-        ballot, proposal = council.box.ballots.get(subject), council.talk.proposals.get(subject)
+        ballot = council.box.ballots.get(subject)
+        proposal = council.talk.proposals.get(subject)
         if proposal is not None:
             text = council.head.in_force(subject)
             if text is not None and proposal.versions[text.version].body.text not in council.erased(text.version):

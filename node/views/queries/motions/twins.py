@@ -90,7 +90,8 @@ def _group_alike(council: Council, motions: Iterable[Motion]) -> tuple[dict[byte
     for motion in motions:
         effect = effect_data(motion.effect.data())
         by_key.setdefault(_find_applicant(council, motion) or build_effect_key(effect), []).append((motion, effect))
-    alike, variants = dict[bytes, list[bytes]](), set[bytes]()
+    alike = dict[bytes, list[bytes]]()
+    variants = set[bytes]()
     for similar in (similar for similar in by_key.values() if len(similar) > 1):
         similar.sort(key=lambda pair: (-len(council.count(pair[0]).yes), format_operation_id(pair[0].id)))
         if len({get_spelling(effect) for _, effect in similar}) > 1:  # No one is led to a motion that is of no use.

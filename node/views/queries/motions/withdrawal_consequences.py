@@ -46,7 +46,8 @@ def list_withdrawal_consequences(
             continue
         if predict_lapse(before, effect) is not None or predict_lapse(after, effect) is None:
             continue
-        title, language = capitalize(describe_ballot(service, council, ballot), names.language), names.language
+        title = capitalize(describe_ballot(service, council, ballot), names.language)
+        language = names.language
         # Under newer rules the vote continues anyway, unless its text is erased and it runs for months.
         if council.charter.behaviour.ballots_protect_texts and not (erased and ballot.lasts > MAX_TEXT_PINNING):
             text = language.gettext("%(title)s is about this, and will go on anyway.", title=title)

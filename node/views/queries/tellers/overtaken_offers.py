@@ -42,7 +42,8 @@ def check_replacement(council: Council, data: bytes) -> ComposedEpoch | None:
         return council.follows(data)
     if record.number <= _find_last_decision(council):
         return None
-    dag, link = council.dag, council.branch.links[record.number - 1]
+    dag = council.dag
+    link = council.branch.links[record.number - 1]
     rows = {dag.rows[id] for id in record.basis if id in dag.rows}
     if len(rows) != len(record.basis) or max((dag.epoch[row] for row in rows), default=None) != link.number:
         return None

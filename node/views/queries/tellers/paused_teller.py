@@ -40,7 +40,8 @@ class ParentGap(NamedTuple):
 
 def list_parent_gaps(local: NodeContext, council: Council) -> list[ParentGap]:
     """Return all that the administrator has to give up before this node's teller signs in a council."""
-    recovery, names = local.teller.recovery, PeopleNames(local.service, council)
+    recovery = local.teller.recovery
+    names = PeopleNames(local.service, council)
     name_of = recovery.parents.get_name
     return [
         ParentGap(
@@ -52,7 +53,8 @@ def list_parent_gaps(local: NodeContext, council: Council) -> list[ParentGap]:
 
 def describe_resuming(local: NodeContext, council: Council) -> str:
     """Return sentences that say when a council's paused teller may go on, followed by the command."""
-    gaps, command = list_parent_gaps(local, council), "moot node resume"
+    gaps = list_parent_gaps(local, council)
+    command = "moot node resume"
     if len(local.service.councils) > 1:
         command += f" -c {format_operation_id(council.id)[:_ID_LENGTH]}"
     command += "".join(f" --without {code}" for code in dict.fromkeys(gap.code for gap in gaps))

@@ -168,10 +168,12 @@ def _list_newly_doubled(council: Council, exchange: TellerExchange) -> list[byte
 
 
 def _find_leaving(local: NodeContext, council: Council) -> dict[bytes, Reason]:
-    head, leaving = council.head, dict[bytes, Reason]()
+    head = council.head
+    leaving = dict[bytes, Reason]()
     patience = _WEEK_MS if find_silence_start(local, council) is None else SILENCE_MS
     owned = head.carriers() | {node for member in head.members.values() for node in member.nodes}
-    departed, replaced = list_carriers(head.gone) - owned, _find_replaced_nodes(council)
+    departed = list_carriers(head.gone) - owned
+    replaced = _find_replaced_nodes(council)
     for node, seen in get_last_seen(local, council).items():
         if node in replaced:
             leaving[node] = "replaced"
@@ -194,7 +196,8 @@ def _find_doubled(local: NodeContext, council: Council) -> dict[bytes, Reason]:
 @cached_by_epochs
 def _find_replaced_nodes(council: Council) -> set[bytes]:
     """Return the nodes that member councils replaced by signatures. A seat only follows that once it is believed."""
-    seats, nodes = council.head.seats.values(), set[bytes]()
+    seats = council.head.seats.values()
+    nodes = set[bytes]()
     for tip in seats:
         links = index_carried_epochs(council, tip.council)
         for link in walk_back(links, tip.digest):
@@ -215,9 +218,11 @@ def _find_kept_keys(local: NodeContext, council: Council, leaving: Container[byt
 
 def _list_spares(local: NodeContext, council: Council, kept: list[TellerKeys]) -> list[TellerKeys]:
     """List the offers of reachable computers, from member councils that have a vote and may supply a further one."""
-    head, kept_nodes = council.head, {keys.node for keys in kept}
+    head = council.head
+    kept_nodes = {keys.node for keys in kept}
     reachable = {local.service.node, *local.network.list_connected_peers()} - {one.node for one in head.tellers}
-    taken, spares = {one.key for one in head.tellers}, []
+    taken = {one.key for one in head.tellers}
+    spares = []
     supplied = {
         link.council: kept_nodes & list_carriers({seat: link})
         for seat, link in head.seats.items()
@@ -237,7 +242,8 @@ def _list_spares(local: NodeContext, council: Council, kept: list[TellerKeys]) -
 
 def _list_member_spares(local: NodeContext, council: Council, kept: list[TellerKeys]) -> list[TellerKeys]:
     """List the offers of members' reachable computers. No one gets a second teller: two of four can stop the count."""
-    head, spares = council.head, list[TellerKeys]()
+    head = council.head
+    spares = list[TellerKeys]()
     reachable = {local.service.node, *local.network.list_connected_peers()} - {one.node for one in head.tellers}
     for keys in list_member_offers(local.service, council):
         siblings = {node for member in head.members.values() if keys.node in member.nodes for node in member.nodes}

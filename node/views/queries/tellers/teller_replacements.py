@@ -83,7 +83,8 @@ def find_reappointment(local: NodeContext, council: Council) -> TellersChange | 
                 return TellersChange(head.profile, read_change(effect).tellers, head.tellers_digest())
     if [(teller.key, teller.node) for teller in head.tellers] != [(local.service.teller, local.service.node)]:
         return None
-    teller, possession = head.tellers[0], bytes.fromhex(build_key_proofs(local, council.id).teller_possession)
+    teller = head.tellers[0]
+    possession = bytes.fromhex(build_key_proofs(local, council.id).teller_possession)
     keys = TellerKeys(teller.key, teller.node, possession, list(teller.addresses) or None)
     return TellersChange(head.profile, [keys], head.tellers_digest())
 
@@ -142,7 +143,8 @@ def _load_offers(service: CouncilSource, council: Council) -> list[tuple[Envelop
     """Return each offer with the operations that claim to sign it, in the order of the log."""
     offers: list[Envelope] = []
     signatures: dict[bytes, list[Envelope]] = {}
-    dag, operation_ids = council.dag, council.fold.replacing
+    dag = council.dag
+    operation_ids = council.fold.replacing
     for id in sorted(operation_ids, key=lambda id: (dag.depth[dag.rows[id]], id)):
         envelope = service.find_envelope(council.id, id)
         assert envelope is not None, "what is in the log is here"
@@ -190,7 +192,8 @@ def _list_overtaken_signatures(
     Whoever signed before it was overtaken may have thought that the tellers were gone. Such a signature counts only
     while they fail to hand over; otherwise its member has to sign again.
     """
-    dag, is_due = council.dag, is_handover_due(council, epoch)
+    dag = council.dag
+    is_due = is_handover_due(council, epoch)
     for envelope in operations:
         operation = envelope.operation
         if _is_recent(service, envelope) and (is_due or dag.epoch[dag.rows[operation.id]] >= epoch.number):
@@ -222,13 +225,16 @@ def _build_answer(
     operations: those that claim to sign it.
     successor: its epoch, if it is open.
     """
-    data, names = offer.get_content("record"), PeopleNames(service, council)
+    data = offer.get_content("record")
+    names = PeopleNames(service, council)
     record_digest = digest(data)
     is_effective = successor is None and any(link.digest == record_digest for link in council.branch.links)
     signatures: list[tuple[bytes, bytes]] = [
         (one.operation.author, one.operation.body["signature"]) for one in operations
     ]
-    tellers, depth, roll = [], 0, council.head.members
+    tellers = []
+    depth = 0
+    roll = council.head.members
     lost, said = ([], {}) if successor is None else find_loss(successor.number)
     if successor is not None:
         tellers = [format_node_key(teller.node) for teller in successor.state.tellers]

@@ -65,7 +65,8 @@ def _describe_waits(local: NodeContext, service: CouncilSource, council: Council
         waits[key] = delay.is_overdue or waits.get(key, False)
     for (text, nodes), is_overdue in waits.items():
         names = PeopleNames(service, council)
-        language, advice = names.language, []
+        language = names.language
+        advice = []
         if text == _EXTENDED:
             advice.append(language.gettext("Leave all counting computers on and connected until there is a result."))
         elif nodes <= lost:
@@ -102,16 +103,22 @@ def _find_ballot_delay(
     """Return what a ballot waits for. lost: the result of `list_lost_tellers`. Those get no time to work."""
     tellers = [one for one in council.branch.links[ballot.epoch].tellers if one.key in ballot.counting]
     is_cut_off = all(one.node in lost for one in tellers)
-    now, attempt = local.service.earliest_clock(), ballot.current
-    standing, age = find_standing(local.service, council, ballot), now - council.time_of(ballot.id)
-    phase, is_running = standing.phase, now < standing.end and not has_stopped(ballot)
+    now = local.service.earliest_clock()
+    attempt = ballot.current
+    standing = find_standing(local.service, council, ballot)
+    age = now - council.time_of(ballot.id)
+    phase = standing.phase
+    is_running = now < standing.end and not has_stopped(ballot)
     if phase == "waiting" and (is_cut_off or age >= _PATIENCE_MS):
-        text, is_overdue = _OPENING, age >= DAY_MS
+        text = _OPENING
+        is_overdue = age >= DAY_MS
         done = {teller for teller, _ in ballot.accepts.values()} | ballot.declines.keys()
         if not done and len(council.box.running) > MAX_MEMBER_BALLOTS:
             return None  # Working tellers leave ballots beyond their opener's quota unanswered.
     elif phase in ("open", "counting") and is_running and attempt.number and ballot.profile.n > 1:
-        text, is_overdue, missed = _EXTENDED, attempt.number > 1, ballot.instances[attempt.number - 1]
+        text = _EXTENDED
+        is_overdue = attempt.number > 1
+        missed = ballot.instances[attempt.number - 1]
         # A teller that was on does not attend if too few others were.
         done = {
             close.teller
@@ -123,10 +130,13 @@ def _find_ballot_delay(
     elif phase == "counting" and not is_running and (is_cut_off or is_count_delayed(ballot, now)):
         if now < compute_duplicate_wait(council, ballot):
             return None
-        text, is_overdue = _RESULT, now >= ballot.body.deadline + DAY_MS
+        text = _RESULT
+        is_overdue = now >= ballot.body.deadline + DAY_MS
         done = {close.teller for close in attempt.closes.values()}
     elif phase == "open" and is_cut_off and any(not ballot.seen.get(id) for id in ballot.casts):
-        text, is_overdue, done = _RECEIPTS, False, set()
+        text = _RECEIPTS
+        is_overdue = False
+        done = set()
     else:
         return None
     reached = {one.key for one in tellers if one.node in connected}
@@ -137,7 +147,8 @@ def _find_ballot_delay(
 
 def _find_epoch_delay(council: Council, now: int, lost: Set[bytes]) -> _Delay | None:
     """Return the wait for the next epoch, if a decision is ready, and the tellers are lost or have taken too long."""
-    unabsorbed, link = council.fold.unabsorbed, council.branch.links[-1]
+    unabsorbed = council.fold.unabsorbed
+    link = council.branch.links[-1]
     could_be_overdue = now >= council.time_of(link.operation) + _PATIENCE_MS
     if not (lost or could_be_overdue) or not unabsorbed.method.may_be_due():
         return None

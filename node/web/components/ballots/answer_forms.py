@@ -115,7 +115,8 @@ def _list_answers(ballot: BallotAnswer, language: Language) -> list[tuple[str, s
     last = ballot.votes[0].last if ballot.votes else None
     if last is None or last.fate != "crossed":
         return [(answer, text, text) for answer, text in words.items()]
-    kept, other = words[last.standing_choice], words[last.choice]
+    kept = words[last.standing_choice]
+    other = words[last.choice]
     return [
         (last.standing_choice, kept, language.gettext("Keep “%(answer)s”", answer=kept)),
         (last.choice, other, language.gettext("Vote “%(answer)s”", answer=other)),
@@ -127,7 +128,8 @@ def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> 
 
     It has buttons only if it shows every change. It loses them if an open page would get another version.
     """
-    statuses, read = ProposalStatuses(visit.service, visit.council, visit.names), find_shown_text(visit, proposal)
+    statuses = ProposalStatuses(visit.service, visit.council, visit.names)
+    read = find_shown_text(visit, proposal)
     wanted = page.partition("?text=")[2] if page else read.version if read else None
     version = get_version(proposal, wanted) or statuses.find_asked(proposal).version
     version = find_successor(statuses, proposal, version, decided=page is None)
@@ -136,7 +138,8 @@ def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> 
     own = build_own_answer(visit, statuses, proposal, version, wording)
     changed = carried.change if carried else build_quick_change(visit, version.id, also=wording.ids)
     fresh = get_shown_text(visit, proposal, statuses.find_origin(proposal, version))
-    id, title = format_operation_id(proposal.id), changed.title
+    id = format_operation_id(proposal.id)
+    title = changed.title
     is_answered = own.state != "asked" or own.holds == own.version
     if is_answered != (page is None) or not title or len(title) > _MAX_TEXT or reveal_controls(title) != title:
         return None

@@ -89,10 +89,8 @@ def build_ballot_form(question: BallotQuestion, voter: bytes, ballot: bytes, cho
     pledge = read_pledge_question(question)
     shape: Shape = "points" if "points" in rule.name else _SHAPES.get(rule.takes, "none")
     if is_election(question):
-        shape, choice = (
-            "candidates",
-            "abstain" if choice == [] else choice and read_ticks(choice, len(question.options)),
-        )
+        shape = "candidates"
+        choice = "abstain" if choice == [] else choice and read_ticks(choice, len(question.options))
     values = {} if choice == "abstain" else _map_choice_by_option(shape, choice, has_unnamed_last(rule))
     # Other rules ignore costs, so this setting could contain anything.
     costs = question.settings["costs"] if rule.takes is BudgetElection else [None] * len(question.options)

@@ -30,7 +30,9 @@ class RankingHelp(NamedTuple):
 
 def build_ranking_help(visit: Visit, ballot: Ballot) -> RankingHelp | None:
     """Return the help for an election in which voters rank the candidates, or None for any other ballot."""
-    language, question, candidates = visit.names.language, ballot.body.question, list_candidates(ballot.body)
+    language = visit.names.language
+    question = ballot.body.question
+    candidates = list_candidates(ballot.body)
     if not candidates or opens_election(ballot.body) or COUNTING_RULES[question.rule].takes is not RankedElection:
         return None
     instruction = language.gettext("Put the candidates in order, your favourite first.")
@@ -53,7 +55,8 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
         *describe_counting_choices(visit.names, ballot),
         *(needs := list_ballot_needs(visit.council, ballot, visit.names.language)),
     ]
-    effect, language = read_effect(ballot.body.effect), visit.names.language
+    effect = read_effect(ballot.body.effect)
+    language = visit.names.language
     if ballot.adopts and ballot.adopts in visit.council.talk.proposal_of:
         notes += list_text_warnings(visit.service, visit.council, visit.names, ballot.adopts)
     if not isinstance(effect, Elect):

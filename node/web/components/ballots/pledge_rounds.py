@@ -143,7 +143,8 @@ def find_child_round(visit: Visit, ballot: Ballot, child: bytes) -> ChildRound |
 
     None if `ballot` does not ask for pledges, or if this node does not have the member council's log.
     """
-    question, council = find_pledge_question(ballot), visit.service.councils.get(child)
+    question = find_pledge_question(ballot)
+    council = visit.service.councils.get(child)
     if question is None or council is None:
         return None
     own_ballot = find_matching_ballot(visit.service, visit.council, ballot, council)

@@ -58,7 +58,8 @@ def find_ballot_repetition(visit: Visit, ballot: Ballot, answer: BallotAnswer) -
     None if the form cannot reproduce the ballot, because it had an automatic effect or used a counting rule that the
     form lacks. Also None if the reader may not open ballots.
     """
-    body, question = ballot.body, answer.question
+    body = ballot.body
+    question = answer.question
     if body.effect is not None or body.committee is not None or body.endorses is not None or question.round:
         return None
     if question.rule not in _FORM_RULES or question.seats > 1 or not answer.title:
@@ -73,7 +74,9 @@ def find_second_round(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str
 
     None for other ballots, and if the reader may not open that election.
     """
-    council, committee, effect = visit.council, ballot.body.committee, read_effect(ballot.body.effect)
+    council = visit.council
+    committee = ballot.body.committee
+    effect = read_effect(ballot.body.effect)
     if answer.brief is None or (role := _find_role(visit, ballot, answer)) is None:
         return None
     seats = _count_seats(visit, ballot, role)
@@ -123,7 +126,8 @@ def find_proposal_repetition(visit: Visit, proposal: ProposalAnswer, *, is_rule:
 
     is_rule: whether the proposal sets a rule, as opposed to a one-off task.
     """
-    language, faults = get_reader(visit).language, visit.service.faults
+    language = get_reader(visit).language
+    faults = visit.service.faults
     if (
         proposal.state == "open"
         or proposal.closes is not None
@@ -152,7 +156,8 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
         return FormDefaults(title, "" if text == title else text)
     ballot = ballots.get_ballot(visit.council, parse_operation_id(id))
     answer = ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=ballots.NO_VOTER)
-    costs, budget = answer.question.settings.get("costs"), answer.question.settings.get("budget", "")
+    costs = answer.question.settings.get("costs")
+    budget = answer.question.settings.get("budget", "")
     options = answer.question.options
     lines = options if costs is None else [f"{name} = {cost}" for name, cost in zip(options, costs, strict=True)]
     visibility = "secret" if answer.secret else "hidden" if answer.hidden else ""

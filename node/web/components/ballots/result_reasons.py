@@ -59,9 +59,11 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
     voters wanted it, and how much money was missing. `steps` lists what members can do next (`NextStep`).
     """
     assert answer.result is not None
-    language, result = get_reader(visit).language, answer.result.result
+    language = get_reader(visit).language
+    result = answer.result.result
     if not _is_budget_result(answer):
-        reasons, wishes = describe_threshold(answer.question, result, language), {}
+        reasons = describe_threshold(answer.question, result, language)
+        wishes = {}
     else:
         reasons = [describe_shares(answer.question, answer.result.voted, language)]
         reasons += describe_completion(answer.question, result or {}, language)
@@ -108,7 +110,9 @@ def _list_choices(answer: BallotAnswer) -> list[Any]:
 
 
 def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list[NextStep]:
-    language, summary, council = get_reader(visit).language, answer.brief, visit.council
+    language = get_reader(visit).language
+    summary = answer.brief
+    council = visit.council
     assert answer.result is not None
     assert summary is not None
     if summary.withdrawn is not None or answer.question.round:
@@ -152,7 +156,8 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
 
 def _list_committee_steps(visit: Visit, name: str, ballot: Ballot, answer: BallotAnswer) -> list[NextStep]:
     """Return a list with the link to the committee. An office for its winners would replace other groups' holders."""
-    language, words = get_reader(visit).language, []
+    language = get_reader(visit).language
+    words = []
     if ballot.id in visit.council.head.resolved:
         if answer.question.election:
             words.append(language.gettext("Being elected by a committee gives no powers by itself."))
@@ -176,7 +181,8 @@ def _list_drawn_steps(visit: Visit, answer: BallotAnswer, drawn: list[str]) -> l
 def _list_confirmations(visit: Visit, ballot: Ballot) -> list[NextStep]:
     """Return a list with the link that proposes the winners of a refused lot for their office, until they have it."""
     assert ballot.final is not None
-    effect, language = ballot.effect(ballot.final), get_reader(visit).language
+    effect = ballot.effect(ballot.final)
+    language = get_reader(visit).language
     if not isinstance(effect, Office):
         return []
     if set(effect.members) <= set(visit.council.head.offices.get(effect.office, ())):
@@ -216,7 +222,8 @@ def _build_task_step(visit: Visit, ballot: Ballot, elected: list[str]) -> NextSt
 
     elected: the names of the winners.
     """
-    language, names = get_reader(visit).language, {name.casefold() for name in elected}
+    language = get_reader(visit).language
+    names = {name.casefold() for name in elected}
     winners = [member for member in ballot.roll if visit.names.person(member).name.casefold() in names]
     query = "&".join(f"who={format_operation_id(member)}" for member in winners)
     return NextStep(

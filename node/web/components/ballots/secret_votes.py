@@ -107,7 +107,8 @@ def get_secrecy_options(visit: Visit, *, in_committee: bool = False) -> SecrecyO
     if not secrecy.ready:
         is_decided = secrecy.on or SECRET_RULES in council.coming().charter.rules
         return SecrecyOptions(secrecy, None if is_decided else _build_offer(visit))
-    quorum, language = (secrecy.openers, secrecy.needed), get_reader(visit).language
+    quorum = (secrecy.openers, secrecy.needed)
+    language = get_reader(visit).language
     server = find_server_role(visit.names, council.branch.links[-1], *quorum, visit.service.node)
     return SecrecyOptions(
         secrecy,
@@ -120,7 +121,8 @@ def get_secrecy_options(visit: Visit, *, in_committee: bool = False) -> SecrecyO
 
 
 def _build_offer(visit: Visit) -> RulesOffer:
-    council, language = visit.council, get_reader(visit).language
+    council = visit.council
+    language = get_reader(visit).language
     charter = council.coming().charter
     base = build_base_charter(visit.service, council)
     rules = [*charter.rules, SECRET_RULES]
@@ -139,7 +141,9 @@ def _build_offer(visit: Visit) -> RulesOffer:
 
 def check_programs(visit: Visit, rules: Sequence[str]) -> tuple[str | None, list[str]]:
     """Return `RulesOffer.stops` and `RulesOffer.old` for a change to these versions of the protocol's rules."""
-    council, language, network = visit.council, get_reader(visit).language, visit.hall.local.network
+    council = visit.council
+    language = get_reader(visit).language
+    network = visit.hall.local.network
     network.start_survey(council.head.listed())
     nodes = councils.list_nodes(visit.service, council, network)
     stops = _find_blocker([node for node in nodes if node.teller], rules, council.charter.profile().q, language)

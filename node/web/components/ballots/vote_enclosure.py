@@ -48,7 +48,8 @@ def build_vote_enclosure(visit: Visit, ballot: Ballot, voter: bytes) -> str | No
 
 def _list_signed_items(visit: Visit, ballot: Ballot, needs: list[bytes]) -> Iterator[tuple[str, bytes]]:
     """Yield what `static/voting/signed_ballots.js` reads: operations and the charter by their hashes, and epochs."""
-    reader, council = visit.hall.local.service, visit.council
+    reader = visit.hall.local.service
+    council = visit.council
     opening = reader.find_envelope(council.id, ballot.id)
     body: Any = {} if opening is None else opening.operation.body
     effect = body.get("effect") or {}

@@ -25,7 +25,8 @@ from protocol.ids import parse_operation_id
 
 async def list_voted_texts(visit: Visit, ballot: Ballot) -> list[ChangeView]:
     """Return each version that a ballot is about. Once it is counted, the comparison is with the text of that time."""
-    texts, effect = list[ChangeView](), read_effect(ballot.body.effect)
+    texts = list[ChangeView]()
+    effect = read_effect(ballot.body.effect)
     for text in build_pinned_texts(visit.service, visit.council, visit.names, ballot):
         id = parse_operation_id(text.version)
         change = await build_change(visit, id, ballot if ballot.adopts else None)
@@ -87,7 +88,8 @@ def describe_voted_change(visit: Visit, texts: Sequence[ChangeView]) -> str | No
     """Return the headline of a ballot that would replace a text in force, and None for any other."""
     if len(texts) != 1 or texts[0].why != "in_force" or texts[0].text.role not in ("adopts", "endorses"):
         return None
-    change, language = texts[0], visit.names.language
+    change = texts[0]
+    language = visit.names.language
     title = language.gettext("“%(title)s”", title=change.basis_title)
     if not (change.differences and change.differences.is_known and change.total):
         return language.gettext("This vote would replace %(title)s", title=title)

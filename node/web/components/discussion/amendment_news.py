@@ -14,7 +14,9 @@ def list_amendment_news(visit: Visit, first: int) -> Iterator[PastEvent]:
 
     first: the position in the log from which they count as new.
     """
-    service, council, talk = visit.service, visit.council, visit.council.talk
+    service = visit.service
+    council = visit.council
+    talk = visit.council.talk
     written = {id for id in council.dag.ids[first:] if id in talk.proposal_of and id not in talk.proposals}
     amended = sorted({talk.proposal_of[id] for id in written} & council.head.adopted.keys())
     if not amended:
@@ -22,7 +24,8 @@ def list_amendment_news(visit: Visit, first: int) -> Iterator[PastEvent]:
     statuses = ProposalStatuses(service, council, visit.names)
     for proposal in map(talk.proposals.__getitem__, amended):
         for wording in statuses.list_open_alternatives(proposal):
-            version, author = wording.version, statuses.find_origin(proposal, wording.version).author
+            version = wording.version
+            author = statuses.find_origin(proposal, wording.version).author
             informed = {author, *wording.yes, *list_objections(service, council, wording.ids)}
             if (
                 version.id in written
@@ -31,7 +34,8 @@ def list_amendment_news(visit: Visit, first: int) -> Iterator[PastEvent]:
             ):
                 name = visit.names.person(author).name
                 words = visit.names.language.gettext("%(name)s proposes a change to what we decided.", name=name)
-                title, address = proposal_title(service, council, proposal), visit.get_version_path(version.id)
+                title = proposal_title(service, council, proposal)
+                address = visit.get_version_path(version.id)
                 yield PastEvent(
                     signed_at(service, council, version.id), title or words, words if title else "", address
                 )

@@ -36,7 +36,8 @@ class CarriedChange(NamedTuple):
 
 def find_successor(statuses: ProposalStatuses, proposal: Proposal, version: Version, *, decided: bool) -> Version:
     """Return the signed merge of a version, else the version itself. decided: also a merge that is the text."""
-    carried, text = statuses.find_carried(proposal, version.id), statuses.arrange(proposal).current.version
+    carried = statuses.find_carried(proposal, version.id)
+    text = statuses.arrange(proposal).current.version
     if carried is not None and carried.wording is not None and version.id not in carried.wording.ids:
         return carried.wording.version
     return (
@@ -48,10 +49,13 @@ def build_carried_change(
     visit: Visit, statuses: ProposalStatuses, proposal: Proposal, version: Version
 ) -> CarriedChange | None:
     """Return what agreeing to `version` would change now. None unless another decision has overtaken it."""
-    service, council, carried = visit.service, visit.council, statuses.find_carried(proposal, version.id)
+    service = visit.service
+    council = visit.council
+    carried = statuses.find_carried(proposal, version.id)
     if carried is None:
         return None
-    text, base = statuses.arrange(proposal).current.version.id, find_base_version(council, proposal).id
+    text = statuses.arrange(proposal).current.version.id
+    base = find_base_version(council, proposal).id
     settled = compare_versions(service, council, carried.base, base)
     if carried.wording is not None:
         change = build_quick_change(visit, version.id, also=carried.wording.ids)

@@ -122,11 +122,13 @@ def build_quick_change(
     visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, also: Sequence[bytes] = ()
 ) -> ChangeView:
     """Return the result of `build_change`, but without comparing long texts for the first time."""
-    service, council = visit.service, visit.council
+    service = visit.service
+    council = visit.council
     origin, earlier = trace_version(service, council, visit.names, id)
     text = replace(build_pinned_text(service, council, visit.names, id), author=visit.names.person(origin.author))
     me, seen = (None, None) if visit.is_for_download else (visit.me, _find_seen(visit, id))
-    basis, lookalike = find_basis(service, council, id, me, seen, latest=ballot is not None), None
+    basis = find_basis(service, council, id, me, seen, latest=ballot is not None)
+    lookalike = None
     if basis is not None and (rule := find_lookalike(service, council, id)) is not None:
         differences = compare_versions(service, council, rule, id, quick=True)
         lookalike = Lookalike(format_version_title(service, council, rule), visit.get_version_path(rule), differences)
@@ -135,7 +137,8 @@ def build_quick_change(
     if found and isinstance(effect, Adopt) and (old := council.coming().in_force(effect.proposal)):
         # A ballot has a subject of its own, whatever the motions on its version name.
         found = found._replace(matters=None if old.matter == effect.matter else (old.matter, effect.matter))
-    decided, vote = find_discarded(council, id), find_deciding_vote(service, council, id)
+    decided = find_discarded(council, id)
+    vote = find_deciding_vote(service, council, id)
     return ChangeView(
         text=text,
         title=proposal_title(service, council, *locate_version(council, id)) or text.title,

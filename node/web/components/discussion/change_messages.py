@@ -13,10 +13,13 @@ from protocol.council.discussion.proposals import Proposal, Version
 
 async def add_changes(visit: Visit, discussion: Discussion, statuses: ProposalStatuses, proposal: Proposal) -> None:
     """Give each suggestion and version in `discussion` its differences, and its state with respect to the text."""
-    service, council, wanted = visit.service, visit.council, dict[bytes, Compared]()
+    service = visit.service
+    council = visit.council
+    wanted = dict[bytes, Compared]()
     text = statuses.arrange(proposal).current.version
     waiting = {one.origin.id for one in statuses.list_carried(proposal) if one.wording is None}
-    adopted, lineage = council.head.adopted.get(proposal.id), _find_lineage(proposal, text)
+    adopted = council.head.adopted.get(proposal.id)
+    lineage = _find_lineage(proposal, text)
     for id, message in discussion.messages.items():
         if message.kind not in ("suggestion", "version"):
             continue

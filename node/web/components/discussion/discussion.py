@@ -86,11 +86,14 @@ def build_discussion(
     subjects = list(dict.fromkeys(find_discussion(council, id) for id in (subject, *related)))
     readings = [get_reading(visit, id) for id in subjects]
     visit.shown_discussions.update(reading.key for reading in readings if reading.is_shown)
-    ids, limit = list_message_ids(council, *subjects), max(words or _get_requested_number(visit), MAX_COMMENTS)
+    ids = list_message_ids(council, *subjects)
+    limit = max(words or _get_requested_number(visit), MAX_COMMENTS)
     new = {id: text for one in subjects for id, text in read_new(visit, one).items()}
     opened = visit.service.count_until_row(council.id, readings[0].opened)
     shown = set(ids) if visit.is_for_download else {*subjects, *_select_messages(visit, ids, new, opened, limit)}
-    is_secret, messages, skipped = is_under_secret_vote(council, subject), dict[bytes, Message](), 0
+    is_secret = is_under_secret_vote(council, subject)
+    messages = dict[bytes, Message]()
+    skipped = 0
     for id in ids:
         if id not in shown:
             skipped += 1
@@ -98,7 +101,9 @@ def build_discussion(
         message = read_message(visit, id, is_secret=is_secret)
         # Contact details are shown with members' names instead.
         if message.kind != "comment" or parse_contact_details(message.text) is None:
-            message.is_new, message.skipped, skipped = id in new, skipped, 0
+            message.is_new = id in new
+            message.skipped = skipped
+            skipped = 0
             messages[id] = message
     _add_citations(visit, messages, {id for id in ids if id not in council.talk.proposal_of} - {subject}, is_secret)
     return Discussion(
@@ -135,7 +140,8 @@ def is_under_secret_vote(council: Council, subject: bytes) -> bool:
 
 def get_comment_path(visit: Visit, id: bytes) -> str:
     """Return the path of a message in its discussion, on a page that shows it however old it is."""
-    subject, name = find_discussion(visit.council, id), format_operation_id(id)
+    subject = find_discussion(visit.council, id)
+    name = format_operation_id(id)
     is_old = id in list_message_ids(visit.council, subject)[:-MAX_COMMENTS]
     return f"{visit.get_page_path(subject)}{f'?around={name}' if is_old else ''}#{name}"
 
@@ -155,7 +161,9 @@ def _select_messages(
 
     opened: the first row that arrived after the page was opened. Such messages push no others off it.
     """
-    council, remarks, rows = visit.council, visit.council.talk.remarks, visit.council.dag.rows
+    council = visit.council
+    remarks = visit.council.talk.remarks
+    rows = visit.council.dag.rows
 
     def get_priority(id: bytes) -> tuple[bool, bool, int]:
         is_mention = bool(new[id]) and visit.mentions.is_mentioned(visit.me, new[id])
@@ -180,7 +188,9 @@ def _select_messages(
 
 def _add_citations(visit: Visit, messages: Mapping[bytes, Message], citable: set[bytes], is_secret: bool) -> None:
     """Give each comment the line of the paragraph that it quotes, or of the `citable` message to which it replies."""
-    council, texts, edits = visit.council, QuotedTexts(visit), dict[bytes, bytes]()
+    council = visit.council
+    texts = QuotedTexts(visit)
+    edits = dict[bytes, bytes]()
     for id, message in messages.items():
         on = council.talk.remarks[id].on if message.kind == "comment" else b""
         if on in citable:

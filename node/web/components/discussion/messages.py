@@ -76,8 +76,11 @@ class Message:
 
 def read_message(visit: Visit, id: bytes, *, is_secret: bool) -> Message:
     """Read a message. With `is_secret`, likes and the label of an objection are left out, since they give votes away."""
-    service, council, remarks = visit.service, visit.council, visit.council.talk.remarks
-    body, author = None if id in remarks else find_body(council, id), get_writer(council, id)
+    service = visit.service
+    council = visit.council
+    remarks = visit.council.talk.remarks
+    body = None if id in remarks else find_body(council, id)
+    author = get_writer(council, id)
     kind = _KINDS.get(type(body), "statement")
     index = remarks[id].text if body is None else getattr(body, "note", getattr(body, "text", None))
     text = comment_text(service, council, id) if body is None else attachment_text(service, council, id, index)
@@ -104,7 +107,8 @@ def read_message(visit: Visit, id: bytes, *, is_secret: bool) -> Message:
     if not is_secret:
         message.likers = [visit.names.person(member) for member in council.beside.likers(id, council.head.members)]
         if body is None and remarks[id].on not in remarks and (objection := parse_objection(text)) is not None:
-            message.text, message.is_objection = objection, True
+            message.text = objection
+            message.is_objection = True
     return message
 
 

@@ -57,7 +57,8 @@ def build_own_answer(
     visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version, wording: Wording
 ) -> OwnAnswer:
     """Return the reader's answer to `wording`, of which the page shows the version `shown`."""
-    council, support = visit.council, statuses.arrange(proposal).support
+    council = visit.council
+    support = statuses.arrange(proposal).support
     given = [id for id in wording.ids if id in support and visit.me in support[id].yes]
     state: Literal["asked", "agrees", "objects"] = "asked"
     if given and not (wording.best is not None and wording.best.idle):
@@ -71,7 +72,9 @@ def build_own_answer(
     ):  # An agreement replaces the one to another version, so only one can be signed.
         signs = [max(supported, key=lambda id: len(support[id].yes), default=shown.id)]
     replaced = list_replaced(visit, statuses, proposal, shown, wording)
-    standing, language, warnings = statuses.build_standing(proposal, wording), get_reader(visit).language, list[str]()
+    standing = statuses.build_standing(proposal, wording)
+    language = get_reader(visit).language
+    warnings = list[str]()
     decides = not (standing.forming or standing.lacking_classes) and len(standing.agree) + 1 >= standing.needed
     if given and not standing.idle:
         warnings.append(

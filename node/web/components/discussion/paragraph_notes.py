@@ -64,7 +64,8 @@ def build_paragraph_notes(
     """
     if text is None or len(text) > MAX_TEXT_LENGTH or len((shown := QuotedText(text)).paragraphs) > MAX_LINES:
         return None
-    text, changes = normalize_line_breaks(text), defaultdict[int, list[Message]](list)
+    text = normalize_line_breaks(text)
+    changes = defaultdict[int, list[Message]](list)
     offsets = [0, *(offset for paragraph in shown.paragraphs for offset in paragraph[:2]), len(text)]
     for message in messages:
         if message.state == "open" and not (message.hiding or message.is_muted):
@@ -76,7 +77,9 @@ def build_paragraph_notes(
 
 def _map_comments(visit: Visit, proposal: Proposal, shown: QuotedText) -> dict[int, list[str]]:
     """Find the comments that quote a paragraph of the version on which they comment, if `shown` has it too."""
-    council, texts, comments = visit.council, QuotedTexts(visit), defaultdict[int, list[str]](list)
+    council = visit.council
+    texts = QuotedTexts(visit)
+    comments = defaultdict[int, list[str]](list)
     ids = [id for version in proposal.versions for id in council.talk.thread.get(version, ())]
     for id in sorted(ids, key=council.dag.rows.__getitem__):
         version = council.talk.remarks[id].on

@@ -131,9 +131,13 @@ def build_first_preview(request: PreviewRequest) -> Preview:
 
 async def build_preview(visit: Visit, proposal: Proposal, base: Version, request: PreviewRequest) -> Preview:
     """Apply the member's edits, and then what they take in, to the version `base`."""
-    service, council, me = visit.service, visit.council, visit.names.person(visit.me).name
-    origin, wanted = get_version(proposal, request.base) or base, list(dict.fromkeys(request.take))
-    before, old_title = read_text(visit, base.id) or "", proposal_title(service, council, proposal, base) or ""
+    service = visit.service
+    council = visit.council
+    me = visit.names.person(visit.me).name
+    origin = get_version(proposal, request.base) or base
+    wanted = list(dict.fromkeys(request.take))
+    before = read_text(visit, base.id) or ""
+    old_title = proposal_title(service, council, proposal, base) or ""
     sources = _list_sources(visit, proposal, base, wanted[:_MAX_SOURCES])
     lost = len(wanted) - len(sources)
     typed = None if request.title == proposal_title(service, council, proposal, origin) else request.title
@@ -145,7 +149,8 @@ async def build_preview(visit: Visit, proposal: Proposal, base: Version, request
     titles = old_title, title
     first_line = " ".join(draft.text.strip().partition("\n")[0].split())
     if before == old_title and len(first_line) <= _MAX_TYPED_TITLE:  # The text served as its own title.
-        title, titles = first_line, ("", "")
+        title = first_line
+        titles = ("", "")
     differences = await trio.to_thread.run_sync(compare_texts, before, draft.text, *titles)
     files = list_attached_files(service, council, base.id, base.body.files or ())
     removed = request.removed + [file.name or "" for file in files if file.state != "here"]
@@ -157,7 +162,8 @@ async def list_unused_suggestions(
     visit: Visit, proposal: Proposal, base: Version, used: Sequence[str]
 ) -> list[tuple[Source, Differences]]:
     """Return the suggestions since the last decision that `base` lacks, except hidden ones and those in `used`."""
-    council, muted = visit.council, visit.hall.cookies.list_muted_suffixes(visit.browser)
+    council = visit.council
+    muted = visit.hall.cookies.list_muted_suffixes(visit.browser)
     adopted = council.head.adopted.get(proposal.id)
     wanted = {
         format_operation_id(one.id): Compared(body.on, base.id, one.id)
@@ -178,14 +184,18 @@ async def list_unused_suggestions(
 
 def _list_sources(visit: Visit, proposal: Proposal, base: Version, ids: Sequence[str]) -> list[Source]:
     """Return the suggestions and versions with these ids in the order of the log, without those that cannot be read."""
-    service, council, dag = visit.service, visit.council, visit.council.dag
+    service = visit.service
+    council = visit.council
+    dag = visit.council.dag
     known = [id for id in map(parse_operation_id, ids) if id in dag.rows]
     line = {version.id for version in (base, *list_bases(proposal, base))}
     sources = list[Source]()
     for id in sorted(known, key=lambda id: (dag.depth[dag.rows[id]], id)):
-        suggestion, version = council.beside.suggestion(id), proposal.versions.get(id)
+        suggestion = council.beside.suggestion(id)
+        version = proposal.versions.get(id)
         if suggestion is not None and suggestion.on in proposal.versions:
-            origin, title = proposal.versions[suggestion.on], load_title(service, council, id, suggestion.title)
+            origin = proposal.versions[suggestion.on]
+            title = load_title(service, council, id, suggestion.title)
         elif version is not None:
             # An earlier form of the text is brought back whole. Otherwise, merge from the nearest common base.
             origin = base if id in line else next(one for one in list_bases(proposal, version) if one.id in line)
@@ -212,7 +222,8 @@ def _list_sources(visit: Visit, proposal: Proposal, base: Version, ids: Sequence
 
 def _merge(text: str, sources: Sequence[Source], choices: Mapping[str, str]) -> Draft:
     """Take `sources` into `text`."""
-    changes, answers = [(source.base, source.text) for source in sources], dict[str, str]()
+    changes = [(source.base, source.text) for source in sources]
+    answers = dict[str, str]()
     while True:  # An answer can change later questions, so each round may find further ones that have a choice.
         draft = merge_changes(text, changes, answers)
         chosen = {one.key: _get_wording(one, choices.get(one.key)) for one in draft.questions if one.answer is None}

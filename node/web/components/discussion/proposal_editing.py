@@ -75,10 +75,12 @@ def get_version(proposal: Proposal, id: str | None) -> Version | None:
 
 def build_editing(visit: Visit, proposal: Proposal) -> Editing | None:
     """Return how the reader can change a proposal. None if it was withdrawn."""
-    service, council = visit.service, visit.council
+    service = visit.service
+    council = visit.council
     if council.withdrawn(proposal.id):
         return None
-    base, adopted = find_base_version(council, proposal), council.head.adopted.get(proposal.id)
+    base = find_base_version(council, proposal)
+    adopted = council.head.adopted.get(proposal.id)
     title = proposal_title(service, council, proposal, base) or ""
     return Editing(
         format_operation_id(proposal.id),
@@ -95,7 +97,9 @@ def build_editing(visit: Visit, proposal: Proposal) -> Editing | None:
 
 def build_erasure(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, version: Version) -> Erasure | None:
     """Return the form for deleting a version of the reader's, or the copies that are left of a deleted one, or None."""
-    council, body, erased = visit.council, version.body, visit.council.erased(version.id)
+    council = visit.council
+    body = version.body
+    erased = visit.council.erased(version.id)
     indexes = set[int]()
     if isinstance(body, Amend) and version.author == visit.me and _is_erasable(visit, statuses, proposal, version):
         indexes = {

@@ -44,7 +44,8 @@ def get_talk(visit: Visit, id: str) -> Talk:
 
 def build_talk_heading(visit: Visit, talk: Talk) -> TalkHeading:
     """Return the heading under which the reader sees a talk."""
-    council, name = visit.council, visit.names.person(talk.author).name
+    council = visit.council
+    name = visit.names.person(talk.author).name
     neutral = get_reader(visit).language.gettext("A talk by %(name)s", name=name)
     if talk.body.title in council.erased(talk.id):
         return TalkHeading(neutral, "erased")
@@ -58,7 +59,9 @@ def build_talk_heading(visit: Visit, talk: Talk) -> TalkHeading:
 
 def read_talk(visit: Visit, talk: Talk) -> TalkText:
     """Read the words and files of a talk, even if it is hidden."""
-    service, council, body = visit.service, visit.council, talk.body
+    service = visit.service
+    council = visit.council
+    body = talk.body
     return TalkText(
         format_operation_id(talk.id),
         load_title(service, council, talk.id, body.title),

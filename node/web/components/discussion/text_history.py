@@ -30,8 +30,10 @@ class Period(NamedTuple):
 
 def list_periods(visit: Visit, proposal: Proposal) -> list[Period]:
     """List the periods of a proposal's versions, the latest first."""
-    reader, periods = get_reader(visit), list[Period]()
-    language, starts = reader.language, _map_starts(visit.council).get(proposal.id, [])
+    reader = get_reader(visit)
+    periods = list[Period]()
+    language = reader.language
+    starts = _map_starts(visit.council).get(proposal.id, [])
     dates = [language.date(signed_at(visit.service, visit.council, epoch), reader.now) for _, epoch, _ in starts]
     for index, (version, _, agreed) in enumerate(starts):
         words = language.gettext("In force since %(date)s", date=dates[index])
@@ -50,7 +52,8 @@ def list_periods(visit: Visit, proposal: Proposal) -> list[Period]:
 @cached_by_epochs
 def _map_starts(council: Council) -> Mapping[bytes, list[tuple[bytes, bytes, int | None]]]:
     """Map proposals to (version, the operation of the epoch that put it in force, the number of its assents)."""
-    starts, agreed = defaultdict[bytes, list[tuple[bytes, bytes, int | None]]](list), dict[bytes, int | None]()
+    starts = defaultdict[bytes, list[tuple[bytes, bytes, int | None]]](list)
+    agreed = dict[bytes, int | None]()
     for link in council.branch.links:
         for effect in link.effects:
             if effect["kind"] == "adopt":

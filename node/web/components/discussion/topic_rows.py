@@ -54,9 +54,13 @@ class TopicRow(NamedTuple):
 
 def map_last_messages(visit: Visit, first: int) -> dict[bytes, bytes]:
     """Map discussions to their last visible message from a position in the log on, the latest arrival first."""
-    council, last = visit.council, dict[bytes, bytes]()
-    remarks, talks, annotations = council.talk.remarks, council.talks.said, council.beside.said
-    versions, find_subject = council.talk.proposal_of, cache(partial(find_discussion, council))
+    council = visit.council
+    last = dict[bytes, bytes]()
+    remarks = council.talk.remarks
+    talks = council.talks.said
+    annotations = council.beside.said
+    versions = council.talk.proposal_of
+    find_subject = cache(partial(find_discussion, council))
     for id in reversed(council.dag.ids[first:]):
         message = council.beside.suggestion(id) if id in annotations else remarks.get(id)
         if message or id in talks or id in versions:
@@ -68,7 +72,8 @@ def map_last_messages(visit: Visit, first: int) -> dict[bytes, bytes]:
 
 def build_last_message(visit: Visit, topic: bytes, only: Collection[bytes] | None = None) -> LastMessage:
     """Return the last visible message of a topic, or else who began it. only: a part of its messages."""
-    council, subject = visit.council, find_discussion(visit.council, topic)
+    council = visit.council
+    subject = find_discussion(visit.council, topic)
     ids = {topic, *(list_contributions(council, subject) if only is None else only)}
     latest = sorted(ids, key=council.dag.rows.__getitem__, reverse=True)
     last = next((id for id in latest if read_visible(visit, id) is not None), topic)
@@ -79,8 +84,10 @@ def build_last_message(visit: Visit, topic: bytes, only: Collection[bytes] | Non
 
 def build_message(visit: Visit, id: bytes) -> LastMessage:
     """Return the author, first words and time of a message. Hidden, muted and erased ones have no words."""
-    council, reader = visit.council, get_reader(visit)
-    language, words = reader.language, ""
+    council = visit.council
+    reader = get_reader(visit)
+    language = reader.language
+    words = ""
     if read_visible(visit, id) is not None and id not in council.box.ballots:
         words = read_words(visit.service, council, id)
         if id in council.talk.proposal_of:

@@ -47,7 +47,8 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
     ballot: the vote on that version, or its id.
     also: further versions whose objections count.
     """
-    council, remarks = visit.council, visit.council.talk.remarks
+    council = visit.council
+    remarks = visit.council.talk.remarks
     vote = ballot if isinstance(ballot, Ballot) else council.box.ballots.get(ballot or id)
     subject = id if vote is None else vote.id
     page = visit.get_version_path(id) if subject in council.talk.proposal_of else visit.get_page_path(subject)
@@ -90,7 +91,8 @@ def drop_statements(voices: Voices) -> Voices:
 
 def find_last_message(visit: Visit, ballot: bytes, member: bytes) -> Voice | None:
     """Return a member's last message about a ballot. None if there is none, or if it is erased, hidden or muted."""
-    council, remarks = visit.council, visit.council.talk.remarks
+    council = visit.council
+    remarks = visit.council.talk.remarks
     own = [
         one
         for one in list_contributions(council, find_discussion(council, ballot))
@@ -116,7 +118,8 @@ def _list_objections(
     visit: Visit, id: bytes, ballot: Ballot | None, also: Sequence[bytes]
 ) -> Iterator[tuple[bytes, Kind, bytes, str | None]]:
     """Yield `(member, kind, operation, words)`. Secret votes never appear, and hidden ones not before the count."""
-    service, council = visit.service, visit.council
+    service = visit.service
+    council = visit.council
     for cast in () if ballot is None else ballot.casts.values():
         if ballot and cast.choice in ("block", "disagree") and cast in ballot.latest(Membership(cast.voter)):
             yield ballot.now(Membership(cast.voter)), cast.choice, cast.id, read_vote_reason(service, council, cast.id)
@@ -140,10 +143,14 @@ def _list_objections(
 
 def _map_related(visit: Visit, id: bytes) -> dict[bytes, Kind]:
     """Return the versions whose objections count for this one, so that neither a copy nor an edit gets rid of them."""
-    service, council, dag = visit.service, visit.council, visit.council.dag
+    service = visit.service
+    council = visit.council
+    dag = visit.council.dag
     proposal, version = locate_version(council, id)
-    adopted, bases = council.head.adopted.get(proposal.id), {one.id for one in list_bases(proposal, version)}
-    digest, kinds = compute_wording_digest(service, council, proposal, version), dict[bytes, Kind]()
+    adopted = council.head.adopted.get(proposal.id)
+    bases = {one.id for one in list_bases(proposal, version)}
+    digest = compute_wording_digest(service, council, proposal, version)
+    kinds = dict[bytes, Kind]()
     for one in proposal.versions.values():
         if one.id in council.talk.thread or one.id in map_version_ballots(council):
             is_recent = adopted is None or dag.epoch[dag.rows[one.id]] >= adopted.epoch

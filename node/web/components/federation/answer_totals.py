@@ -28,7 +28,8 @@ class TotalsView(NamedTuple):
 
 def build_totals_view(visit: Visit, council: Council, ballot: Ballot) -> TotalsView | None:
     """Return the totals of a council that the reader belongs to or represents. None unless they are advice."""
-    totals, language = build_answer_totals(visit.service, council, ballot), visit.names.language
+    totals = build_answer_totals(visit.service, council, ballot)
+    language = visit.names.language
     if totals is None or not totals.summary:
         return None
     is_people = totals.measure in ("answers", "first places")
@@ -53,7 +54,8 @@ def build_delegate_totals(visit: Visit, ballot: Ballot) -> TotalsView | None:
 
 def describe_unasked_members(visit: Visit, ballot: Ballot) -> str:
     """Say that an ordinary vote above the third tier stays with the delegates, if the logs here show that it is one."""
-    councils, below = visit.service.councils, {ballot.council}
+    councils = visit.service.councils
+    below = {ballot.council}
     for _ in range(3):
         below = {link.council for id in below if id in councils for link in councils[id].head.seats.values()}
     if not below or ballot.endorsing or ballot.drawn:

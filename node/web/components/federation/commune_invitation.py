@@ -28,7 +28,8 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
 
     address: this council's address, in the form that the other council's pages parse.
     """
-    council, names = visit.council, visit.names
+    council = visit.council
+    names = visit.names
     name = " ".join(council.charter.name.split())
     communes = sorted(names.council(link.council) for link in council.head.seats.values())
     if communes:
@@ -72,7 +73,10 @@ def _list_texts_in_force(visit: Visit) -> list[tuple[str, str | None]]:
 
     The wording is None if it is not here.
     """
-    service, council, language, texts = visit.service, visit.council, visit.names.language, []
+    service = visit.service
+    council = visit.council
+    language = visit.names.language
+    texts = []
     adoptions = filter(None, map(council.head.in_force, council.head.adopted))
     for adoption in sorted(adoptions, key=lambda one: (-one.epoch, one.version)):
         version = council.talk.proposals[council.talk.proposal_of[adoption.version]].versions[adoption.version]

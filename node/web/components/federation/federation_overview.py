@@ -58,12 +58,15 @@ def describe_counting(visit: Visit, parent: Council) -> Counting:
 
 def list_seat_rows(visit: Visit, parent: Council, child: Council | None = None) -> list[SeatRow]:
     """List a federation's member councils by name. Ours is `child`, the reader's, or the one that she represents."""
-    names, quiet = PeopleNames(visit.service, parent), list_quiet_seats(parent, visit.service.clock())
+    names = PeopleNames(visit.service, parent)
+    quiet = list_quiet_seats(parent, visit.service.clock())
     ours = visit.me if parent is visit.council else find_seat(parent, (child or visit.council).id)
-    tellers, rows = map_seat_tellers(visit.hall.local, parent), []
+    tellers = map_seat_tellers(visit.hall.local, parent)
+    rows = []
     for seat, link in parent.head.seats.items():
         commune = _describe_seat(visit, parent, names, seat)
-        status, check = parent.head.members[Membership(seat)].seat, parent.charter.check
+        status = parent.head.members[Membership(seat)].seat
+        check = parent.charter.check
         rows.append(
             SeatRow(
                 commune._replace(is_ours=seat == ours, is_quiet=seat in quiet, teller=tellers.get(seat)),
@@ -75,16 +78,20 @@ def list_seat_rows(visit: Visit, parent: Council, child: Council | None = None) 
 
 
 def _describe_seat(visit: Visit, parent: Council, names: PeopleNames, seat: bytes) -> PictureCommune:
-    link, member = parent.head.seats[seat], parent.head.members[Membership(seat)]
+    link = parent.head.seats[seat]
+    member = parent.head.members[Membership(seat)]
     speaks = bool(member.devices) and member.seat is not None and member.seat.speaks(visit.service.clock())
     return PictureCommune(names.council(link.council), link.people or 0, has_delegate=speaks)
 
 
 def list_upper_tiers(visit: Visit, parent: Council) -> Iterator[TierRow]:
     """Yield the councils that a federation has joined, except those known not to have given it a seat."""
-    service, names = visit.service, PeopleNames(visit.service, parent)
+    service = visit.service
+    names = PeopleNames(visit.service, parent)
     for id in sorted(parent.head.parents):
-        top, mandate, tier = service.councils.get(id), parent.head.mandates.get(id), None
+        top = service.councils.get(id)
+        mandate = parent.head.mandates.get(id)
+        tier = None
         if top is not None and (parent is visit.council or shares_debate(top)):
             if (own_seat := find_seat(top, parent.id)) is None:
                 continue

@@ -186,7 +186,8 @@ def _draw_upper_tier(picture: Picture, upper: UpperTier, language: Language) -> 
 def _draw_dots(picture: Picture, ring: Circle, count: int, radius: float, is_hollow: bool) -> None:
     for place in range(count):
         angle = math.tau * place / count
-        x, y = ring.x + ring.radius * math.sin(angle), ring.y - ring.radius * math.cos(angle)
+        x = ring.x + ring.radius * math.sin(angle)
+        y = ring.y - ring.radius * math.cos(angle)
         picture.circles.append(Circle(x, y, radius, "hollow" if is_hollow else ""))
 
 

@@ -62,7 +62,8 @@ def describe_scope(visit: Visit, matter: str) -> str:
     """
     if not matter:
         return ""
-    language, names = get_reader(visit).language, list_bound_councils(visit.council, visit.names, matter)
+    language = get_reader(visit).language
+    names = list_bound_councils(visit.council, visit.names, matter)
     values = {"matter": format_one_line(matter), "number": language.number(len(names))}
     if not names:
         return language.gettext(
@@ -122,7 +123,8 @@ def describe_texts(visit: Visit, council: Council | None, matter: str) -> str:
     ]
     if not versions:
         return ""
-    language, rest = get_reader(visit).language, len(versions) - _MAX_TITLES
+    language = get_reader(visit).language
+    rest = len(versions) - _MAX_TITLES
     titles = [
         language.gettext("“%(title)s”", title=format_version_title(visit.service, council, version))
         for version in versions[:_MAX_TITLES]

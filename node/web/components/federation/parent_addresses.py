@@ -12,7 +12,9 @@ from protocol.ids import format_operation_id
 
 def render_new_addresses(visit: Visit, address: CouncilAddress) -> Response[str] | None:
     """Render the page for a pasted invitation, or return None if the usual pages about joining apply."""
-    service, council, parent = visit.service, visit.council, address.council
+    service = visit.service
+    council = visit.council
+    parent = address.council
     is_new = parent in council.head.parents and has_new_addresses(address, list_parent_addresses(service, council))
     is_unbelieved = parent in list_unbelieving_parents(service, council)
     if not (is_new or is_unbelieved):

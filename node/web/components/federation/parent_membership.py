@@ -47,7 +47,8 @@ def list_founder_notices(visit: Visit) -> Iterator[tuple[str, str, str]]:
         if not is_common_council(council):
             continue
         there = Visit(visit.hall, visit.browser, council, me, visit.device)
-        name, address = " ".join(council.charter.name.split()), f"{there.path}/communes"
+        name = " ".join(council.charter.name.split())
+        address = f"{there.path}/communes"
         if can_start(visit.service, council):
             words = language.gettext("%(name)s has not started yet.", name=name)
             yield words, address, language.gettext("Who wants to join")

@@ -43,11 +43,11 @@ class Step(NamedTuple):
 
 def describe_course(visit: Visit, parent: Council, question: FederationQuestion) -> dict[str, Any]:
     """Return the template's values for a question of `parent`, which is the reader's council or one above it."""
-    service, language, vote = visit.service, visit.names.language, question.vote
-    endorsement, is_readable = (
-        _find_endorsement(visit, parent, question),
-        parent is visit.council or shares_debate(parent),
-    )
+    service = visit.service
+    language = visit.names.language
+    vote = question.vote
+    endorsement = _find_endorsement(visit, parent, question)
+    is_readable = parent is visit.council or shares_debate(parent)
     referral = None if question.is_open else question.referral
     failure = None if referral is None else find_referral_failure(service, parent, referral)
     # Inside the federation, the rows also say which answers are on their way or came too late.
@@ -75,7 +75,8 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
 
 
 def _list_delegate_marks(visit: Visit, parent: Council, question: FederationQuestion) -> list[Mark]:
-    names, ours = PeopleNames(visit.service, parent), (visit.me, *parent.branch.seats_of(visit.council.id))
+    names = PeopleNames(visit.service, parent)
+    ours = (visit.me, *parent.branch.seats_of(visit.council.id))
     marks = [
         Mark(names.person(id).name, "yes" if id in question.assents else "deciding", None, id in ours)
         for id, member in parent.head.members.items()
@@ -126,7 +127,8 @@ def list_first_steps(language: Language, proposer: str, *, needs_communes: bool)
 
 def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> list[Step]:
     """List the stages of a question. Those of the communes are left out if the delegates decide alone."""
-    language, names = visit.names.language, PeopleNames(visit.service, parent)
+    language = visit.names.language
+    names = PeopleNames(visit.service, parent)
     origin = build_relay_notes(visit.service, question.asking).origin
     proposer = origin if question.relays else names.person(question.proposer).name
     steps = [
@@ -135,7 +137,8 @@ def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> l
     ]
     if not question.needs_communes:
         return [*steps, Step(language.gettext("Decided"), "", "current" if question.stage == "decided" else "ahead")]
-    endorsement, last = _find_endorsement(visit, parent, question), Step(language.gettext("In force"))
+    endorsement = _find_endorsement(visit, parent, question)
+    last = Step(language.gettext("In force"))
     if question.stage in ("in force", "replaced") and endorsement is not None and endorsement.since is not None:
         date = language.date(endorsement.since, visit.service.clock())
         last = Step(
@@ -149,7 +152,8 @@ def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> l
 
 
 def _build_delegates_step(language: Language, question: FederationQuestion) -> Step:
-    name, number = language.gettext("Delegates"), len(question.assents)
+    name = language.gettext("Delegates")
+    number = len(question.assents)
     if question.stage == "delegates" or (question.stage == "voting" and question.takes_answers):
         return Step(name, language.gettext("answer now"), "current")
     if question.stage == "voting":

@@ -37,7 +37,8 @@ def plan_seat_proposal(visit: Visit, margin: FederationMargin | None, effect: Se
 
     margin: None if no seat has a vote, so that the members in person decide alone.
     """
-    council, amendment = visit.council, visit.council.head.amendment
+    council = visit.council
+    amendment = visit.council.head.amendment
     if (way := "motion" if margin is None else find_way(council, margin, effect)) is None:
         return None
     waiting_charter = None if amendment is None or amendment.returned else amendment.charter.data()

@@ -58,7 +58,8 @@ class StartOverview(NamedTuple):
 
 def build_start_overview(visit: Visit, left_out: Collection[str]) -> StartOverview:
     """Plan the start of the visited federation with all applicants except those whose ids are in `left_out`."""
-    local, charter = visit.hall.local, visit.council.charter
+    local = visit.hall.local
+    charter = visit.council.charter
     plan = plan_start(local, visit.council, None, visit.names.language)
     if left_out:
         ids = [parse_operation_id(one.council) for one in plan.applicants if one.chosen and one.council not in left_out]
@@ -95,7 +96,8 @@ def is_joining(council: Council, parent: bytes) -> bool:
 
 
 def _describe_own_commune(visit: Visit, commune: Council, chosen: Collection[StartApplicant]) -> OwnCommune:
-    id, parent = format_operation_id(commune.id), visit.council.id
+    id = format_operation_id(commune.id)
+    parent = visit.council.id
     code, mandate = find_own_code(commune, parent), commune.head.mandates.get(parent)
     return OwnCommune(
         id,

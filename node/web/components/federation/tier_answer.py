@@ -63,7 +63,10 @@ def describe_tier_answer(
     visit: Visit, tier: TierQuestion, texts: list[ChangeView], blank: BallotForm | None
 ) -> dict[str, Any]:
     """Return the values of question.html. blank: the seat's usual form, which may have the sums of pledges."""
-    service, home, language, above = visit.service, visit.council, visit.names.language, tier.above
+    service = visit.service
+    home = visit.council
+    language = visit.names.language
+    above = tier.above
     names = PeopleNames(service, tier.origin)
     is_delegate = tier.middle is home
     question = build_shown_question(names, above)

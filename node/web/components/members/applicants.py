@@ -40,7 +40,8 @@ def list_applicants(visit: Visit) -> list[Applicant]:
 
 
 def _build_applicant(visit: Visit, request: RequestAnswer) -> Applicant:
-    council, id = visit.council, parse_operation_id(request.request)
+    council = visit.council
+    id = parse_operation_id(request.request)
     motions = council.pending().motions
     counts = [council.count(motions[parse_operation_id(motion)]) for motion in request.motions]
     best = max(counts, key=lambda count: len(count.yes), default=None) or preview_assent_count(council, Admit(id))

@@ -80,7 +80,8 @@ def list_missing_people(visit: Visit, sent: list[SentInvitation]) -> list[Missin
     sent: all invitations. A person can also have joined with another one, under the same name.
     """
     by_id = {format_operation_id(entry.invitation): entry for entry in sent}
-    arrived, missing = _list_arrived_people(visit, sent), list[MissingPerson]()
+    arrived = _list_arrived_people(visit, sent)
+    missing = list[MissingPerson]()
     for id, person in load_invited_people(visit).items():
         entry = by_id.get(id)
         if entry is None or entry.state in ("used", "withdrawn") or entry.joined or entry.asked:

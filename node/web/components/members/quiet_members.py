@@ -49,10 +49,12 @@ class QuietMember(NamedTuple):
 
 def build_quiet_rows(visit: Visit, quiet: Mapping[bytes, int]) -> list[QuietMember]:
     """Build a row for each entry of `quiet`, which maps memberships to their last signature's time."""
-    council, rows = visit.council, []
+    council = visit.council
+    rows = []
     removals = {one.effect.membership: one for one in group_twins(council).pending if isinstance(one.effect, Remove)}
     for id in map(Membership, quiet):
-        contact, motion = find_contact_details(visit.service, council, id), removals.get(id)
+        contact = find_contact_details(visit.service, council, id)
+        motion = removals.get(id)
         rows.append(
             QuietMember(
                 visit.names.person(id),
@@ -84,8 +86,10 @@ def build_quiet_cards(visit: Visit, pending: Sequence[tuple[Visit, TurnAnswer]])
     removals = [(item, *found) for there, item in pending if there is visit and (found := find_removal(visit, item))]
     if not removals:
         return [], set()
-    language, quiet = visit.names.language, list_quiet_members(visit.council, visit.service.clock())
-    cards, asked = list[HomeCard](), dict[bytes, TurnAnswer]()
+    language = visit.names.language
+    quiet = list_quiet_members(visit.council, visit.service.clock())
+    cards = list[HomeCard]()
+    asked = dict[bytes, TurnAnswer]()
     for item, motion, member in removals:
         person = visit.names.person(member)
         if item.kind == "returned":

@@ -8,7 +8,8 @@ from protocol.ids import Membership
 
 def describe_unconfirmed(hall: Hall, device: bytes | None, language: Language) -> list[str]:
     """Return a short text for each council or group in which a new phone waits, with what its owner can do."""
-    texts, councils = [], hall.service.councils.values()
+    texts = []
+    councils = hall.service.councils.values()
     for council in councils:
         for phone in hall.list_new_phones(council):
             if phone.device != device:

@@ -105,7 +105,8 @@ def prefill_election(visit: Visit, committee: str, role: str) -> ElectionDefault
 
 def build_committee_roles(visit: Visit, name: str) -> dict[str, Any]:
     """Return the template variables that stand in for offices and their holders in a committee's election."""
-    language, roles = visit.names.language, list_elected_roles(visit)
+    language = visit.names.language
+    roles = list_elected_roles(visit)
     known = [role.name for role in roles] or [language.gettext("Board")]
     return {
         "offices": {"known": {role: role for role in known}, "earlier": {}},

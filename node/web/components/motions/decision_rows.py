@@ -51,7 +51,8 @@ def find_adopted(visit: Visit, decision: DecidedAnswer) -> tuple[Proposal, Versi
     """Return the version that a decision of this council adopted, with its proposal. None if it adopted no text."""
     if decision.on is None or (decision.brief and not decision.brief.is_decision):
         return None
-    talk, on = visit.council.talk, parse_operation_id(decision.on)
+    talk = visit.council.talk
+    on = parse_operation_id(decision.on)
     ballot = visit.council.box.ballots.get(on)
     version = on if ballot is None else ballot.adopts
     if version is None or version not in talk.proposal_of:
@@ -71,7 +72,8 @@ def _word_effect(visit: Visit, decision: DecidedAnswer) -> str | None:
 
 def build_decision_row(visit: Visit, decision: DecidedAnswer) -> DecisionRow:
     """Build the row of a decision. An adopted text has its own title, whatever the vote on it was called."""
-    reader, title = get_reader(visit), decision.title
+    reader = get_reader(visit)
+    title = decision.title
     if (adopted := find_adopted(visit, decision)) is not None:
         proposal, version = adopted
         title = proposal_title(visit.service, visit.council, proposal, version) or title
@@ -99,7 +101,8 @@ def build_decision_row(visit: Visit, decision: DecidedAnswer) -> DecisionRow:
 
 def add_changes(visit: Visit, row: DecisionRow) -> DecisionRow:
     """Return a row with what its amendment changed, and whose change it was. Other rows stay as they are."""
-    council, decision = visit.council, row.decision
+    council = visit.council
+    decision = row.decision
     if decision is None or decision.epoch is None or (adopted := find_adopted(visit, decision)) is None:
         return row
     proposal, version = adopted

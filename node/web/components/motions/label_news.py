@@ -14,7 +14,8 @@ from protocol.council.operations.annotations import Classify
 
 def list_label_news(visit: Visit, since: int) -> Iterator[PastEvent]:
     """Yield a line for each decision that was made without a label, and labelled by someone else after `since` (ms)."""
-    council, language = visit.council, visit.names.language
+    council = visit.council
+    language = visit.names.language
     for subject in council.beside.classified:
         ballot = council.box.ballots.get(subject)
         if not (subject in council.head.adopted if ballot is None else ballot.certified):

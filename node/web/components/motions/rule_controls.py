@@ -79,8 +79,12 @@ class RuleForm:
 
     def __init__(self, visit: Visit, charter: Charter, rule: sentences.Rule, query: Mapping[str, str]) -> None:
         self.controls = [Control("hidden", "rule", "", rule[0]), Control("hidden", "name", "", rule[1])]
-        self._visit, self._charter, self._rule, self._query = visit, charter, rule, query
-        self._field, self._language = rule[0], visit.names.language
+        self._visit = visit
+        self._charter = charter
+        self._rule = rule
+        self._query = query
+        self._field = rule[0]
+        self._language = visit.names.language
         self._present = sentences.list_values(charter).get(rule)
         self._start = get_preset(rule[0]) if self._present is None else self._present
 
@@ -100,7 +104,8 @@ class RuleForm:
 
     def read_size(self) -> dict[str, Any]:
         """Read a form for the council's size, which also asks for a reason if the charter has none."""
-        state, rule = self._visit.council.coming(), ("size.reason", "")
+        state = self._visit.council.coming()
+        rule = ("size.reason", "")
         self._start = len(state.members) if state.forming else self._start
         if self._charter.size.reason:
             return self.read()
@@ -141,7 +146,8 @@ class RuleForm:
         return text
 
     def _read_choice(self) -> Any:
-        values, seats = sentences.list_named_values(self._field), self._visit.council.head.seats
+        values = sentences.list_named_values(self._field)
+        seats = self._visit.council.head.seats
         if self._field == "check.council":
             values += [format_operation_id(link.council) for link in seats.values()]
         elif self._field == "visibility" and not seats:
@@ -153,7 +159,8 @@ class RuleForm:
         return json.loads(self._ask(Control("radios", "value", label, options[0].value, options)))
 
     def _read_share(self) -> Any:
-        language, shares = self._language, _SUGGESTED_SHARES.get(self._field, _MAJORITIES)
+        language = self._language
+        shares = _SUGGESTED_SHARES.get(self._field, _MAJORITIES)
         options = [self._offer_share(one) for one in (shares if self._start in shares else [*shares, self._start])]
         options.append(Option("other", language.gettext("Other")))
         if None in sentences.list_named_values(self._field):
@@ -190,7 +197,8 @@ class RuleForm:
         return self._offer(share, sentences.format_share(share, language), hint)
 
     def _read_amount(self, kind: str) -> int | None:
-        language, measure = self._language, "time" if kind == "notice" else kind
+        language = self._language
+        measure = "time" if kind == "notice" else kind
         start: int = add_clock_change(self._start, self._start) if kind == "notice" else self._start
         units = _UNITS.get(measure, {})
         unit = next((size for size in units if start % size == 0), 1)
@@ -201,7 +209,8 @@ class RuleForm:
         is_optional = self._rule == SECOND_VOTE or None in sentences.list_named_values(self._field)
         if is_optional and self._present is not None and self._ask(Control("check", "off", self._word(None), "")):
             return None
-        amount, limits = read_number(typed, language) * unit, get_range(self._field)
+        amount = read_number(typed, language) * unit
+        limits = get_range(self._field)
         if not limits[0] <= amount <= limits[1]:
             least, most = (sentences.format_amount(one, measure, language) if units else one for one in limits)
             raise Refused(

@@ -52,7 +52,8 @@ def get_range(field: str) -> tuple[int, int]:
 
 def set_rule(charter: dict[str, Any], rule: Rule, value: Any) -> dict[str, Any]:
     """Return a copy of a charter with a rule set to `value`. None removes the part to which the rule belongs."""
-    data, (*path, key) = deepcopy(charter), rule[0].split(".")
+    data = deepcopy(charter)
+    (*path, key) = rule[0].split(".")
     if path == ["rules"]:
         return _set_option(data, key, is_on=value is not None)
     parent = part = data
@@ -63,7 +64,8 @@ def set_rule(charter: dict[str, Any], rule: Rule, value: Any) -> dict[str, Any]:
         if step not in part:
             # With shares, each quorum has to say what it counts.
             part[step] = deepcopy(_PRESETS[step]) | ({"of": "heads"} if "of" in part else {})
-        parent, part = part, part[step]
+        parent = part
+        part = part[step]
     if not value and rule[0] in _OMITTED_IF_EMPTY:
         part.pop(key, None)
     elif value is None:

@@ -55,7 +55,8 @@ def render_rule_form(
     read: returns the proposed charter as plain data, or raises `Refused` with the reason why there is none.
     remarks: sentences that help to choose.
     """
-    council, present = visit.council, visit.council.coming().charter
+    council = visit.council
+    present = visit.council.coming().charter
     base = build_base_charter(visit.service, council)
     try:
         data = read()
@@ -83,9 +84,12 @@ def render_rule_form(
 
 
 def _preview(visit: Visit, new: Charter) -> _Outcome:
-    council, names, language = visit.council, visit.names, visit.names.language
+    council = visit.council
+    names = visit.names
+    language = visit.names.language
     old = council.coming().charter
-    effect, fault = CharterChange(new.data(), old.digest()), None
+    effect = CharterChange(new.data(), old.digest())
+    fault = None
     warnings = list_warnings(council, old, new, language)
     consequences = list_consequences(council, names, old, new, language)
     if not set(new.rules) <= set(old.rules):

@@ -55,7 +55,8 @@ def list_rules(council: Council, charter: Charter) -> dict[sentences.Rule, Any]:
 
 def find_change_page(visit: Visit, rule: sentences.Rule) -> str:
     """Return the page on which a member changes a rule of her council, or an empty text if there is none."""
-    state, (field, name) = visit.council.coming(), rule
+    state = visit.council.coming()
+    (field, name) = rule
     if field == "tellers":
         return "computers"
     if state.forming and not (field == "size.min" and state.charter.behaviour.one_door):
@@ -70,7 +71,8 @@ def find_change_page(visit: Visit, rule: sentences.Rule) -> str:
 
 def build_sections(visit: Visit, council: Council, *, is_first: bool = False) -> dict[str, list[RuleRow]]:
     """Return the rows of each section that has any, by its key in `SECTIONS`. is_first: show the founding charter."""
-    charter, names = council.charters[0] if is_first else council.charter, PeopleNames(visit.service, council)
+    charter = council.charters[0] if is_first else council.charter
+    names = PeopleNames(visit.service, council)
     can_change = council is visit.council and not (is_first or visit.is_for_download)
     sections: dict[str, list[RuleRow]] = {}
     for rule, value in list_rules(council, charter).items():
@@ -93,7 +95,8 @@ def view_changes(changes: Sequence[sentences.RuleChange], language: Language) ->
 
 def _emphasize(names: PeopleNames, charter: Charter, rule: sentences.Rule, value: Any) -> Markup:
     """Return a rule's sentence with its value in bold. For a rule that is on or off, those are the words that differ."""
-    language, mark = names.language, "\x02{}\x03".format
+    language = names.language
+    mark = "\x02{}\x03".format
     if rule == SECOND_VOTE and value is None:
         return escape(language.gettext(NO_SECOND_VOTE))
     text = sentences.word_rule(rule, value, language, partial(get_name, names), mark, charter=charter)

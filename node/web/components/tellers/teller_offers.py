@@ -55,7 +55,8 @@ class OfferRequest(msgspec.Struct, frozen=True):
 
 def list_shown_offers(visit: Visit) -> list[ShownOffer]:
     """List each member's open offer with the most signatures, so that no one can flood the page or hide another's."""
-    head, shown = visit.council.head, dict[str | None, ShownOffer]()
+    head = visit.council.head
+    shown = dict[str | None, ShownOffer]()
     own = visit.hall.local.service
     for offer in list_open_replacements(visit.service, visit.council):
         if offer.by.membership in shown:
@@ -78,7 +79,9 @@ def list_shown_offers(visit: Visit) -> list[ShownOffer]:
 @post("/c/{council:str}/computers/replace", status_code=200, sync_to_thread=False)
 def get_offer_step(visit: VisitDependency, data: JSONBody[OfferRequest]) -> SigningStep:
     """Return a phone's next step for an offer. It is empty if there is none, or if the offer has lapsed."""
-    local, council, offer_id = visit.hall.local, visit.council, data.what
+    local = visit.hall.local
+    council = visit.council
+    offer_id = data.what
     if data.what in ("here", "same"):
         own = plan_sole_teller(local, council) if can_become_teller(local, council) else None
         change = own if data.what == "here" else find_reappointment(local, council)

@@ -238,7 +238,8 @@ def _read_poll(approval: ApprovalElection, answers: list[list[Tick | None]]) -> 
     approval: the same poll with only the yes answers.
     answers: each voter's answer for each candidate.
     """
-    names, title = approval.candidates, approval.title
+    names = approval.candidates
+    title = approval.title
     scores = tuple(
         (weight, tuple(0 if tick is None else tick.value for tick in ticks))
         for (weight, _), ticks in zip(approval.ballots, answers, strict=True)

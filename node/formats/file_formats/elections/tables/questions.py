@@ -72,7 +72,8 @@ def list_questions(heading: Row, rows: list[Row], ballots: BallotKind | None) ->
     heading: the row of column headings.
     ballots: the type of ballots, if the user has specified it.
     """
-    line, headings = heading[0], _renumber_headings(heading[1])
+    line = heading[0]
+    headings = _renumber_headings(heading[1])
     questions: list[TableQuestion] = []
     for group in map(_remove_abstentions, group_columns(headings)):
         cells = {
@@ -325,7 +326,8 @@ def _add_empty_columns(columns: Sequence[_Column], marked: Sequence[_Column], ce
         entry in marked or not (cells[entry[0]] or entry[1].endswith("?") or may_be_about_the_voter(entry[1]))
         for entry in columns
     ]
-    first, last = columns.index(marked[0]), columns.index(marked[-1])
+    first = columns.index(marked[0])
+    last = columns.index(marked[-1])
     while first and fits[first - 1]:
         first -= 1
     while last + 1 < len(columns) and fits[last + 1]:
@@ -369,7 +371,8 @@ def _read_worded_answers(line: int, headings: list[str], group: ColumnGroup, cel
         if entry not in related and by_column[entry[0]] and answers and rank_grades(answers) is not None:
             combined = answers + Counter(by_column[entry[0]])
             if (order := rank_grades(combined)) is not None and all(word in order for word in by_column[entry[0]]):
-                related, answers = [other for other in group.columns if other in related or other == entry], combined
+                related = [other for other in group.columns if other in related or other == entry]
+                answers = combined
     total = answers.total()
     if len(related) < 2 or not answers or (group.question and len(answers) * 2 > total):
         return []

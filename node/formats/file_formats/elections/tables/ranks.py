@@ -63,7 +63,8 @@ def _split_word(word: str) -> list[_Token]:
     if word in ORDINALS:
         return [_Token(word, ORDINALS[word], ordinal=True)]
     if match := _WORD_AND_NUMBER.fullmatch(word):
-        letters, number = match[1] or match[4], int((match[2] or match[3])[:6])
+        letters = match[1] or match[4]
+        number = int((match[2] or match[3])[:6])
         if _is_choice_or_filler(letters) and 0 < number <= MAX_PLACE:
             return [_Token(letters), _Token(str(number), number)]
         return [_Token(word)]

@@ -41,10 +41,12 @@ def merge_scanner_columns(rows: list[Row]) -> list[Row]:
     The cells have the place that the voter gave to the candidate. A table that no scanner exported is returned
     unchanged.
     """
-    start, boxes = 0, list(_list_clear_ballot_boxes(rows[0][1]))
+    start = 0
+    boxes = list(_list_clear_ballot_boxes(rows[0][1]))
     for number in range(2, min(_MAX_HEADING_ROWS, len(rows))):
         if "TabulatorNum" in rows[number][1]:
-            start, boxes = number, list(_list_dominion_boxes(rows[number - 2][1], rows[number - 1][1]))
+            start = number
+            boxes = list(_list_dominion_boxes(rows[number - 2][1], rows[number - 1][1]))
             break
     return _merge_boxes(rows[start:], boxes) if len(boxes) > 1 else rows
 
@@ -60,11 +62,15 @@ def _list_dominion_boxes(contests: list[str], names: list[str]) -> Iterator[_Box
     for column, (contest, name) in enumerate(zip(contests, names, strict=False)):
         if not contest or not name:
             continue
-        contest, place, max_marks = " ".join(contest.split()), 1, 0
+        contest = " ".join(contest.split())
+        place = 1
+        max_marks = 0
         if match := _DOMINION_CONTEST.fullmatch(contest):
-            contest, max_marks = match[1], int(match[2])
+            contest = match[1]
+            max_marks = int(match[2])
             if "ranks" in match[3] and (ranked := _DOMINION_RANK.fullmatch(name)):
-                name, place = ranked[1], int(ranked[2])
+                name = ranked[1]
+                place = int(ranked[2])
         yield _Box(column, contest, place, max_marks, name)
 
 
@@ -82,7 +88,8 @@ def _merge_boxes(rows: list[Row], boxes: list[_Box]) -> list[Row]:
         mark_counts = Counter(box.contest for box in marked.values())
         cells = [row[column] if column < len(row) else "" for column in others]
         for own_boxes in columns.values():
-            contest, max_marks = own_boxes[0].contest, own_boxes[0].most
+            contest = own_boxes[0].contest
+            max_marks = own_boxes[0].most
             place = min((box.place for box in own_boxes if box.column in marked), default=0)
             if contest in ranked or not place:
                 cells.append(str(place or ""))

@@ -28,7 +28,8 @@ def remove_totals(rows: list[Row]) -> tuple[list[Row], list[str]]:
 
     Call this before the columns are classified, since totals would be mistaken for votes there.
     """
-    rows, notes = list(rows), list[str]()
+    rows = list(rows)
+    notes = list[str]()
     while len(rows) > 1 and _is_total(rows):
         notes.append(_note_skipped_row(rows.pop()))
     return rows, notes

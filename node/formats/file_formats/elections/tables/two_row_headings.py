@@ -27,7 +27,8 @@ def merge_headings(rows: list[Row]) -> tuple[Row, list[Row]]:
 
     The second row counts as headings if it names no voter and has no ranks, grades or ticks, while later rows do.
     """
-    heading, below = rows[0], rows[1:]
+    heading = rows[0]
+    below = rows[1:]
     if len(below) < 2:
         return heading, below
     # Qualtrics writes three rows of headings: codes, questions, and data for its own programs.
