@@ -315,7 +315,8 @@ _KINDS: Final[dict[str, _Body]] = {
 
 
 def list_bodies() -> dict[str, _Body]:
-    """Return a body for each kind of operation and each effect that the protocol has. One that lacks it is a `KeyError`.
+    """Return a body for each kind of operation and each effect that the protocol has.
+    One that lacks it is a `KeyError`.
 
     An effect is moved if a motion can have it, and otherwise put to a ballot.
     """

@@ -275,7 +275,8 @@ class Commune:
     def _revise_rules(self) -> None:
         """Discuss house rules of 40 paragraphs without deciding them: 20 versions, 50 suggestions and 200 comments.
 
-        The second member proposes them, and other members write six of the versions. Four members agree to each version.
+        The second member proposes them, and other members write six of the versions.
+        Four members agree to each version.
         The founder is one of them in the middle, so her page shows what has changed since. Begin a talk too.
         """
         rng, (founder, proposer, *others) = self._rng, self._memberships

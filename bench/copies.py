@@ -100,7 +100,8 @@ def _time_script(page: Page, script: str) -> dict[str, float]:
 
 
 def run(quick: bool) -> dict[str, Any]:
-    """Return the times and transferred bytes of each of `steps`, the `raw` time, and the bytes on `disk` and as a `file`.
+    """Return the times and transferred bytes of each of `steps`, the `raw` time, and the bytes on `disk` and
+    as a `file`.
 
     `vote` is the time from a press to the signature, with as many records in the copy.
 

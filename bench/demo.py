@@ -1,7 +1,7 @@
 """Measure `moot demo`: how long a newcomer waits for its first proposal and for its end.
 
-The reference is the processor time of `moot --help`. The start of a node is measured too, since the demonstration begins
-with four of them. Its two ballots last at least ten and five seconds, on any computer.
+The reference is the processor time of `moot --help`. The start of a node is measured too, since the demonstration
+begins with four of them. Its two ballots last at least ten and five seconds, on any computer.
 """
 
 import resource

@@ -159,8 +159,8 @@ def _measure_page_size(hall: RunningHall) -> int:
 def _time_crowd(page: Callable[..., float], phones: int) -> dict[str, float]:
     """Load the page on many phones at the same moment, each from its own address.
 
-    page: the function from `_make_page_loader`. Returns `crowd`: the seconds until all have it, and `retries`: the number of repeated
-    requests.
+    page: the function from `_make_page_loader`. Returns `crowd`: the seconds until all have it, and `retries`: the
+    number of repeated requests.
     """
     retries = 0.0
     start = perf_counter()
@@ -193,8 +193,8 @@ def _make_client_hello() -> bytes:
 
 @contextmanager
 def _hold_idle_connections(port: int, payload: bytes) -> Iterator[None]:
-    """Open 1,000 connections to this port, from 250 addresses, that send the bytes `payload` and nothing more. They stay
-    open until the end of the block.
+    """Open 1,000 connections to this port, from 250 addresses, that send the bytes `payload` and nothing more. They
+    stay open until the end of the block.
     """
     with ExitStack() as stack:
         for number in range(_IDLE):

@@ -35,7 +35,9 @@ def run(quick: bool) -> dict[str, Any]:
 
 
 async def _measure(home: Path, size: int, ideas: int) -> dict[str, Any]:
-    """Return the CPU seconds of each page as `[first, next]`: after a change, the median, and after that, the fastest."""
+    """Return the CPU seconds of each page as `[first, next]`: after a change, the median, and after that,
+    the fastest.
+    """
     world, people = found_village(size)
     question = hold_discussion(world, people, [f"Idea {index} against the noise in our lane" for index in range(ideas)])
     page, (_, member, *_, newcomer) = f"/ideas/{format_operation_id(question)}", people

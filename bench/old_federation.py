@@ -131,7 +131,8 @@ async def measure_pages(home: Path, logs: Logs, measure: Measure, repeats: int) 
 async def measure_size(home: Path, communes: int, measure: Measure, repeats: int) -> dict[str, float]:
     """Return each page's median cost in a federation of this size, directly after a commune has changed its answer.
 
-    Two votes are running. All communes have instructed their delegates in one, and all delegates have voted in the other.
+    Two votes are running. All communes have instructed their delegates in one, and all delegates have voted
+    in the other.
     """
     federation = AgedFederation(communes, 1)
     world, worlds = federation.world, federation.worlds[:2]

@@ -83,8 +83,8 @@ def _compare_all(count: int) -> dict[str, Any]:
 def run(quick: bool) -> dict[str, Any]:
     """Return `rows`, one for each kind and effect, for `count` repetitions (`few`) and ten times as many (`many`).
 
-    Each has the seconds for the `replay` of the log with its open motions, those of a `teller` that works after every tenth
-    repetition, and how many repetitions were `valid`.
+    Each has the seconds for the `replay` of the log with its open motions, those of a `teller` that works after every
+    tenth repetition, and how many repetitions were `valid`.
     """
     return _compare_all(1 if quick else 1000)
 

@@ -3,7 +3,8 @@ that everyone views.
 
 Times are CPU seconds of one process, whose node serves the pages without a network. `first` is the first request for a
 page after a start, `next` the best of three more, and a last one follows a payment or, for the house rules, a
-comment. Creating the nodes' data takes six minutes. The raw reference reads the same rows from the disk and hashes them.
+comment. Creating the nodes' data takes six minutes. The raw reference reads the same rows from the disk
+and hashes them.
 """
 
 import gc

@@ -1,6 +1,7 @@
 """Compare and format text with the same result on every version of Python.
 
-Python's own methods follow the Unicode version of the interpreter, and its settings. These functions follow Unicode 14.0.
+Python's own methods follow the Unicode version of the interpreter, and its settings.
+These functions follow Unicode 14.0.
 """
 
 import re

@@ -46,7 +46,9 @@ def list_code_files() -> list[Path]:
 
 
 def find_missing_pages(paths: Sequence[Path]) -> list[str]:
-    """Return one line for each path such as `docs/guides/keys.md` in these files whose page or heading does not exist."""
+    """Return one line for each path such as `docs/guides/keys.md` in these files whose page
+    or heading does not exist.
+    """
     return [
         f"{path.relative_to(ROOT)}: {found[0]}"
         for path in paths

@@ -53,7 +53,9 @@ def _format_page(name: str, contexts: list[click.Context], related: list[str], m
 
 
 def _format_help(context: click.Context, manual: PurePath, *, is_main: bool) -> Iterator[str]:
-    """Yield the lines for one command's help. Its headings become sections of the page, or of a subcommand's section."""
+    """Yield the lines for one command's help. Its headings become sections of the page,
+    or of a subcommand's section.
+    """
     usage, _, rest = locate_pages(context.get_help(), manual).partition("\n\n")
     description, *sections = re.split(r"(?m)^(\S.*):$", rest)
     parts = [("Synopsis", " ".join(usage.split()[1:])), ("Description", description)]

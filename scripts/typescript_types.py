@@ -49,8 +49,8 @@ def run_tool(name: str, *words: str, text: str = "", folder: Path | None = None)
 def build_schema() -> _Schema:
     """Return a JSON schema with the API's types, and with four tables.
 
-    `Routes` has the answer to each `GET` path of a council, and `Events` the data of each event. `Written` has the fields
-    of each kind as `Program.sign` takes them, and `Read` as the API returns them.
+    `Routes` has the answer to each `GET` path of a council, and `Events` the data of each event. `Written` has the
+    fields of each kind as `Program.sign` takes them, and `Read` as the API returns them.
     """
     document = build_litestar_application().openapi_schema.to_schema()
     complete_schema(document)

@@ -81,7 +81,9 @@ def _read_field(part: str, field: str, value: object) -> object:
 
 
 def choose_template(founders: int) -> tuple[str, int | None]:
-    """Return the template for this many founders who name no template or size, and a minimum size to replace its own."""
+    """Return the template for this many founders who name no template or size, and a minimum size
+    to replace its own.
+    """
     return ("working-group", min(3, founders)) if 1 < founders <= _MAX_WORKING_GROUP_SIZE else ("commune", None)
 
 

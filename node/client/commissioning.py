@@ -72,7 +72,9 @@ class Commissioning(Deciding):
         return self._open_service_vote(service, "assess", lasts, once)
 
     def draw_assessors(self, service: str, *, lasts: Duration, once: str | None = None) -> str:
-        """Have the tellers draw a service's assessors after `lasts`. Return the lot's id, or that of the running one."""
+        """Have the tellers draw a service's assessors after `lasts`.
+        Return the lot's id, or that of the running one.
+        """
         return self._open_service_vote(service, "draw", lasts, once)
 
     def appoint_assessors(self, service: str, *, once: str | None = None) -> str:

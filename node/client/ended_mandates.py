@@ -1,4 +1,6 @@
-"""Find out that a delegate's mandate has ended, also where this node's copy of the log stopped before it could say so."""
+"""Find out that a delegate's mandate has ended, also where this node's copy of the log stopped
+before it could say so.
+"""
 
 from collections.abc import Callable
 from typing import NamedTuple
@@ -27,7 +29,8 @@ def _format_end(at: int) -> str:
 def list_ended_mandates(
     client: Client, person: str, name: str, format_end: Callable[[int], str] = _format_end
 ) -> list[EndedMandate]:
-    """List the councils in which all mandates of the person with this `did:key` and name have ended, current ones first.
+    """List the councils in which all mandates of the person with this `did:key` and name have ended,
+    current ones first.
 
     format_end: words a time (ms) to follow "ended".
     """

@@ -41,7 +41,9 @@ class Planning(ABC):
         return self._sign_plan_step("answer", once, plan=plan, figures=typed)
 
     def ask_plan_again(self, plan: str, *, days: int = 14, once: str | None = None) -> str:
-        """Ask everyone to revise their figures. The author can do so twice, while there is a gap or answers are missing."""
+        """Ask everyone to revise their figures. The author can do so twice, while there is a gap
+        or answers are missing.
+        """
         return self._sign_plan_step("again", once, plan=plan, days=days)
 
     def pass_plan_down(self, plan: str, *, once: str | None = None) -> str:

@@ -61,8 +61,8 @@ class Reader:
         Raise `Refused` with the rule `cursor-invalid` if the node's log no longer matches what was read.
 
         cursor: where to begin: `now`, `start`, or the `cursor` of the last event that you handled.
-        cursor_file: a file in which the cursor is saved whenever you ask for the next event. Once it exists, it replaces
-            `cursor`.
+        cursor_file: a file in which the cursor is saved whenever you ask for the next event. Once it exists, it
+            replaces `cursor`.
         """
         file = CursorFile(cursor_file)
         with _end_when_closed(), closing(self.client.follow(self.council, file.load(cursor))) as events:

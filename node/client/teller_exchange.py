@@ -14,7 +14,9 @@ def fetch_teller_exchange(client: Client, council: str) -> TellerExchangeAnswer:
 
 
 def fetch_teller_waits(client: Client, council: str) -> list[TellerWait]:
-    """Return what is waiting for the tellers of a council and its parents. A node of an earlier release lists nothing."""
+    """Return what is waiting for the tellers of a council and its parents.
+    A node of an earlier release lists nothing.
+    """
     try:
         return client.get(f"/v1/councils/{council}/teller-waits", list[TellerWait])
     except UnknownPath:

@@ -32,10 +32,14 @@ class Network(Protocol):
         """Return the keys of the connected peers."""
 
     def list_untried_peers(self) -> set[bytes]:
-        """Return the unconnected peers that no attempt has failed to reach: they rest, or this node has just started."""
+        """Return the unconnected peers that no attempt has failed to reach: they rest,
+        or this node has just started.
+        """
 
     def list_awaited_peers(self) -> set[bytes]:
-        """Return the untried peers that are being dialled. The service signals a change when a teller's attempt ends."""
+        """Return the untried peers that are being dialled. The service signals a change
+        when a teller's attempt ends.
+        """
 
     def check_resting_peers(self, peers: Iterable[bytes], seconds: float) -> None:
         """Wake those of the peers that rest and were not seen for `seconds`, each at most once a minute."""

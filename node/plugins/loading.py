@@ -77,7 +77,9 @@ class InstalledPlugins(NamedTuple):
 
 @cache
 def load_plugins() -> InstalledPlugins:
-    """Import the plug-ins, in the order of their packages' names, and log the outcome. This happens once in a process."""
+    """Import the plug-ins, in the order of their packages' names, and log the outcome.
+    This happens once in a process.
+    """
     loaded = dict[str, LoadedPlugin]()
     failed = list[FailedPlugin]()
     try:

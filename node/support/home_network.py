@@ -50,7 +50,9 @@ def find_home_network() -> HomeNetwork | None:
 
 
 def can_identify_router() -> bool:
-    """Return whether this system tells the router's hardware address, by which networks with the same addresses differ."""
+    """Return whether this system tells the router's hardware address, by which networks
+    with the same addresses differ.
+    """
     return (_TABLES / "arp").exists()
 
 

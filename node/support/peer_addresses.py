@@ -93,8 +93,8 @@ def name_hosts(addresses: Iterable[str], *, rests: bool = False) -> set[str]:
 
     Private addresses repeat in every household, so they name none.
 
-    rests: whether the node is a hosted council. Each of those has a subdomain of its server's name. A name that a gateway
-        lends looks the same, but leads to a separate computer.
+    rests: whether the node is a hosted council. Each of those has a subdomain of its server's name. A name that a
+        gateway lends looks the same, but leads to a separate computer.
     """
     hosts = set()
     for address in map(parse_address, filter(is_public_address, addresses)):

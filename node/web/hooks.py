@@ -329,7 +329,9 @@ def list_absences(visit: Visit, /) -> Iterable[tuple[Membership, date, date]]:
 
 @list_hook("pages")
 def list_absence_fields(visit: Visit, /) -> Iterable[AnswerForm]:
-    """List more fields for the forms "I'm away" and "I'm back". `static/deciding/absence.js` says how to act on them."""
+    """List more fields for the forms "I'm away" and "I'm back". `static/deciding/absence.js` says how
+    to act on them.
+    """
 
 
 @list_hook("pages")

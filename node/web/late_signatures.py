@@ -26,7 +26,9 @@ def list_late_signatures(service: CouncilSource, council: Council) -> list[tuple
 
 
 def list_grants(service: CouncilSource, council: Council) -> list[tuple[bytes, bytes]]:
-    """Return `(device, grant)` for each enrolled device on the roll of the latest replacement, or on the present one."""
+    """Return `(device, grant)` for each enrolled device on the roll of the latest replacement,
+    or on the present one.
+    """
     links = council.branch.links[council.head.replaced :]
     devices = {
         device for link in (links[0], links[-1]) for member in link.members.values() for device in member.devices

@@ -85,7 +85,8 @@ def build_copy_reply(reader: CouncilReader, council: Council, request: CopyReque
     start = len(dag.ids) if last is None else last + 1
     page = _load_page(reader, council, filter(dag.is_kept, range(start, len(dag.ids))))
     end = page[-1][0] + 1 if page else len(dag.ids)
-    # An epoch comes with the operations before it, so that a complete copy stays complete if the next reply never arrives.
+    # An epoch comes with the operations before it, so that a complete copy stays complete
+    # if the next reply never arrives.
     due = [link for link in links[request.epoch + 1 :] if dag.rows[link.operation] < end]
     due = [link for offset, link in enumerate(due, 1) if link.number == request.epoch + offset]
     epochs = pack_epochs(reader, council, due, with_texts=True)

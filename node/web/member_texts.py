@@ -139,7 +139,8 @@ def is_shown(council: Council, id: bytes) -> bool:
     """Return whether the pages show the texts of an operation, which they do not if it is hidden or withdrawn.
 
     The same applies to what a feature no longer shows, such as a replaced note in the minutes, and what is left of an
-    erased comment, version or suggestion. The reason of a vote is shown once that vote was counted, unless it is secret.
+    erased comment, version or suggestion. The reason of a vote is shown once that vote was counted,
+    unless it is secret.
     """
     body = find_body(council, id)
     if body is None and id not in council.talk.remarks:

@@ -73,7 +73,9 @@ class RescueState(msgspec.Struct, frozen=True):
 
 
 class OpenRescue:
-    """The one rescue that a node can have, stored in `folder`. Hold `lock` from `load` until the last use of the log."""
+    """The one rescue that a node can have, stored in `folder`. Hold `lock` from `load` until the last use
+    of the log.
+    """
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder

@@ -8,8 +8,8 @@
 *Add 1*: the method is counted again with one unit of money more for each voter (of weight
 1), and again, until nothing more fits into the budget, or the purchases would cost more than the
 budget: then the previous count is valid. The same tie is decided once for all these counts, and
-counts in which nothing can change are skipped (`equal_shares_increases`). *Utilitarian*: of the projects that still fit,
-the one that is worth most to all for its cost is added, and so on; by cost that is the one
+counts in which nothing can change are skipped (`equal_shares_increases`). *Utilitarian*: of the projects that still
+fit, the one that is worth most to all for its cost is added, and so on; by cost that is the one
 with the most supporters. Both as in https://equalshares.net/implementation/completion.
 """
 

@@ -21,7 +21,8 @@ __all__ = ["TrackedSpending"]
 
 
 class _PriceLine(NamedTuple):
-    """A project's price per unit of utility, as a function of the extra money ``t`` in each voter's share of the budget.
+    """A project's price per unit of utility, as a function of the extra money ``t`` in each voter's share
+    of the budget.
 
     The price is ``(need + gain * t) / parts``: ``need / parts`` is the price now, and ``gain / parts`` is its slope.
     """

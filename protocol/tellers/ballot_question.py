@@ -253,7 +253,9 @@ def _count_votes(
 
 
 def _convert_large_numbers(value: PlainData) -> PlainData:
-    """Return a copy of the value in which integers outside the signed 64-bit range are replaced by their decimal text."""
+    """Return a copy of the value in which integers outside the signed 64-bit range are replaced
+    by their decimal text.
+    """
     if isinstance(value, list):
         return [_convert_large_numbers(item) for item in value]
     if isinstance(value, dict):

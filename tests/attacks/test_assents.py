@@ -212,7 +212,8 @@ def test_an_assent_by_a_device_that_was_revoked_does_not_count(rules: Rules) -> 
     world.assent(ben, motion, device=1)
     assert get_supporters(world, motion) == {membership(world, ada), membership(world, ben)}
     revoke(world, ben, 1)
-    # The motion had passed before the device was revoked (7.6). Older rules judge it by the roll before the epoch (A.2).
+    # The motion had passed before the device was revoked (7.6). Older rules judge it by the roll
+    # before the epoch (A.2).
     record = world.epoch()
     assert record is not None
     kinds = ["charter", "revoke-device"] if rules.decisions_in_sequence else ["revoke-device", "charter"]

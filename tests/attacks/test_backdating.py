@@ -1,4 +1,6 @@
-"""Tests: an operation that builds on old ones is judged by the members of that time, and changes nothing decided since."""
+"""Tests: an operation that builds on old ones is judged by the members of that time, and changes nothing
+decided since.
+"""
 
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.epoch.signatures import sign_replacement
@@ -165,7 +167,9 @@ def test_a_backdated_assent_by_a_removed_member_does_not_count(rules: Rules) -> 
 
 
 def test_an_epoch_that_restores_an_earlier_state_is_refused() -> None:
-    """The teller signs a next state of the council that restores the first one, when the founder was the only member."""
+    """The teller signs a next state of the council that restores the first one, when the founder was the
+    only member.
+    """
     world, _ = found_with_members(*NAMES)
     past = copy_council(world, world.said[:1]).head
     forged = forge_epoch(world, [], past, of=world.council.head)

@@ -35,7 +35,9 @@ def rewrite(world: World, envelope: Envelope, contents: tuple[Content, ...], **f
 
 
 def reorder_epoch(world: World, epoch: Envelope) -> Envelope:
-    """Return a valid copy of an epoch, in which a deleted text and a spare part precede the signatures and the record."""
+    """Return a valid copy of an epoch, in which a deleted text and a spare part precede the signatures
+    and the record.
+    """
     record, signatures = (Content(b"", data) for data in epoch.parts())
     contents = (attachment("deleted"), Content(b"", b"spare"), signatures, record)
     return rewrite(world, epoch, contents, record=3, signatures=2).bare()

@@ -32,7 +32,9 @@ def get_due_epoch(world: World) -> ComposedEpoch:
 
 
 def found_with_two_changes() -> tuple[World, list[Person]]:
-    """Found a council whose tellers must sign two changes: a motion removes Dov, and Cyd has declared herself absent."""
+    """Found a council whose tellers must sign two changes: a motion removes Dov, and Cyd has declared
+    herself absent.
+    """
     world, people = found_with_members("Ben", "Cyd", "Dov")
     world.say(people[2], "member.absent", {})
     remove(world, people[3], *people[:3])

@@ -58,14 +58,18 @@ def draft_copies(world: World, count: int, kind: str, body: dict[str, Any], dep:
 
 
 def make_erasures(world: World, count: int) -> list[Envelope]:
-    """Return operations in which Eve erases the same comment again and again, each time with all possible attachments."""
+    """Return operations in which Eve erases the same comment again and again, each time
+    with all possible attachments.
+    """
     (on,) = world.council.heads()
     comment = world.say(EVE, "comment.write", {"on": on, "text": 0}, texts=("well",))
     return draft_copies(world, count, "talk.erase", {"operation": comment, "attachments": [*range(64)]}, comment)
 
 
 def make_casts(world: World, count: int) -> list[Envelope]:
-    """Return operations in which Eve votes again and again in the same ballot, each time as if it were her first vote."""
+    """Return operations in which Eve votes again and again in the same ballot, each time as
+    if it were her first vote.
+    """
     ballot = open_ballot(world, EVE, world.clock + 10**9)
     return draft_copies(world, count, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, ballot)
 

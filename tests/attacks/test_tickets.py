@@ -33,7 +33,9 @@ def draft_request(world: World, invitation: Invitation, body: dict[str, Any], **
 
 
 def insert_request(world: World, invitation: Invitation, body: dict[str, Any]) -> bytes:
-    """Insert a request to join a council with this body, signed with the key in the invitation code, and return its id."""
+    """Insert a request to join a council with this body, signed with the key in the invitation code,
+    and return its id.
+    """
     envelope = draft_request(world, invitation, body)
     assert isinstance(world.insert(envelope), InsertedOperation)
     return envelope.operation.id

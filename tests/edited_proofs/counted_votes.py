@@ -69,7 +69,9 @@ class CountedVote:
         return self
 
     def count(self, listed):
-        """Count the votes with these ids from the diary alone, in which each member's last one is the one that counts."""
+        """Count the votes with these ids from the diary alone, in which each member's last one is the one
+        that counts.
+        """
         valid = [entry for entry in self.diary if entry.id in listed and entry.appointment in (None, *listed)]
         return Counter({entry.owner: entry.choice for entry in valid}.values())
 

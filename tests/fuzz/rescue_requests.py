@@ -37,7 +37,9 @@ def _sample_requests() -> list[bytes]:
 
 
 async def _try_request(pages: PageClient, data: bytes) -> str:
-    """Send the fields in `data` as a member and as a stranger, and each envelope as a replacement. No reply is a fault."""
+    """Send the fields in `data` as a member and as a stranger, and each envelope as a replacement.
+    No reply is a fault.
+    """
     try:
         fields = decode(data, 1 << 20)
     except Malformed:

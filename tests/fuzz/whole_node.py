@@ -38,7 +38,8 @@ _ADDRESSES = (
     "/ip4/192.0.2.7/tcp/4001", "/dns4/hall.example.org/tcp/4747", "/dns4/hall.example.org../tcp/4747", "/dns/my_hall/tcp/1",
     "/dns6/xn--zz/tcp/0", "/ip6/fe80::1%eth0/tcp/4001", "/ip6/::ffff:192.0.2.7/tcp/65535", "/dns4/" + "a." * 126 + "a/tcp/1",
 )  # fmt: skip
-"""Valid and invalid network addresses for the fuzzer's inputs. The tests never connect to them: see `_refuse_connections`.
+"""Valid and invalid network addresses for the fuzzer's inputs. The tests never connect to them:
+see `_refuse_connections`.
 """
 
 

@@ -32,7 +32,9 @@ class ReferenceUnavailable(Exception):
 
 
 def install() -> Path:
-    """Return the folder with the npm packages that `Reference` needs, installing them if necessary, or raise `ReferenceUnavailable`."""
+    """Return the folder with the npm packages that `Reference` needs, installing them if necessary,
+    or raise `ReferenceUnavailable`.
+    """
     node, npm = shutil.which("node"), shutil.which("npm")
     if node is None or npm is None:
         raise ReferenceUnavailable("the JavaScript reference needs Node and npm, which are not installed here")

@@ -39,7 +39,9 @@ pytestmark = [
 
 @pytest.fixture(scope="module")
 def scripts(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Copy the scripts of the council's web pages to a folder where Node.js treats them as modules, as a browser does."""
+    """Copy the scripts of the council's web pages to a folder where Node.js treats them as modules,
+    as a browser does.
+    """
     folder = tmp_path_factory.mktemp("page") / "static"
     shutil.copytree(SCRIPTS, folder)
     (folder / "package.json").write_text('{"type": "module"}')

@@ -111,7 +111,9 @@ class Installation:
         return done
 
     def meet(self, other: "Installation") -> None:
-        """Tell this person's node the current address of the other one's node, since its port changes with each start."""
+        """Tell this person's node the current address of the other one's node, since its port changes
+        with each start.
+        """
         status = other.do("node", "status", "--json").json
         address = status["addresses"][0].partition("/p2p/")[0]
         self.do("node", "peers", "add", f"{address}/p2p/{status['peer']}")

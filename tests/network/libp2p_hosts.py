@@ -18,7 +18,9 @@ LIMIT = 120.0
 """The time in seconds after which a test fails because it is stuck; nothing else depends on it."""
 
 INTRUDER = bytes(SigningKey(bytes([99]) * 32).verify_key)
-"""The public key of the test's own peer, which connects to the node under test through the function `connect_intruder`."""
+"""The public key of the test's own peer, which connects to the node under test through the function
+`connect_intruder`.
+"""
 
 ECHO = "/test/echo/1"
 LOOPBACK = ("/ip4/127.0.0.1/tcp/0",)

@@ -1,7 +1,8 @@
 """A program for a router in the lab: UPnP with two limits that miniupnpd cannot be given. It forwards nothing.
 
 It demands the same port on both sides (error 724), and refuses leases (725) while the file `only-permanent` exists.
-Each open port is a file in the current folder. The arguments are its inside and outside address. It ends with its input.
+Each open port is a file in the current folder. The arguments are its inside and outside address.
+It ends with its input.
 """
 
 import re

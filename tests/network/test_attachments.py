@@ -1,4 +1,6 @@
-"""Tests of attachments over an unreliable connection: a download resumes without repeating the part that has arrived."""
+"""Tests of attachments over an unreliable connection: a download resumes without repeating the part
+that has arrived.
+"""
 
 from dataclasses import replace
 from pathlib import Path

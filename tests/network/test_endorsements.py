@@ -1,4 +1,6 @@
-"""Tests of a federation of three communes on real nodes: its decisions are in force once enough communes endorse them."""
+"""Tests of a federation of three communes on real nodes: its decisions are in force once enough communes
+endorse them.
+"""
 
 from functools import partial
 from pathlib import Path

@@ -1,4 +1,6 @@
-"""Tests with councils of councils on real nodes: a commune's decisions reach its federation, no matter who is offline."""
+"""Tests with councils of councils on real nodes: a commune's decisions reach its federation,
+no matter who is offline.
+"""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

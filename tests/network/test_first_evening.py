@@ -53,7 +53,9 @@ class Phones:
         return signed.operation.id
 
     def join(self, who: Person, link: bytes, by: Person) -> bytes:
-        """Let `who` ask to join the group with its link, and let the member `by` agree; return the id of the request."""
+        """Let `who` ask to join the group with its link, and let the member `by` agree;
+        return the id of the request.
+        """
         key, now = derive_public_key(LINK), time.time_ns() // 10**6
         depth = self.council.dag.depth[self.council.dag.rows[link]] + 1
         draft = Draft(self.council.id, key, depth, (link,), now, "council.request", who.enrolment(link), ())

@@ -379,7 +379,9 @@ async def test_a_peer_cannot_make_us_dial_others() -> None:
 
 
 async def test_flood_of_messages_starts_few_tasks_and_loses_none() -> None:
-    """The unpatched libp2p library starts a task per message: a peer that sends faster than we check fills the memory."""
+    """The unpatched libp2p library starts a task per message: a peer that sends faster than we check fills
+    the memory.
+    """
     checking, go_on = trio.Event(), trio.Event()
 
     async def slow(publisher: PeerKey, data: bytes) -> bool:

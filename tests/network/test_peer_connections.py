@@ -145,7 +145,9 @@ async def test_a_forgotten_peer_is_not_dialled_again(tmp_path: Path) -> None:
 
 
 async def test_request_to_join_is_delivered_once_the_hall_is_online(tmp_path: Path) -> None:
-    """None of the nodes that the invitation code names is online, and the applicant stops her own computer meanwhile."""
+    """None of the nodes that the invitation code names is online, and the applicant stops her own
+    computer meanwhile.
+    """
     world = World(founder=ADA)
     request = request_of(BEN, world, world.invite(ADA))
     id, request_id = world.council.id, request.operation.id

@@ -47,7 +47,9 @@ class UpnpService:
         )
 
     def start(self, settings: str = "", *, secure: str = "yes") -> None:
-        """Start the service, or restart it without its open ports. secure: whether a computer can change only its own."""
+        """Start the service, or restart it without its open ports.
+        secure: whether a computer can change only its own.
+        """
         self.stop()
         self.router.add_rules(_UPNP_RULES)
         file = self.home.lab.folder / f"{self.home.name}-upnp.conf"

@@ -86,7 +86,9 @@ async def exchange_frames(host: Host, peer: bytes, protocol: str, *frames: Frame
 
 @pytest.mark.slow
 def test_a_stranger_only_learns_that_a_node_exists(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
-    """A stranger who knows a council's id and its founding operation gets the same answers as for an unknown council."""
+    """A stranger who knows a council's id and its founding operation gets the same answers as
+    for an unknown council.
+    """
     world, elsewhere = World(founder=ADA), World(founder=CLEO, tellers=(Teller("barn"),))
     # The id of a council is the digest of its first epoch: from here on, a peer must know more than that.
     world.admit(BEN, ADA)

@@ -335,7 +335,9 @@ async def test_member_who_left_while_offline_gets_the_departure_and_nothing_late
 
 
 async def test_stranger_who_names_an_epoch_learns_nothing(tmp_path: Path) -> None:
-    """A stranger knows the id of a signed state of the council from an exported log, but that does not give her access."""
+    """A stranger knows the id of a signed state of the council from an exported log, but
+    that does not give her access.
+    """
     world = council_of(ADA, BEN)
     early = all_envelopes(world)
     world.admit(CLEO, ADA, BEN)

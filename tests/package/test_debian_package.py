@@ -1,7 +1,8 @@
 """Tests of the Debian package: build it on a new Debian 13, and use it on computers that never had Folkmoot.
 
 To test on more systems, name their root folders: SYSTEMS="/srv/testing /srv/noble". Create one as root with:
-mmdebstrap --variant=minbase --include=adduser,ca-certificates,libstdc++6,python3,tzdata,dbus,openssl,procps,systemd-sysv testing /srv/testing
+mmdebstrap --variant=minbase
+--include=adduser,ca-certificates,libstdc++6,python3,tzdata,dbus,openssl,procps,systemd-sysv testing /srv/testing
 """
 
 import os

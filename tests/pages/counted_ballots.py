@@ -1,4 +1,6 @@
-"""Ballots that were counted before a test of the web pages begins: one for each rule, without waiting for a deadline."""
+"""Ballots that were counted before a test of the web pages begins: one for each rule,
+without waiting for a deadline.
+"""
 
 from collections.abc import Sequence
 from typing import Any

@@ -1,4 +1,6 @@
-"""A general assembly of 40 people: 12 items, 5 proxies, 3 printed letters and a power cut, in 90 minutes of its clock."""
+"""A general assembly of 40 people: 12 items, 5 proxies, 3 printed letters and a power cut,
+in 90 minutes of its clock.
+"""
 
 import re
 import signal

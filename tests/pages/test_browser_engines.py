@@ -1,4 +1,6 @@
-"""Tests in every browser engine: a member's typical visit to the council's pages, and differences between the engines."""
+"""Tests in every browser engine: a member's typical visit to the council's pages, and differences between
+the engines.
+"""
 
 import pytest
 

@@ -191,7 +191,9 @@ def test_options_can_be_ranked_by_keyboard(phones: Phones, hall: RunningHall) ->
     phone.goto(address)
 
     def press(name: str, key: str = "Enter") -> None:
-        """Move to an element of the voting page with the Tab key, as people without a mouse do, and press a key there."""
+        """Move to an element of the voting page with the Tab key, as people without a mouse do,
+        and press a key there.
+        """
         for _ in range(40):
             at = phone.evaluate("document.activeElement.ariaLabel ?? document.activeElement.textContent.trim()")
             if at == name:

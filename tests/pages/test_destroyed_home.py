@@ -110,7 +110,9 @@ class Commune:
         self.press(phone, button)
 
     def sign_yes(self, valley):
-        """Wait until the federation asks about something other than a text, and let two members say yes without phones."""
+        """Wait until the federation asks about something other than a text, and let two members say yes
+        without phones.
+        """
 
         def list_ballots():
             questions = self.get(valley, "endorsements")["waits"]

@@ -35,7 +35,9 @@ def open_confirmation(phones: Phones) -> Page:
 
 
 def find_other_phones(phones: Phones, hall: RunningHall) -> tuple[Page, Locator, int]:
-    """Return the page on which Ben manages his phones, the buttons to remove his other phones, and how many there are."""
+    """Return the page on which Ben manages his phones, the buttons to remove his other phones,
+    and how many there are.
+    """
     ben = phones.of(BEN)
     ben.goto(f"{hall.path}/me")  # the page is complete then, so they can be counted
     others = ben.get_by_text("Lost it?", exact=True)

@@ -1,4 +1,6 @@
-"""Tests of the codes on letters: a helper's phone needs the voter's PIN for them, and revokes them when they are stale."""
+"""Tests of the codes on letters: a helper's phone needs the voter's PIN for them, and revokes them
+when they are stale.
+"""
 
 import json
 import re

@@ -1,4 +1,6 @@
-"""Test of a month of cooking on three phones: contributions, the rota, and the work done, without typing anything twice."""
+"""Test of a month of cooking on three phones: contributions, the rota, and the work done,
+without typing anything twice.
+"""
 
 import re
 from pathlib import Path

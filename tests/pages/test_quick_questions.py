@@ -1,4 +1,6 @@
-"""Tests of quick questions on phones: Ada asks, Ben and Cleo answer with one press, and a one-sentence result remains."""
+"""Tests of quick questions on phones: Ada asks, Ben and Cleo answer with one press, and a one-sentence
+result remains.
+"""
 
 import time
 

@@ -1,4 +1,6 @@
-"""Random assemblies in which the chair tries what she can, and the tellers accept every vote and make epochs at random."""
+"""Random assemblies in which the chair tries what she can, and the tellers accept every vote
+and make epochs at random.
+"""
 
 import random
 

@@ -1,4 +1,6 @@
-"""Property tests: a bank's table in any layout is read correctly, unless the program asks the user a question about it."""
+"""Property tests: a bank's table in any layout is read correctly, unless the program asks the user a
+question about it.
+"""
 
 from datetime import date, timedelta
 from random import Random

@@ -279,7 +279,9 @@ ASSENTS = st.lists(st.tuples(st.integers(0, 3), st.integers(0, 4), st.booleans()
 @pytest.mark.slow
 @given(ASSENTS)
 def test_the_latest_majority_decision_applies(night: list[tuple[int, int, bool]]) -> None:
-    """There are four motions about one office. Agreement to one of them no longer counts once another has been decided."""
+    """There are four motions about one office. Agreement to one of them no longer counts once another has
+    been decided.
+    """
     street = V3World()
     wishes = ["Ben", "Cyd", "Dov", "Eve"]
     motions: dict[int, bytes] = {}

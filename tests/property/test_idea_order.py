@@ -122,7 +122,9 @@ def test_few_friends_never_put_an_idea_first_that_no_one_else_has_seen(seed: int
 
 @pytest.mark.slow
 def test_rejecting_everything_else_rarely_puts_a_known_idea_first() -> None:
-    """Eight of forty push the middle one of twelve ideas. If each "no" counted twice, they would succeed in most groups."""
+    """Eight of forty push the middle one of twelve ideas. If each "no" counted twice,
+    they would succeed in most groups.
+    """
     pushed = []
     for seed in range(40):
         marks = {idea: dict(said) for idea, said in random_answers(40, 12, Random(seed)).items()}

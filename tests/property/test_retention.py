@@ -1,4 +1,6 @@
-"""Property tests: nodes keep the same operations, whether they received everything or only what other nodes had kept."""
+"""Property tests: nodes keep the same operations, whether they received everything or only what other
+nodes had kept.
+"""
 
 from random import Random
 

@@ -1,7 +1,7 @@
 """Simulate evenings from `folkmoot/4` on, in which people vote, join, leave and change keys while tellers sleep or lie.
 
-`simulate_evening(seed)` runs one. It raises `InvariantViolation` if the computers end in different states, or if a ballot's voters or
-counted votes differ from those in a simple reference model of who was a member at the time.
+`simulate_evening(seed)` runs one. It raises `InvariantViolation` if the computers end in different states, or if a
+ballot's voters or counted votes differ from those in a simple reference model of who was a member at the time.
 """
 
 import random

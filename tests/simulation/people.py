@@ -46,7 +46,9 @@ def is_enrolled(council: Council, device: bytes) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Actor:
-    """A simulated person who can act now: her node lists her as a member, and she has a device with which she can sign."""
+    """A simulated person who can act now: her node lists her as a member, and she has a device with
+    which she can sign.
+    """
 
     who: SimulatedPerson
     council: Council

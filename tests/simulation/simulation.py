@@ -115,7 +115,9 @@ class Report:
 
 
 class Simulation:
-    """A simulation of one council on many nodes. sort: the class of these nodes, which tests replace to plant a fault."""
+    """A simulation of one council on many nodes. sort: the class of these nodes, which tests replace
+    to plant a fault.
+    """
 
     def __init__(self, setting: SimulationConfig, seed: int, sort: type[Node] = Node) -> None:
         self.setting, self.seed, self._node_class = setting, seed, sort
@@ -184,7 +186,9 @@ class Simulation:
     # --- running ----------------------------------------------------------------------------
 
     def run(self) -> Report:
-        """Run the whole simulation and check the rules that must always hold; raise `InvariantViolation` if one is broken."""
+        """Run the whole simulation and check the rules that must always hold; raise `InvariantViolation`
+        if one is broken.
+        """
         with cache_libsodium():
             self._found_council()
             self._schedule_events()
@@ -307,7 +311,9 @@ class Simulation:
         return [self.nodes[key] for key in sorted(self._find_newest_council().head.entitled())]
 
     def _has_converged(self) -> bool:
-        """Return whether all members' nodes have equal logs, none is writing to disk, and the teller has nothing to do."""
+        """Return whether all members' nodes have equal logs, none is writing to disk,
+        and the teller has nothing to do.
+        """
         listed = self._listed()
         newest = self._find_newest_council()
         expected = len(newest), newest.items.fingerprint(0, len(newest))

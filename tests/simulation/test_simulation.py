@@ -74,7 +74,9 @@ class UnrestrictedNode(Node):
 
 
 class NonPruningNode(Node):
-    """A faulty node whose log still keeps operations that it should drop after their author has ceased to be a member."""
+    """A faulty node whose log still keeps operations that it should drop after their author has ceased
+    to be a member.
+    """
 
     def _insert(self, envelope: Envelope, data: bytes) -> object:
         outcome = super()._insert(envelope, data)

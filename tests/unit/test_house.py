@@ -1,4 +1,6 @@
-"""Tests of the project's own rules that no linter checks: purity, layers, names, reasons, and complete documentation."""
+"""Tests of the project's own rules that no linter checks: purity, layers, names, reasons,
+and complete documentation.
+"""
 
 import ast
 import importlib
@@ -223,7 +225,9 @@ PLAIN_NURSERY_FILES: dict[str, str] = {
     "node/engine/p2p/relay.py": "both ways of one relayed connection, which end together",
     "node/runtime/run.py": "raises that the disk failed: the one thing that ends a node",
 }
-"""Files of node/ that start tasks in an ordinary nursery of trio, and why their errors may end the other tasks in it."""
+"""Files of node/ that start tasks in an ordinary nursery of trio, and why their errors may end the other
+tasks in it.
+"""
 
 
 def test_node_tasks_are_isolated_except_in_listed_files() -> None:

@@ -39,7 +39,9 @@ def read_case_names() -> str:
 
 
 def list_normative(text: str) -> Iterator[str]:
-    """Yield the sentences of a section that say what is refused or has no effect, and the items of lists of conditions."""
+    """Yield the sentences of a section that say what is refused or has no effect, and the items of lists
+    of conditions.
+    """
     in_conditions = False
     for line in filter(None, text.splitlines()):
         if in_conditions and re.match(r" *(-|\d\.) ", line):

@@ -17,7 +17,9 @@ _SALT = bytes(16)
 
 
 def agreement_rules_vector() -> dict[str, Any]:
-    """Return the test vector of a council with four tellers, whose lists, messages and certificates each break a rule."""
+    """Return the test vector of a council with four tellers, whose lists, messages and certificates each
+    break a rule.
+    """
     charter = small_charter(tellers="4", rules=["folkmoot/5"], durations={"extensions": 1})
     cases = RuleCases(charter=charter, tellers=FOUR_TELLERS)
     cases.gather(BEN, CYD, DAN)

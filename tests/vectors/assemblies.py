@@ -87,12 +87,16 @@ def _split_log(evening: AssemblyEvening) -> tuple[Envelope, list[Envelope]]:
 
 
 def assembly_history() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of an assembly with a second call, proxies, a changed text, a secret election and a power cut."""
+    """Return the history of an assembly with a second call, proxies, a changed text, a secret election
+    and a power cut.
+    """
     return _split_log(AssemblyEvening(EVENING, "3-absence"))
 
 
 def shares_history() -> tuple[Envelope, list[Envelope]]:
-    """Return the history of a house whose owners have different shares, and in which a tenant calls an assembly alone."""
+    """Return the history of a house whose owners have different shares, and in which a tenant calls an
+    assembly alone.
+    """
     evening = AssemblyEvening(HOUSE, shares=0)
     evening.happen("4 10:00 Tom calls garden=ordinary")
     test_notice.confirm(evening)

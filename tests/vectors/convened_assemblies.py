@@ -44,7 +44,9 @@ class _HastyProgram(Program):
 
 
 class _HastyEvening(ConvenedEvening):
-    """An assembly whose tellers do not wait at the end of a round. The times in the published vectors depend on that."""
+    """An assembly whose tellers do not wait at the end of a round.
+    The times in the published vectors depend on that.
+    """
 
     def add(self, name: str, teller: Teller | None = None, like: str = "", program: Program | None = None) -> Computer:
         return super().add(name, teller, like, _HastyProgram())

@@ -58,7 +58,9 @@ def _draw_choice(rule: str, rng: Random, question: BallotQuestion) -> Any:
 
 
 def _list_questions() -> list[tuple[BallotQuestion, int, bool]]:
-    """Return questions for the counts, each with the number of votes to draw and whether these have different weights."""
+    """Return questions for the counts, each with the number of votes to draw and whether these have
+    different weights.
+    """
     questions = [
         (BallotQuestion(rule, [], 1, settings), 9, n % 2 == 1) for n, (rule, settings) in enumerate(_QUESTIONS)
     ]

@@ -1,4 +1,6 @@
-"""Build the test vector in which each epoch depends on one rule of 7.2, under the rules `folkmoot/1` and `folkmoot/2`."""
+"""Build the test vector in which each epoch depends on one rule of 7.2, under the rules `folkmoot/1`
+and `folkmoot/2`.
+"""
 
 from typing import Any
 

@@ -117,7 +117,9 @@ __all__ = ["FOLDER", "build_files", "light_clients_vector"]
 
 
 def codec_vector() -> dict[str, Any]:
-    """Return the test vector of the codec: values with their only valid encoding, and bytes that a decoder must refuse."""
+    """Return the test vector of the codec: values with their only valid encoding, and bytes
+    that a decoder must refuse.
+    """
     nested: Any = 1
     for _ in range(16):
         nested = [nested]

@@ -1,4 +1,6 @@
-"""Build the test vector in which each operation about a secret ballot breaks one rule of chapter 17, or depends on one."""
+"""Build the test vector in which each operation about a secret ballot breaks one rule of chapter 17,
+or depends on one.
+"""
 
 from collections.abc import Sequence
 from random import Random

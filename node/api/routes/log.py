@@ -179,8 +179,8 @@ async def several(
 
     kind: only those of one kind, such as `comment.write`.
     cursor: list them in order of arrival. Pass `start` first, and then the `cursor` of the last one that you got.
-    after: without `cursor`, the order is the same on all nodes, and the list begins after the operation with this id. An
-        operation that arrives late can be placed before it, so use `cursor` to fetch what is new.
+    after: without `cursor`, the order is the same on all nodes, and the list begins after the operation with this id.
+        An operation that arrives late can be placed before it, so use `cursor` to fetch what is new.
     """
     service = local.service
     target = local.get_council(council)

@@ -215,7 +215,9 @@ class QuestionFinder:
 
 
 def fetch_answerable(client: Client, council: str, ballot: str) -> AskedItem | None:
-    """Return a ballot above a council, with its members' deadline and whom they bind. None if they cannot answer now."""
+    """Return a ballot above a council, with its members' deadline and whom they bind.
+    None if they cannot answer now.
+    """
     try:
         item = client.get(f"/v1/councils/{council}/asked/{ballot}", AskedItem)
     except Refused as refused:

@@ -1,4 +1,6 @@
-"""Compare a checked file with this computer's own copies of its councils. Only ids, digests and names reach the node."""
+"""Compare a checked file with this computer's own copies of its councils.
+Only ids, digests and names reach the node.
+"""
 
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias, Union

@@ -104,11 +104,11 @@ def command(caller: CommandContext, /, proposal: str, text: str | None, file: st
     names.
 
     If you made the proposal and it is not decided yet, your version becomes its text. Members who agreed to the earlier
-    text are asked again. Otherwise your version is an alternative: it is shown under your name, and is adopted if enough
-    members agree to it. To leave the choice to the proposer instead, add --suggest.
+    text are asked again. Otherwise your version is an alternative: it is shown under your name, and is adopted if
+    enough members agree to it. To leave the choice to the proposer instead, add --suggest.
 
-    With --take, you read the merged text before you sign it. In a script, the command only prints that draft, unless you
-    add --yes, or supply the result with --file. If two changes conflict, it prints both, and the exit code is 1.
+    With --take, you read the merged text before you sign it. In a script, the command only prints that draft, unless
+    you add --yes, or supply the result with --file. If two changes conflict, it prints both, and the exit code is 1.
 
     Your change is based on the proposal's text. In a script without --suggest and --take, it is based on the latest
     version by anyone. The new version keeps the attached files. If you attach a file with the same name as an old one,

@@ -46,7 +46,8 @@ def command() -> None:
 
     In some federations, the communes have the last word. The delegates first adopt a text, or decide
     something else, such as new rules or a seat for another council. This comes into force only if enough
-    communes endorse it. These commands treat all such decisions like texts, with a title such as "Let Hill join Valley".
+    communes endorse it. These commands treat all such decisions like texts, with a title such
+    as "Let Hill join Valley".
 
     For example, if the text is called "A ferry":
 

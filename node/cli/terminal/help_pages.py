@@ -8,9 +8,9 @@ The docstring begins with the description. Two sections can follow, in this orde
     JSON:
         entry: The id of the new entry.
 
-Under `JSON:`, a line that is not indented introduces the keys below it, such as `With --all, the fields are:`. A command
-that prints one of the API's types only names that type: `JSON: the MotionAnswer.` A new command does that, and passes
-that `Struct` to `print_answer`: mypy then checks the output, and `make docs` describes its fields.
+Under `JSON:`, a line that is not indented introduces the keys below it, such as `With --all, the fields are:`. A
+command that prints one of the API's types only names that type: `JSON: the MotionAnswer.` A new command does that, and
+passes that `Struct` to `print_answer`: mypy then checks the output, and `make docs` describes its fields.
 """
 
 import inspect
@@ -122,7 +122,9 @@ def _list_options(ctx: click.Context) -> tuple[_Rows, _Rows]:
 
 
 def _reword_range(text: str) -> str:
-    """Replace click's "1<=x<=50" in the help of an option with "allowed: 1 to 50", and drop ranges that have no upper end."""
+    """Replace click's "1<=x<=50" in the help of an option with "allowed: 1 to 50", and drop ranges
+    that have no upper end.
+    """
     bounded = re.sub(r"  \[x>=?\d+\]|x>=?\d+; |; x>=?\d+", "", text)
     return re.sub(r"(\d+)<=x<=(\d+)", r"allowed: \1 to \2", bounded).replace("]  [", "; ")
 

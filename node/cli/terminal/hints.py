@@ -82,7 +82,9 @@ def explain_ballot_verb(root: click.Context, args: Sequence[str]) -> str:
 
 
 def explain_unused_words(root: click.Context, name: str, args: Sequence[str]) -> str:
-    """Return a hint or an empty text after the command `name` could not use its arguments, as in `moot show members`."""
+    """Return a hint or an empty text after the command `name` could not use its arguments,
+    as in `moot show members`.
+    """
     if name == "council" and len(args) > 1 and args[1] in COMMON_VERBS and _find_subject(root, args[0]):
         return _format_hint(root, _interpret(root, args))
     if name != "show" and args and (subject := _find_subject(root, args[0])):

@@ -1,4 +1,6 @@
-"""Write attachments into bundles (files with operations) and exported logs in pieces, without loading them as a whole."""
+"""Write attachments into bundles (files with operations) and exported logs in pieces,
+without loading them as a whole.
+"""
 
 from collections.abc import Iterator
 

@@ -86,7 +86,9 @@ def list_lost_epochs(service: CouncilSource, child: Council) -> list[LostEpochs]
 
 
 def load_lost_effects(service: CouncilSource, lost: LostEpochs) -> list[dict[str, Any]]:
-    """Return the entries of the lost epochs' records, in order. The tellers signed them, but no node has checked them."""
+    """Return the entries of the lost epochs' records, in order. The tellers signed them,
+    but no node has checked them.
+    """
     records = dict.fromkeys((link.digest for link in lost.links), b"")
     for id, carried in lost.parent.fold.seats.carried.items():
         if any(records.get(link.digest) == b"" for link in carried.links):

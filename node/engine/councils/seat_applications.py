@@ -99,7 +99,9 @@ class SeatApplications:
         return True
 
     def note_split(self, parent: bytes, child: bytes, tip: bytes | None) -> None:
-        """Record that an application was refused since `parent` follows the epoch `tip`, or with None, that it was not."""
+        """Record that an application was refused since `parent` follows the epoch `tip`, or with None,
+        that it was not.
+        """
         if self.find_split(parent, child) != tip:
             self._splits[parent, child] = tip
             self._changed()

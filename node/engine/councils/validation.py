@@ -308,7 +308,9 @@ class OperationValidator:
                 return OnOtherBranch(operation.id, council.id, Refusal("rival", message))
 
     def _get_evidence(self, stored: StoredCouncil) -> BranchEvidence:
-        """Return the stored evidence that a council's history has split: signed states that conflict with this node's."""
+        """Return the stored evidence that a council's history has split: signed states that conflict
+        with this node's.
+        """
         evidence = self._evidence.get(stored.council.id)
         if evidence is None:
             rivals = self._store.list_rivals(stored.number)

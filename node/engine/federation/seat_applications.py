@@ -90,7 +90,8 @@ def verify_application(
     Raises `Malformed` with the reason if it is invalid.
 
     data: the application, as a file.
-    peer: the node that sent it, which has to belong to one of the two councils. None if a member of `parent` submits it.
+    peer: the node that sent it, which has to belong to one of the two councils.
+        None if a member of `parent` submits it.
     """
     application = read_application(data)
     founding = decode_envelope(application.founding)

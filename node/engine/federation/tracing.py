@@ -127,7 +127,9 @@ def list_delivered_traces(
 
 
 def read_delivered_trace(service: CouncilSource, council: Council, operation: bytes) -> DeliveredTrace | None:
-    """Verify the trace in a `trace.bring`. None if it is invalid, is about another ballot, or did not count `council`."""
+    """Verify the trace in a `trace.bring`. None if it is invalid, is about another ballot,
+    or did not count `council`.
+    """
     load = build_operation_loader(service, council)
     try:
         trace = read_trace(load(operation).get_content("trace"))
@@ -197,7 +199,8 @@ def list_counted_operations(service: CouncilSource, council: Council, step: Trac
 def bind_delegate_votes(service: CouncilSource, legs: Sequence[TraceLeg]) -> list[TraceLeg]:
     """Return the legs of a trace with the epochs that show for which councils the delegates' votes were counted.
 
-    Such an epoch is the parent's, so it is left out if the parent's log is not on this node. Invalid legs stay as they are.
+    Such an epoch is the parent's, so it is left out if the parent's log is not on this node.
+    Invalid legs stay as they are.
     """
     bound = list(legs)
     if not any(leg.spoken for leg in legs):

@@ -35,7 +35,9 @@ class Rescue(NamedTuple):
 
 
 def read_rescue(parent: Council, seat: bytes, application: bytes) -> Rescue | None:
-    """Return the history in a verified application, or None unless it has a replacement that the seat does not follow."""
+    """Return the history in a verified application, or None unless it has a replacement
+    that the seat does not follow.
+    """
     if seat not in parent.head.seats:
         return None
     tip = find_followed_epoch(parent, seat)

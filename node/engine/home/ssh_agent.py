@@ -216,7 +216,9 @@ def _build_answer_error() -> Refused:
 
 
 def pick_available_key(devices: Sequence[str]) -> AgentKey:
-    """Return the first of one or more keys (`did:key`) that the agent has, or raise `Refused` with the first problem."""
+    """Return the first of one or more keys (`did:key`) that the agent has, or raise `Refused`
+    with the first problem.
+    """
     problems = []
     for device in devices:
         key = AgentKey(parse_did_key(device))

@@ -54,7 +54,9 @@ async def answer_member(
     on_violation: Callable[[bytes, Malformed], None],
     stream: Stream,
 ) -> None:
-    """Send a node that the council lists what `build` returns. Any other peer gets no frame, even in a public council."""
+    """Send a node that the council lists what `build` returns. Any other peer gets no frame,
+    even in a public council.
+    """
     if (data := await stream.receive(_MAX_REQUEST, timeout=_TIMEOUT_SECONDS)) is None:
         return
     try:

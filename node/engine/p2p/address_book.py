@@ -1,6 +1,7 @@
 """Keep the latest address record of each node, and sign this node's own.
 
-Times are trio's, in seconds. The caller decides whose records are wanted, and calls `update` when `deadline` is reached.
+Times are trio's, in seconds. The caller decides whose records are wanted, and calls `update`
+when `deadline` is reached.
 """
 
 import logging

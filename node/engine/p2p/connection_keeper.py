@@ -143,7 +143,9 @@ class ConnectionKeeper:
         route.dial_now(resets_delay=False)  # After a failure, its task has to go on trying.
 
     def dial_all_now(self) -> None:
-        """Forget all failures and try again at once, because this computer may be on another network, or back online."""
+        """Forget all failures and try again at once, because this computer may be on another network,
+        or back online.
+        """
         for route in self._routes.values():
             route.has_failed = False
             route.dial_now()

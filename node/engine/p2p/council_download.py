@@ -60,7 +60,9 @@ class _Download:
 
 
 def list_child_nodes(service: CouncilService, pending: PendingJoin) -> set[bytes]:
-    """Return the nodes of the councils here that belong to the one which `pending` fetches; empty if it is no parent."""
+    """Return the nodes of the councils here that belong to the one which `pending` fetches;
+    empty if it is no parent.
+    """
     heads = [] if pending.raw else [council.head for council in service.councils.values()]
     return {node for head in heads if pending.council in head.parents for node in head.listed()}
 

@@ -124,11 +124,15 @@ class PeerConnections:
         return self._host.list_connected_peers()
 
     def list_untried_peers(self) -> set[bytes]:
-        """Return the unconnected peers that no attempt has failed to reach: they rest, or this node has just started."""
+        """Return the unconnected peers that no attempt has failed to reach: they rest,
+        or this node has just started.
+        """
         return self._keeper.contacts.list_untried() if self._keeper.is_started else set()
 
     def list_awaited_peers(self) -> set[bytes]:
-        """Return the untried peers that are being dialled. The service signals a change when a teller's attempt ends."""
+        """Return the untried peers that are being dialled. The service signals a change
+        when a teller's attempt ends.
+        """
         return self._keeper.contacts.list_awaited()
 
     def check_resting_peers(self, peers: Iterable[bytes], seconds: float) -> None:

@@ -29,7 +29,9 @@ class PeerContacts:
         self._checking: set[bytes] = set()
 
     def list_untried(self) -> set[bytes]:
-        """Return the unconnected peers that answered last time, and that rest or are being dialled for the first time."""
+        """Return the unconnected peers that answered last time, and that rest or are being dialled
+        for the first time.
+        """
         return {
             peer
             for peer, route in self._routes.items()

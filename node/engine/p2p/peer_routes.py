@@ -109,7 +109,9 @@ class PeerRoutes(dict[bytes, PeerRoute]):
         )
 
     def list_ticket_nodes(self, pending: PendingJoin) -> set[bytes]:
-        """Return the nodes that an invitation names. Once this node is in the council, only those that are in it too."""
+        """Return the nodes that an invitation names. Once this node is in the council,
+        only those that are in it too.
+        """
         nodes = {node for node, _ in pending.nodes}
         council = self._service.councils.get(pending.council)
         if (

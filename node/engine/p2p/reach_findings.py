@@ -30,7 +30,8 @@ class CallResult(NamedTuple):
 def judge_calls(before: Finding | None, calls: list[CallResult], advertised: set[str], now: int) -> Finding | None:
     """Return what the peers' attempts show, or None if they show nothing new.
 
-    One peer's failure does not count against another's success, since it may lie, or its own network may block the port.
+    One peer's failure does not count against another's success, since it may lie, or its own network may
+    block the port.
 
     before: the finding that is still valid.
     advertised: the IP addresses that this node gives out. An attempt at another one says nothing about these.

@@ -175,7 +175,9 @@ class SteadyPeers:
             self._update_time()
 
     def _update_time(self) -> int:
-        """Return the time of `run_clock`. If the computer has slept or its clock has leapt, treat connections as new."""
+        """Return the time of `run_clock`. If the computer has slept or its clock has leapt,
+        treat connections as new.
+        """
         at = self._run_clock()
         previous = self._clock_offset
         self._clock_offset = self._service.clock() - at
@@ -226,7 +228,8 @@ class SteadyPeers:
         return {peer for peer in peers if not self._is_resting(peer)}
 
     def check_connection(self, council: Council, deadline: int) -> bool | None:
-        """Return whether enough of a council's tellers and steady peers could deliver votes until a deadline, and answer now.
+        """Return whether enough of a council's tellers and steady peers could deliver votes until a deadline,
+        and answer now.
 
         True if it has none. None while they are being tested, which the first call begins.
 
@@ -301,7 +304,9 @@ class SteadyPeers:
         return {peer for peer in steady if self._seen_at.get(peer, self._started_at) >= opened - self._clock_offset}
 
     def _was_ready(self, council: Council, peer: bytes, end: int) -> bool:
-        """Return whether a peer has been connected since before `end` (by `run_clock`), and had sent its votes by then."""
+        """Return whether a peer has been connected since before `end` (by `run_clock`),
+        and had sent its votes by then.
+        """
         connection = self._connections.get(peer)
         if connection is None or connection.since >= end:
             return False

@@ -79,7 +79,9 @@ class WayTester:
         return survey
 
     def _list_own_ports(self) -> list[Way]:
-        """Return this node's port if a handshake has arrived there from outside. Dialling it from here proves nothing."""
+        """Return this node's port if a handshake has arrived there from outside.
+        Dialling it from here proves nothing.
+        """
         reach = self.report_reach()
         if reach.state != "reachable" or reach.way not in ("router", "address"):
             return []

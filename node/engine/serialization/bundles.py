@@ -1,7 +1,7 @@
 """The size limits of bundles, bundles of requests to join, and two kinds of short texts.
 
-`NodeLogHeads` is a text that says which operations a node has, so that another node only packs the missing ones. A *slip*
-is a small bundle as a text, for a QR code or to be read out.
+`NodeLogHeads` is a text that says which operations a node has, so that another node only packs the missing ones. A
+*slip* is a small bundle as a text, for a QR code or to be read out.
 """
 
 from collections.abc import Iterable

@@ -257,8 +257,8 @@ class TellerRecovery:
     def _find_missing(self, council: bytes) -> MissingPeers:
         """Return the council's nodes that the teller still has to hear from.
 
-        A crash loses nothing that was sent, so the tellers that can decide with this one are then enough, if they are at
-        least two. Otherwise a restart would stop the council while another teller is off.
+        A crash loses nothing that was sent, so the tellers that can decide with this one are then enough, if they are
+        at least two. Otherwise a restart would stop the council while another teller is off.
         """
         head = self._service.get_council(council).head
         synced = self._synced_peers.get(council, set())

@@ -228,7 +228,9 @@ class Host:
         self._update_addresses()
 
     def announce_mapped(self, addresses: Sequence[str]) -> None:
-        """Tell other nodes that a router forwards these multiaddrs to this node. They replace those of an earlier call."""
+        """Tell other nodes that a router forwards these multiaddrs to this node.
+        They replace those of an earlier call.
+        """
         self._mapped_addresses = list(addresses)
         self._update_addresses()
 

@@ -32,8 +32,8 @@ UNUSED_LIBRARIES: Final = frozenset(
 
 `dns` fails if no name server is known, as on a computer that starts without a connection; the system looks up names
 instead. `coincurve` and `fastecdsa` are for kinds of key that none of our nodes has, and usually only stand-ins are
-installed (`scripts/stand_ins.py`). `upnp_router` loads `miniupnpc` itself, but only once the administrator has agreed to open a
-port.
+installed (`scripts/stand_ins.py`). `upnp_router` loads `miniupnpc` itself, but only once the administrator has agreed
+to open a port.
 """
 
 

@@ -72,7 +72,9 @@ class UpnpRouter:
             self._lock.release()
 
     def release(self) -> bool:
-        """Close this node's ports, and return whether the router confirmed it. Otherwise their leases end by themselves."""
+        """Close this node's ports, and return whether the router confirmed it.
+        Otherwise their leases end by themselves.
+        """
         if not self._lock.acquire(timeout=_LOCK_SECONDS):
             return False
         try:

@@ -192,8 +192,8 @@ def _find_named_account(payment: Payment, accounts: Mapping[str, CounterAccount]
 def _is_clear(name: str, payment: Payment) -> bool:
     """Return whether a household's name that occurs in a payment cannot be there by chance, as in `for 6 days`.
 
-    A number or a single word has to be the whole text, or to follow a word such as `flat`. A word can also be part of the
-    counterparty.
+    A number or a single word has to be the whole text, or to follow a word such as `flat`. A word can also be part of
+    the counterparty.
 
     name: as `normalize_words` returns it.
     """

@@ -76,7 +76,9 @@ def format_period(first: date, last: date) -> str:
 
 
 def find_last_day(text: str) -> date | None:
-    """Return the last day of the work period in a text about sharing a surplus, or None if it states no valid period."""
+    """Return the last day of the work period in a text about sharing a surplus, or None
+    if it states no valid period.
+    """
     days = [match[1] for line in text.splitlines() if (match := _PERIOD_LINE.fullmatch(line.strip())) is not None]
     try:
         last = max(map(date.fromisoformat, days), default=date.max)

@@ -97,7 +97,8 @@ class _EntryList:
     def get_changes_since(self, mark: str) -> EntryChanges:
         """Return which of the members' posts in an app were added, changed or removed since a page last asked.
 
-        mark: the `EntryChanges.mark` that the page got then. If it is empty or from another cache, all posts are returned.
+        mark: the `EntryChanges.mark` that the page got then. If it is empty or from another cache,
+            all posts are returned.
         """
         token, _, digits = mark.partition(".")
         current_mark = f"{self.token}.{self.number}"

@@ -51,7 +51,8 @@ def find_app(
 ) -> App | None:
     """Return the app of a proposal, an HTML file that is attached to it.
 
-    It is the one in `version`, by default in the proposal's text. None if there is no app, or if it has not arrived yet.
+    It is the one in `version`, by default in the proposal's text.
+    None if there is no app, or if it has not arrived yet.
     """
     in_force = council.head.in_force(proposal.id)
     version_id = version or find_current_text(council, proposal).version.id

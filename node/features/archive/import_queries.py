@@ -48,7 +48,9 @@ class NewFile(NamedTuple):
 
 
 class Namesake(NamedTuple):
-    """An entry of the archive of which a new text may be a corrected version. `removal` has the pages that remove it."""
+    """An entry of the archive of which a new text may be a corrected version.
+    `removal` has the pages that remove it.
+    """
 
     title: str
     day: str | None
@@ -204,7 +206,9 @@ class _ImportPlanner:
             self.result.namesakes.append(Namesake(self._namesakes[number].title, self._namesakes[number].day, pages))
 
     def _is_settled(self, kept: KeptFile) -> bool:
-        """Return whether a file has arrived or was erased on purpose. Otherwise its upload may have been interrupted."""
+        """Return whether a file has arrived or was erased on purpose.
+        Otherwise its upload may have been interrupted.
+        """
         index = kept.label.attachment
         is_here = self._service.open_attachment(self._council.id, kept.operation, index) is not None
         return is_here or index in self._council.erased(kept.operation)

@@ -47,7 +47,9 @@ def describe_terms(item: AgendaItem, names: PeopleNames, language: Language) -> 
 
 
 def describe_round(item: AgendaItem, earlier: ItemProgress | None, names: PeopleNames, language: Language) -> str:
-    """Say what a vote on an item is about, given the `earlier` rounds. Once there are winners, no one is left to replace."""
+    """Say what a vote on an item is about, given the `earlier` rounds.
+    Once there are winners, no one is left to replace.
+    """
     terms = "" if earlier is not None and earlier.winners else describe_terms(item, names, language)
     return f"{terms} {describe_next_round(earlier, names, language)}".strip()
 

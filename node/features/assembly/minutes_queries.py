@@ -244,7 +244,9 @@ def _describe_outcome_of_election(source: MinutesSource, assembly: Assembly, sta
 
 
 def _list_texts(source: MinutesSource, status: ItemStatus) -> list[TextMinutes]:
-    """List the versions that were voted on under an item, that of its result first. Without a vote, the announced one."""
+    """List the versions that were voted on under an item, that of its result first.
+    Without a vote, the announced one.
+    """
     language = source.reader.language
     announced = status.item.version
     first = announced if status.shown is None else status.shown.adopts

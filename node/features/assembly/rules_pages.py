@@ -77,7 +77,9 @@ def _list_controls(language: Language) -> list[Control]:
 
 
 def _read_rules(query: Mapping[str, str], language: Language) -> SuggestedRules:
-    """Apply the form's answers to its suggestion. Choices that it does not offer are ignored, and numbers are capped."""
+    """Apply the form's answers to its suggestion. Choices that it does not offer are ignored,
+    and numbers are capped.
+    """
     rules = SUGGESTED_RULES[query["kind"]]
     quorums = {name: share for name, (_, share) in QUORUMS.items()}
     return rules._replace(

@@ -1,4 +1,6 @@
-"""The pages of the time bank: who helped whom, whether that is correct, and how many hours a member has to give back."""
+"""The pages of the time bank: who helped whom, whether that is correct, and how many hours a member has
+to give back.
+"""
 
 from collections.abc import Iterator
 from datetime import date

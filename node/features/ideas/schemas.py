@@ -39,7 +39,10 @@ class IdeaAnswer(Answer, frozen=True):
     by: PersonAnswer
     time: int
     state: IdeaPlace
-    """`shown`: one of those that everyone sees first. `more`: it takes part, too. `surplus`: its author has five others. `replaced`: its author wrote a newer one instead. `copy`: another idea says the same, and the answers count for that one."""
+    """`shown`: one of those that everyone sees first. `more`: it takes part, too.
+    `surplus`: its author has five others. `replaced`: its author wrote a newer one instead.
+    `copy`: another idea says the same, and the answers count for that one.
+    """
     made_from: list[str]
     """The ids of the earlier ideas from which this one was made."""
     replaced_by: list[str]

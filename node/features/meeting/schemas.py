@@ -57,7 +57,9 @@ class PointAnswer(Answer, frozen=True):
     page: str
     """The path of the page about the point, below the council's address. Empty for a point that a member added."""
     about: str
-    """The id to which notes about the point refer: for a proposal the version that members are asked about, otherwise the same as `id`."""
+    """The id to which notes about the point refer: for a proposal the version that members are asked about,
+    otherwise the same as `id`.
+    """
     by: PersonAnswer | None = None
     """The member who added the point."""
     agree: int | None = None

@@ -11,7 +11,9 @@ from node.formats.file_formats.accounts.balances import find_currency
 from node.support.text_files import normalize_digits
 
 DiscountKind = Literal["percent", "share", "amount", "none"]
-"""How to read a discount: in per cent, as a part of 1 (which is how spreadsheets store per cent), as money, or not at all."""
+"""How to read a discount: in per cent, as a part of 1 (which is how spreadsheets store per cent), as money,
+or not at all.
+"""
 
 _NUMBER: Final = re.compile(r"\d{1,9}(?:[.,]\d{1,9})?")
 _PERCENTAGE: Final = re.compile(rf"({_NUMBER.pattern})\s*[%٪]|%\s*({_NUMBER.pattern})")

@@ -245,7 +245,9 @@ def list_plans(service: CouncilSource, council: Council, since: int = 0) -> list
 
 
 def get_plan(service: CouncilSource, council: Council, id: str) -> Plan:
-    """Return a plan by its id here, in a parent, or in the council that started it. Raise `Refused` if there is none."""
+    """Return a plan by its id here, in a parent, or in the council that started it.
+    Raise `Refused` if there is none.
+    """
     operation = parse_operation_id(id)
     threads = list_threads(service, council)
     named = [(log, one) for log, one in threads if index_plans(log).by_id.get(operation) is one]

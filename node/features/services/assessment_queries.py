@@ -93,7 +93,9 @@ def build_draw(options: list[str], pool: Sequence[Membership], left_out: Set[Mem
 
 
 def list_draws(council: Council, names: PeopleNames, version: bytes, terms: Terms) -> list[Ballot]:
-    """List the lots for the assessors of a version: those among all members, and those that leave out only providers."""
+    """List the lots for the assessors of a version: those among all members, and those
+    that leave out only providers.
+    """
     return [ballot for ballot in _list_plain_ballots(council, version) if _is_draw(council, names, ballot, terms)]
 
 

@@ -71,7 +71,9 @@ def _count_first_months(start: date, review: date) -> int:
 
 
 def add_period(history: History, period: Period, day: date) -> Terms:
-    """Return the last terms with a further period. It follows the review date, or begins on `day` if it would be over."""
+    """Return the last terms with a further period. It follows the review date, or begins on `day`
+    if it would be over.
+    """
     terms = history.versions[-1]
     review = _add_months(terms.review, period.months, _find_day_of_month([one.review for one in history.versions]))
     if review <= day:

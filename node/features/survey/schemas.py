@@ -38,7 +38,9 @@ class SurveyedCouncil(Answer, frozen=True):
     signed: int
     """The number of computers that signed the result."""
     sums: list[tuple[int, int, int]]
-    """The numbers of members who said no, if need be, and yes to each statement. Those who gave no answer count as no."""
+    """The numbers of members who said no, if need be, and yes to each statement.
+    Those who gave no answer count as no.
+    """
 
 
 class SurveyAnswer(Answer, frozen=True):
@@ -74,6 +76,10 @@ class LocalSurveyVote(Answer, frozen=True):
     name: str
     ballot: str | None
     state: SurveyVoteState
-    """`unasked`: no one has opened the vote there. `few`: the result cannot be published, for example because fewer than five people voted."""
+    """`unasked`: no one has opened the vote there. `few`: the result cannot be published,
+    for example because fewer than five people voted.
+    """
     reason: str | None = None
-    """A sentence, or null. With `few`: why the result cannot be published. The council can vote again. With `sent`: what the result waits for before it counts."""
+    """A sentence, or null. With `few`: why the result cannot be published. The council can vote again.
+    With `sent`: what the result waits for before it counts.
+    """

@@ -168,8 +168,8 @@ def describe_certificate(
     Keys: council, ballot, title, text, question, terms, deadline, weights (sentences on the weight of votes), hidden,
     drawn (by lot), committee and remit (null if the council decided), epoch, people, voted, outcome, words, figures,
     equal (the figures with one vote for each person, or null), classes (sentences), explanation, ties, elected, round,
-    tellers (each with key and signed), needed, record, casts (null, or each with voter, choice and words, and with owner
-    if it was cast for someone else).
+    tellers (each with key and signed), needed, record, casts (null, or each with voter, choice and words, and with
+    owner if it was cast for someone else).
 
     as_ranking: whether to describe an election by ticks like any other count of rankings.
     """

@@ -19,7 +19,9 @@ _KEYWORD_FIELDS: Final = ("action", "base", "block", "digest", "outcome", "purpo
 
 
 def check_results(question: BallotQuestion, record: Mapping[str, Any]) -> None:
-    """Raise `ValueError` if a result in a decided ballot's record contradicts itself, or has text in place of a figure."""
+    """Raise `ValueError` if a result in a decided ballot's record contradicts itself,
+    or has text in place of a figure.
+    """
     results = [record["result"], record.get("equal"), *(row[3] for row in record.get("classes") or ())]
     answers = get_rule(question).answers
     for result in filter(None, results):
@@ -60,7 +62,9 @@ def _has_only_numbers(value: object) -> bool:
 
 
 def format_options(question: BallotQuestion, format_label: LabelFormat) -> BallotQuestion:
-    """Return the question with formatted labels. In a pledge round, only the names of its needs are the opener's words."""
+    """Return the question with formatted labels. In a pledge round, only the names of its needs are the
+    opener's words.
+    """
     pledge = read_pledge_question(question)
     if pledge is None:
         return replace(question, options=[format_label(option) for option in question.options])

@@ -47,7 +47,9 @@ def has_sheet(text: str) -> bool:
 
 
 def read_sheet(text: str, subject: bytes | None) -> EffectSheet | None:
-    """Return the sheet at the end of a text. None if there is none, or if its effect does not have the digest `subject`."""
+    """Return the sheet at the end of a text. None if there is none, or if its effect does not have the
+    digest `subject`.
+    """
     line = text.rstrip().rpartition("\n")[2]
     if not line.startswith(_PREFIX):
         return None

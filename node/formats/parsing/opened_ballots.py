@@ -16,7 +16,9 @@ from protocol.tellers.question_fields import BallotQuestion
 
 
 def list_candidates(body: OpenBallot) -> list[bytes | None]:
-    """Return whom each option elects: a membership, a delegate's person key, or None. Empty unless it is an election."""
+    """Return whom each option elects: a membership, a delegate's person key, or None.
+    Empty unless it is an election.
+    """
     effect = read_effect(body.effect) if body.question.options else None
     if isinstance(effect, ElectDelegates):
         return [None if delegate is None else delegate.person for delegate in effect.candidates]
@@ -61,7 +63,8 @@ def get_ballot_question(body: OpenBallot, charter: Charter) -> BallotQuestion:
 
 
 def classify_question(body: OpenBallot, *, is_weighted: bool) -> BallotQuestion:
-    """Do as `get_ballot_question`, without the charter. is_weighted: whether that gives weights or classes to the votes.
+    """Do as `get_ballot_question`, without the charter. is_weighted: whether that gives weights or classes
+    to the votes.
 
     A ballot with any other effect is never a `PledgeRound`, so that an election cannot be disguised as one. Nor is a
     ballot whose votes have weights or are counted by classes, since the amounts would be multiplied.

@@ -9,7 +9,9 @@ from unicodedata import bidirectional, category
 from node.formats.texts.text_diff import DiffPart
 
 _CONTROLS: Final = "\x00-\x08\x0b-\x1f\x7f-\x9f\u202b\u202d\u202e\u2067\U000e0000-\U000e007f"
-"""Control characters, tags, which can spell a hidden sentence, and those with which someone could sign 50 and show 05."""
+"""Control characters, tags, which can spell a hidden sentence, and those with which someone could sign 50
+and show 05.
+"""
 _FLAG: Final = "\U0001f3f4\U000e0067\U000e0062[\U000e0061-\U000e007a]{3}\U000e007f"
 """The flags of England, Scotland and Wales, which are written with tags."""
 _MARKS: Final = "\u061c\u200e\u200f\u202a\u2066\u2068"
@@ -87,5 +89,7 @@ def differs_only_in_joiners(parts: Sequence[DiffPart], index: int) -> bool:
 
 
 def is_invisible(text: str) -> bool:
-    """Return whether a text has nothing but spaces, controls, accents without a letter and other invisible characters."""
+    """Return whether a text has nothing but spaces, controls, accents without a letter
+    and other invisible characters.
+    """
     return all(category(char) in ("Cc", "Cf", "Mn", "Me", "Zs", "Zl", "Zp") or _BLANK.match(char) for char in text)

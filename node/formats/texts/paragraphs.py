@@ -126,7 +126,8 @@ class QuoteIndex:
         self._indexes = [index for _, index in entries]
 
     def find(self, quote: str) -> int | None:
-        """Return the index of the first paragraph that begins with `quote`, ignoring the kind and amount of white space.
+        """Return the index of the first paragraph that begins with `quote`, ignoring the kind and amount
+        of white space.
 
         A paragraph that is quoted in full comes first, so a comment on "- Tea" does not end up at "- Tea towels".
         """

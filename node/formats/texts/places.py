@@ -1,4 +1,6 @@
-"""Say where each paragraph stands in its text, since "dogs" means one thing under "Allowed" and another under "Banned"."""
+"""Say where each paragraph stands in its text, since "dogs" means one thing under "Allowed"
+and another under "Banned".
+"""
 
 import re
 from collections import Counter
@@ -99,7 +101,9 @@ _parse_cached = lru_cache(maxsize=512)(_parse)
 
 
 def _list_parents(candidates: Sequence[_Parent], level: str) -> list[_Parent]:
-    """Return the paragraphs under which an item stands: those before the first that is its sibling, or indented more."""
+    """Return the paragraphs under which an item stands: those before the first that is its sibling,
+    or indented more.
+    """
     parents = list[_Parent]()
     indent = len(level) - len(level.lstrip())
     for one in candidates[:_MAX_DEPTH]:

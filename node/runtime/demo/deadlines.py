@@ -53,7 +53,8 @@ class Deadline:
 def keep_deadline(seconds: int) -> Iterator[Deadline]:
     """Yield the deadline for a block that opens a ballot of this many seconds. It is no later than the ballot's own.
 
-    Raise `MissedDeadline` if a step is refused or times out once it has passed. Earlier failures are raised as they are.
+    Raise `MissedDeadline` if a step is refused or times out once it has passed.
+    Earlier failures are raised as they are.
     """
     deadline = Deadline(time.time() + seconds)
     try:

@@ -328,8 +328,9 @@ class FerryStory:
     def _collect_results(self) -> dict[str, Any]:
         """Return the demonstration's results as plain data, with everything in `facts`.
 
-        `nodes` has each node's view of the parent council, once all have the same state. `decided` is true if the text is
-        in force on each. `endorsed` and `refused` name the councils that said yes and no, and `seconds` is the time taken.
+        `nodes` has each node's view of the parent council, once all have the same state. `decided` is true if the text
+        is in force on each. `endorsed` and `refused` name the councils that said yes and no,
+        and `seconds` is the time taken.
         """
         endorsements = {name: self._fetch_endorsement(name) for name in self.village.homes}
         nodes = []

@@ -340,8 +340,8 @@ class GatewayServer:
     async def _answer_hall(self, stream: Stream) -> None:
         """Handle a request from a group's web server about the host name that this gateway lends to it.
 
-        The web server either redeems an invitation, which gives it the name and a receipt, or asks whether it still has the
-        name. A keeper sends the list of those who should share it.
+        The web server either redeems an invitation, which gives it the name and a receipt, or asks whether it still has
+        the name. A keeper sends the list of those who should share it.
         """
         data = await stream.receive(_MAX_REQUEST_BYTES, timeout=_FIRST_BYTES_SECONDS)
         if data is None:

@@ -111,7 +111,9 @@ class OutgoingConnections:
         return await connect_to_first(select_allowed_ips(ips, port, own_ips), port, self._connect_counted)
 
     async def _list_server_ips(self) -> list[str]:
-        """Return this server's IP addresses. Some providers translate the public one, so that only its name shows it."""
+        """Return this server's IP addresses. Some providers translate the public one,
+        so that only its name shows it.
+        """
         try:
             return [*list_own_ips(), *await resolve_host(f"gate.{self._entrance.domain}")]
         except socket.gaierror:  # The name is not set up yet.

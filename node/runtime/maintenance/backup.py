@@ -163,7 +163,8 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
     with (
         _open_folder_beside(file) as folder,
         _detect_removed_disk(folder, file),
-        # Nothing of an encrypted backup may touch its disk unencrypted: deleted files can be recovered from a USB stick.
+        # Nothing of an encrypted backup may touch its disk unencrypted: deleted files can be recovered
+        # from a USB stick.
         contextlib.nullcontext(folder) if passphrase is None else _open_folder_beside(config.database_path) as staging,
     ):
         copy = staging / DATABASE_FILE

@@ -1,8 +1,8 @@
 """Encrypt a backup with a passphrase, and read it again, a chunk at a time.
 
-The format is age, version 1, with one scrypt recipient (https://c2sp.org/age), so `age --decrypt` opens a backup without
-Folkmoot. Python's binding of age needs the whole file in memory to use a passphrase, so this module puts the format
-together from the primitives of `cryptography`.
+The format is age, version 1, with one scrypt recipient (https://c2sp.org/age), so `age --decrypt` opens a backup
+without Folkmoot. Python's binding of age needs the whole file in memory to use a passphrase, so this module puts the
+format together from the primitives of `cryptography`.
 """
 
 import hmac

@@ -90,7 +90,9 @@ def restore_host(config: Config, folder: Path) -> int:
 
 
 def find_server_backup(folder: Path) -> Path:
-    """Return the backup of the server's own node in a folder. Raise `Refused` unless `back_up_host` wrote the folder."""
+    """Return the backup of the server's own node in a folder. Raise `Refused` unless `back_up_host` wrote
+    the folder.
+    """
     file = folder / f"{_HOST}{_SUFFIX}"
     if not file.is_file():
         raise Refused("file", f"{folder} is a folder, but not one that 'moot gate backup' wrote. Name the backup file.")

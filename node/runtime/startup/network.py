@@ -69,7 +69,9 @@ async def open_network(
 
 
 class PeerProtocols:
-    """The parts that exchange operations and addresses with connected peers, and note which peers are usually online."""
+    """The parts that exchange operations and addresses with connected peers, and note
+    which peers are usually online.
+    """
 
     def __init__(
         self,

@@ -26,7 +26,8 @@ IS_WINDOWS: Final = sys.platform == "win32"
 DETACHED: Final[dict[str, Any]] = {"creationflags": 0x0800_0200} if IS_WINDOWS else {"start_new_session": True}
 """The arguments of `Popen` for a process that outlives its terminal.
 
-On Windows they are CREATE_NO_WINDOW and CREATE_NEW_PROCESS_GROUP. With DETACHED_PROCESS, each child would open a window.
+On Windows they are CREATE_NO_WINDOW and CREATE_NEW_PROCESS_GROUP.
+With DETACHED_PROCESS, each child would open a window.
 """
 _OPEN_FILES: Final = 4096
 _WINDOWS_USER: Final = 1

@@ -17,7 +17,8 @@ def quote_argument(text: str) -> str:
 def quote_for_windows(text: str) -> str:
     """Quote `text` for both cmd.exe and PowerShell.
 
-    They have no escape character in common, so a text that either would interpret becomes `"..."`, for people to fill in.
+    They have no escape character in common, so a text that either would interpret becomes `"..."`,
+    for people to fill in.
     """
     if re.fullmatch(r"[\w./:\\-]+", text):
         return text

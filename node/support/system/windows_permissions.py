@@ -86,7 +86,9 @@ def list_other_accounts(path: Path) -> list[str]:
 
 
 def _list_allowed_accounts(address: int) -> Iterator[str]:
-    """Yield the accounts to which the ACL at this address grants access. Denials are ignored, which is the safe side."""
+    """Yield the accounts to which the ACL at this address grants access.
+    Denials are ignored, which is the safe side.
+    """
     (count,) = struct.unpack("4xH2x", ctypes.string_at(address, 8))
     address += 8
     for _ in range(count):

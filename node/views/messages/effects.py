@@ -71,7 +71,9 @@ def _describe_applied(service: CouncilSource, council: Council, names: PeopleNam
 
 
 def _describe_referral(service: CouncilSource, council: Council, names: PeopleNames, entry: EpochEntry) -> str | None:
-    """Describe that an effect began to wait, or that it did not take effect after the answers. None for other entries."""
+    """Describe that an effect began to wait, or that it did not take effect after the answers.
+    None for other entries.
+    """
     language = names.language
     if entry["kind"] == "referred":
         title = quote_effect(service, council, entry["effect"])

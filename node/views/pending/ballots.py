@@ -211,7 +211,9 @@ def _is_unused_by_others(ballot: Ballot) -> bool:
 
 
 def _is_unopened_news(snapshot: CouncilSnapshot, ballot: Ballot, end: int) -> bool:
-    """Return whether a declined ballot would have ended (ms) within the last week, or its opener has been away since."""
+    """Return whether a declined ballot would have ended (ms) within the last week, or its opener has been
+    away since.
+    """
     if not snapshot.has_passed(end + _UNOPENED_NOTICE_MS):
         return True
     if ballot.opener not in snapshot.voters:

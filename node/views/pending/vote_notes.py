@@ -102,7 +102,9 @@ def _is_plain(ballot: Ballot, votes: list[CastVote]) -> bool:
 
 
 def _list_recent_ballots(snapshot: CouncilSnapshot, council: Council, expiry: NoticeExpiry) -> Iterator[Ballot]:
-    """Yield the ballots that are undecided, or whose end the reader may not have seen. Their pages keep notes for good."""
+    """Yield the ballots that are undecided, or whose end the reader may not have seen.
+    Their pages keep notes for good.
+    """
     recent = islice(reversed(council.box.ballots.items()), _RECENT_BALLOTS)
     for ballot in {**council.box.running, **dict(recent)}.values():
         if ballot.endorsing:

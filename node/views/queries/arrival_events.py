@@ -1,4 +1,6 @@
-"""Derive the events `operation`, `ballot` and `epoch` from a council's log, so that a client can resume at any of them."""
+"""Derive the events `operation`, `ballot` and `epoch` from a council's log, so that a client can resume at
+any of them.
+"""
 
 from collections.abc import Iterator
 from typing import Final

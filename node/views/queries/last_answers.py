@@ -1,8 +1,8 @@
 """Find which of a member's answers can be her last, without trusting a clock.
 
 An answer that builds on another was signed after it. So her last answer is among those on which none of her others
-builds. There are several if her devices had not heard of each other's answers. If these differ, they have *crossed*, and
-only she knows which she means.
+builds. There are several if her devices had not heard of each other's answers. If these differ, they have *crossed*,
+and only she knows which she means.
 """
 
 from collections.abc import Collection, Iterable, Sequence

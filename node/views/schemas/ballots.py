@@ -528,7 +528,8 @@ class BallotHead(Answer, frozen=True):
     phase: Phase | None = None
     """`state`, `void` and `brief` in one word.
 
-    An answer counts while it is `open`. `counting` takes no answers. `failed` means that there is no result, and will be
+    An answer counts while it is `open`. `counting` takes no answers.
+    `failed` means that there is no result, and will be
     none: the ballot was declined, is void, was withdrawn, or lapsed without a count.
     """
     limit: int | None = None
@@ -657,7 +658,8 @@ class BallotAnswer(BallotHead, frozen=True, kw_only=True):
     weighted: bool
     """True if the votes have weights. `votes` lists them."""
     by_class: Literal["each", "shares"] | None
-    """How classes of voters count. `each`: every class has to adopt it too. `shares`: each class has a share of the vote.
+    """How classes of voters count. `each`: every class has to adopt it too.
+    `shares`: each class has a share of the vote.
 
     Null if the council does not divide its members into classes.
     """

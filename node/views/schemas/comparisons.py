@@ -42,7 +42,9 @@ class CouncilClaims(Answer, frozen=True):
     motions: list[str] = msgspec.field(default_factory=list)
     """The ids of the motions on whose decisions a trace rests."""
     heads: list[str] | None = None
-    """For a log, the ids of its newest operations; null for any other file. A log claims all decisions in its epochs."""
+    """For a log, the ids of its newest operations; null for any other file.
+    A log claims all decisions in its epochs.
+    """
 
 
 ClaimsList = Annotated[list[CouncilClaims], msgspec.Meta(max_length=16)]
@@ -64,8 +66,9 @@ class CouncilComparison(Answer, frozen=True):
     verdict: Verdict
     """`yours`: the copy has all that the file claims, and the reader is a member. `followed`: the same, but she is not.
 
-    `other`: it only has the name of a council here. `changed`: the copy is newer, and a decision in the file was changed
-    since. `unconfirmed`: the copy lacks something. `contradicts`: both cannot be true. `unknown`: there is no copy.
+    `other`: it only has the name of a council here. `changed`: the copy is newer, and a decision in the file was
+    changed since. `unconfirmed`: the copy lacks something. `contradicts`: both cannot be true.
+    `unknown`: there is no copy.
     """
     sentences: list[str]
     """The verdict in words, and then the reasons and what to do."""

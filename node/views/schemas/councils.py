@@ -42,7 +42,9 @@ class TellerAnswer(Answer, frozen=True):
     untried: bool = False
     """True if it is not connected, but no attempt has failed: it is hosted and rests, or this node has just started."""
     founding: bool = False
-    """True if it is a federation's only teller, and `formerly` names the founder, who has handed over to the councils."""
+    """True if it is a federation's only teller, and `formerly` names the founder, who has handed over
+    to the councils.
+    """
 
     @property
     def is_reachable(self) -> bool:
@@ -270,7 +272,9 @@ class SidesAnswer(Answer, frozen=True):
     Empty if all nodes that were reached follow the same branch.
     """
     best: str | None
-    """The digest of the history (branch) to which this node should switch; null if it should stay, or if `undecided`."""
+    """The digest of the history (branch) to which this node should switch; null if it should stay,
+    or if `undecided`.
+    """
     teller: str | None
     """The administrator of the council's teller, if that is another node."""
     lost: list[EpochAnswer]

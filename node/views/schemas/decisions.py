@@ -156,7 +156,9 @@ class MotionAnswer(Answer, frozen=True):
     all_shares: int | None = None
     """The shares of all members, if `shares` is not null."""
     lacks_shares: bool = False
-    """True if enough members agree, but they hold too few shares. `needed` is then `yes` plus one, which is a minimum."""
+    """True if enough members agree, but they hold too few shares.
+    `needed` is then `yes` plus one, which is a minimum.
+    """
     lacking_classes: list[str] = msgspec.field(default_factory=list)
     """The classes of members in which more than half still have to agree. `needed` is then a minimum."""
     unaware: list[str] = msgspec.field(default_factory=list)
@@ -237,7 +239,9 @@ class VersionAnswer(Answer, frozen=True):
     author: PersonAnswer
     time: int
     title: str | None
-    """Null if it has the title of the version that it replaces. Empty if that title was erased, or its own is not here."""
+    """Null if it has the title of the version that it replaces. Empty if that title was erased,
+    or its own is not here.
+    """
     text: str | None
     erased: bool
     note: str | None
@@ -366,7 +370,9 @@ class Reservation(Answer, frozen=True):
     begins: int | None = None
     """The time at which that assembly begins; null for `decided`."""
     until: int | None = None
-    """The earliest time from which members can agree to it again if the assembly does not decide; null for `decided`."""
+    """The earliest time from which members can agree to it again if the assembly does not decide;
+    null for `decided`.
+    """
 
 
 class StandingAnswer(Answer, frozen=True):

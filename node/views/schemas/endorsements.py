@@ -112,7 +112,9 @@ class EndorsementAnswer(Answer, frozen=True):
     concerned: str | None = None
     """The name of the member council whose seat the decision is about. The figures leave it out, and all people."""
     relay_text: str | None = None
-    """The text for a ballot that passes this question on, which ends with the signed effect; null in lists and for texts."""
+    """The text for a ballot that passes this question on, which ends with the signed effect;
+    null in lists and for texts.
+    """
     closed: bool = False
     """True if it no longer waits, so that the councils cannot be asked again."""
     again: Literal["seats", "tellers", "uncounted"] | None = None
@@ -126,7 +128,9 @@ class EndorsementAnswer(Answer, frozen=True):
     ending: bool = False
     """True if the text came into force and thereby ended what it is about, such as a service."""
     end: int | None = None
-    """Until when answers count: `deadline`, or the earlier one of a vote that they lead to. Null if they no longer do."""
+    """Until when answers count: `deadline`, or the earlier one of a vote that they lead to.
+    Null if they no longer do.
+    """
     all_answered: bool = False
     """True if the councils agree, so that it ends ten minutes after the last answer, once the tellers are on."""
 
@@ -137,7 +141,9 @@ class EndorsementAnswer(Answer, frozen=True):
 
 
 class AnswerTime(Answer, frozen=True):
-    """Until when a council's members can answer a question from above. That can be days before the ballot there ends."""
+    """Until when a council's members can answer a question from above.
+    That can be days before the ballot there ends.
+    """
 
     end: int
     all_answered: bool

@@ -13,7 +13,8 @@ class LastAnswer(Answer, frozen=True):
     """What has become of a voter's last answer, and what counts for that voter."""
 
     fate: Fate
-    """`sent`: too few tellers have confirmed it. `confirmed`: it counts as things stand. `counted`: it is in the result.
+    """`sent`: too few tellers have confirmed it. `confirmed`: it counts as things stand.
+    `counted`: it is in the result.
 
     `crossed`: two answers were signed without knowing of each other, and they differ or are sealed. `void`: see `why`.
     `instructed`: the delegate's council has ruled it out. `late`: it was not confirmed in time, and not counted.

@@ -17,7 +17,8 @@ class FederationObstacle(Answer, frozen=True):
     """Why this node cannot say that a federation decides now, whatever its log shows."""
 
     kind: Literal["tellers", "seats", "checking", "unknown"]
-    """`tellers`: too few answer. `seats`: it needs councils that cannot answer. `checking`: computers are being dialled.
+    """`tellers`: too few answer. `seats`: it needs councils that cannot answer.
+    `checking`: computers are being dialled.
     `unknown`: it needs federations whose logs are not here.
     """
     message: str
@@ -37,8 +38,8 @@ class FederationMarginAnswer(Answer, frozen=True):
     spare: int
     """How many more can fall silent, even the largest. Negative if ordinary decisions fail already."""
     lock: Literal["unheard", "quiet"] | None
-    """Why no repair can pass. `unheard`: too many councils have new tellers that are not accepted yet. `quiet`: too many
-    seem dormant, which ends if they answer again.
+    """Why no repair can pass. `unheard`: too many councils have new tellers that are not accepted yet. `quiet`: too
+    many seem dormant, which ends if they answer again.
     """
     warnings: list[FederationWarning]
     if_replaced: str | None

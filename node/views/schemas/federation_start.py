@@ -26,7 +26,9 @@ class StartApplicant(Answer, frozen=True):
     obstacle: Literal["program", "rescues"] | None
     """Why it cannot get a seat: its program is too old, or its members have replaced its tellers more than once."""
     computer: Literal["counts", "spare", "unreachable", "none"]
-    """Whether its teller will count here, is offered but not needed, is offered but not connected, or is not offered."""
+    """Whether its teller will count here, is offered but not needed, is offered but not connected,
+    or is not offered.
+    """
     is_federation: bool = False
     """True if the council has shown that it has member councils itself."""
 

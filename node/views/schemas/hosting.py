@@ -17,7 +17,9 @@ class HostedCouncil(Answer, frozen=True):
     used: int
     """The day on which a member last used the council, in ms."""
     people: int
-    """0 if no one has founded the council yet, 1 if it has one member, 2 if it has more. The exact number is not shown."""
+    """0 if no one has founded the council yet, 1 if it has one member, 2 if it has more.
+    The exact number is not shown.
+    """
     awake: bool
     """True if the council's process is running, because someone uses it or a vote is about to end."""
     state: Literal["open", "closed", "blocked", "moved"]

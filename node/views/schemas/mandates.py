@@ -54,7 +54,8 @@ class MandateAnswer(Answer, frozen=True):
     Null if that log is not on this node, or if the council is no longer a member there.
     """
     limits: dict[str, Any] | None
-    """The limits in the charter's field `mandates`: the longest term, the number of terms in a row, and recall by petition.
+    """The limits in the charter's field `mandates`: the longest term, the number of terms in a row,
+    and recall by petition.
 
     Null if the charter sets no limits.
     """

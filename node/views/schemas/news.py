@@ -97,7 +97,9 @@ class DecidedAnswer(Answer, frozen=True):
 
     @property
     def page(self) -> str:
-        """The path of its page, relative to the council's address. For a text, it shows the version that was decided."""
+        """The path of its page, relative to the council's address.
+        For a text, it shows the version that was decided.
+        """
         if self.is_from_above:
             return f"question/{self.id}"
         if self.sort == "proposal":

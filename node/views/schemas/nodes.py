@@ -81,7 +81,9 @@ class CouncilLine(Answer, frozen=True):
     reads: bool = False
     """True if this node only reads the council's log, because another of its councils is a member there."""
     put_away: bool = False
-    """True if the council is hidden on this node, as groups among members are. Commands then use it only if it is named."""
+    """True if the council is hidden on this node, as groups among members are.
+    Commands then use it only if it is named.
+    """
     stray: bool = False
     """True if one of its tellers runs on a computer that no member lists any more, such as that of a removed member."""
     alarm: bool = False

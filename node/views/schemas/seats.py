@@ -123,8 +123,8 @@ class ApplicationReceipt(Answer, frozen=True):
     council: str
     name: str
     state: Literal["applicant", "seated", "rescued", "split"]
-    """`applicant`: the council has no seat. `seated`: it has one, and there is nothing to decide. `rescued`: its members
-    have replaced its tellers, which the delegates have to accept. `split`: it first has to resume a lost epoch.
+    """`applicant`: the council has no seat. `seated`: it has one, and there is nothing to decide. `rescued`: its
+    members have replaced its tellers, which the delegates have to accept. `split`: it first has to resume a lost epoch.
     """
 
 
@@ -180,7 +180,9 @@ class ParentAnswer(Answer, frozen=True):
     unreported: bool = False
     """True if `unbelieved`, and this node has not been able to tell any of the parent's nodes since it started."""
     code: str | None = None
-    """Until this council has a seat, the code by which the parent's founder tells its application from an impostor's."""
+    """Until this council has a seat, the code by which the parent's founder tells its application
+    from an impostor's.
+    """
 
 
 class RepairStep(Answer, frozen=True):

@@ -4,7 +4,9 @@ from node.views.schemas.base import Answer
 
 
 class TellerExchangeAnswer(Answer, frozen=True):
-    """Why a council should change its tellers, and a change that keeps those that work. It is only this node's advice."""
+    """Why a council should change its tellers, and a change that keeps those that work.
+    It is only this node's advice.
+    """
 
     reasons: list[str]
     """The reasons, as sentences; empty if there is nothing to change."""

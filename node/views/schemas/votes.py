@@ -81,7 +81,9 @@ class SealingAnswer(Answer, frozen=True):
     """
 
     keys: list[str]
-    """The public keys for which the vote is encrypted, in hex: one for each group of tellers that can open it together."""
+    """The public keys for which the vote is encrypted, in hex: one for each group of tellers
+    that can open it together.
+    """
     context: str
     """The ballot and the voter, in hex, to which the vote's proof is bound."""
     sort: Literal["question", "approvals", "grades", "rankings", "budget"]
@@ -130,7 +132,9 @@ class CastDraft(Answer, frozen=True):
     secret: SealingAnswer | None = None
     """The data for sealing the choice in a secret ballot; null in others."""
     against_instruction: bool = False
-    """True if the voter is a delegate, and their council's instruction leaves the choice in the request without effect."""
+    """True if the voter is a delegate, and their council's instruction leaves the choice in the request
+    without effect.
+    """
     ticks_only: bool = False
     """True in an election at an assembly, where a vote says yes or no to each candidate, or abstains.
 

@@ -209,7 +209,9 @@ def _view_effect(visit: Visit, item: TurnAnswer) -> EffectView | None:
 
 
 def _choose_title(item: TurnAnswer, form: AnswerForm | None) -> str | None:
-    """Return the title of what a card's buttons sign. An amendment keeps the old one, since its changes show the new."""
+    """Return the title of what a card's buttons sign. An amendment keeps the old one,
+    since its changes show the new.
+    """
     if form is None:
         return item.title
     is_other_text = form.what.get("has_buttons") and (not item.title or item.title != form.what["changed"].basis_title)

@@ -73,7 +73,9 @@ class AlertChoices(NamedTuple):
             self.save(channel, topics=dict([*others, (topic, is_followed)][-_MAX_TOPICS:]))
 
     def is_followed(self, id: str) -> bool | None:
-        """Return True if the visitor follows the topic of an operation, False if they silenced it, and otherwise None."""
+        """Return True if the visitor follows the topic of an operation, False if they silenced it,
+        and otherwise None.
+        """
         topic = self._find_topic(id)
         settings = next(iter(self.list_settings().values()), None)
         if settings is None:

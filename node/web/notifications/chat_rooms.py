@@ -19,7 +19,9 @@ FILE_NAME: Final = "chat.json"
 _MAX_ATTEMPTS: Final = 20
 """How many times a day the members of a council can try to connect a chat. Each attempt sends requests elsewhere."""
 _FIRST_PAUSE: Final = 1800
-"""The time after a failure in which nothing is posted, in seconds. It doubles with each further failure, up to a day."""
+"""The time after a failure in which nothing is posted, in seconds.
+It doubles with each further failure, up to a day.
+"""
 _WEEK: Final = 7 * DAY_SECONDS
 
 

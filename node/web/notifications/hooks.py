@@ -29,7 +29,9 @@ class CalendarEvent(NamedTuple):
     id: bytes
     """The ballot, proposal or meeting whose page has the details."""
     sort: str
-    """The kind of date: `vote`, `meet`, `assembly`, `by`, `again`, or `shift-` followed by the shift's index in its list."""
+    """The kind of date: `vote`, `meet`, `assembly`, `by`, `again`, or `shift-` followed by the shift's index
+    in its list.
+    """
     words: str
     at: int | None = None
     day: str | None = None

@@ -148,7 +148,9 @@ def _is_valid(decision: DecidedAnswer | None) -> bool:
 
 
 def _add_text(visit: Visit, row: DecisionRow, *, is_quoted: bool) -> DecisionRow:
-    """Return the row of an adopted text with its changes, and with its words if `is_quoted`. Others stay as they are."""
+    """Return the row of an adopted text with its changes, and with its words if `is_quoted`.
+    Others stay as they are.
+    """
     if row.decision is None or (adopted := find_adopted(visit, row.decision)) is None:
         return row
     _, version = adopted

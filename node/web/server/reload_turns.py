@@ -13,7 +13,9 @@ _FREE_TURNS: Final = 2
 """How many pages may follow the first one at once after a quiet period."""
 _MAX_COST: Final = 0.25  # seconds; a rare page that takes longer, such as the very first, says little about the next
 _MAX_YIELDED_TURNS: Final = 4
-"""For how many turns' length a page gives way to other requests. Without a limit, one visitor could stop all updates."""
+"""For how many turns' length a page gives way to other requests. Without a limit, one visitor could stop
+all updates.
+"""
 
 
 class ReloadTurns:

@@ -9,7 +9,8 @@ __all__ = ["AgendaNotice", "ItemResult", "ItemRound", "TextHold"]
 
 
 class AgendaNotice(Body, frozen=True):
-    """A teller's confirmation of a call with texts on its agenda, which counts towards the beginning or end of their hold.
+    """A teller's confirmation of a call with texts on its agenda, which counts towards the beginning or end
+    of their hold.
 
     proposals: those to which the texts belong.
     due: the latest time at which the call can be confirmed, ms.

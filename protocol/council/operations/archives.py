@@ -14,7 +14,9 @@ _PageNumber = Annotated[int, msgspec.Meta(ge=0, lt=10_000)]
 
 
 class OpenArchive(Body, frozen=True):
-    """`archive.open`: a new archive with this title. Its author adds texts to it, which other people may have written."""
+    """`archive.open`: a new archive with this title. Its author adds texts to it, which other people may
+    have written.
+    """
 
     title: Index
 

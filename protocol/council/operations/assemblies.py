@@ -70,7 +70,9 @@ class ConvenedItem(Body, frozen=True):
 
 
 class ConveneAssembly(CallAssembly, frozen=True):
-    """`assembly.convene`: the invitation to a general assembly from `folkmoot/6` on. Only its items have another form."""
+    """`assembly.convene`: the invitation to a general assembly from `folkmoot/6` on.
+    Only its items have another form.
+    """
 
     items: Annotated[list[ConvenedItem], msgspec.Meta(min_length=1, max_length=MAX_ITEMS)]  # type: ignore[assignment]  # only `read_agenda` looks inside
 

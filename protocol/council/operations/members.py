@@ -109,7 +109,8 @@ def are_program_kinds(kinds: list[str]) -> bool:
 
 
 def program_message(membership: bytes, person: bytes, device: bytes, kinds: list[str]) -> bytes:
-    """Return the message that a person signs, with `ENROLMENT_DOMAIN`, to let a program write operations of these kinds.
+    """Return the message that a person signs, with `ENROLMENT_DOMAIN`, to let a program write operations
+    of these kinds.
 
     The program's key signs it too, with `POSSESSION_DOMAIN`, to agree.
 

@@ -207,7 +207,8 @@ class BallotResult(BallotClosing):
         An instruction is a council's decision on how to vote. Councils with neither an instruction nor a delegate are
         left out. Once the tellers have signed the result, only votes and instructions that were on time are compared.
 
-        The comparisons are cached until a vote, a report or the result changes, so callers can ask for one seat at a time.
+        The comparisons are cached until a vote, a report or the result changes, so callers can ask
+        for one seat at a time.
         """
         # Votes and reports are only removed by `discard`, so between its calls their numbers identify them.
         inputs = (self._discarded, len(self.casts), len(self.standpoints.told), self.final)

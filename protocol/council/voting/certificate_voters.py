@@ -55,7 +55,9 @@ class RecountDoubts:
 
 @dataclass(frozen=True, slots=True)
 class DeviceOwners:
-    """The membership to which each device in a certificate belongs. ungranted: the devices for which nothing proves it."""
+    """The membership to which each device in a certificate belongs.
+    ungranted: the devices for which nothing proves it.
+    """
 
     members: Mapping[bytes, Membership]
     ungranted: Set[bytes]

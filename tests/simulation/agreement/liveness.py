@@ -63,7 +63,9 @@ def check_silent_liars(model: Model, starts: Pasts) -> int:
 
 
 def _check_progress(round: Round, choices: list[set[int]]) -> None:
-    """Raise `Violation` if a teller has nothing to send, since a round without a successor would pass for a decision."""
+    """Raise `Violation` if a teller has nothing to send, since a round without a successor would pass
+    for a decision.
+    """
     if not all(choices):
         raise Violation("an honest teller is stuck on a healed network", round.past.log)
 

@@ -78,7 +78,9 @@ class FaultPlan:
     motion: bool = False
     revocation: bool = False
     voters: list[tuple[int, int, int, int]] = field(default_factory=list)
-    """The votes: the time, the member's number, the ballot's number, and how many conflicting copies she casts at once."""
+    """The votes: the time, the member's number, the ballot's number, and how many conflicting copies she
+    casts at once.
+    """
 
     @property
     def calm(self) -> int:

@@ -1,4 +1,6 @@
-"""Simulate lying tellers. Many of their operations are correctly signed and valid in form, but none of them is honest."""
+"""Simulate lying tellers. Many of their operations are correctly signed and valid in form,
+but none of them is honest.
+"""
 
 from __future__ import annotations
 

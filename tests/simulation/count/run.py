@@ -245,7 +245,9 @@ class Simulation:
         self.stir(node)
 
     def stir(self, node: Node, at: int | None = None) -> None:
-        """Let a simulated node check whether its teller has anything to do. at: when, in ms; by default, in a moment."""
+        """Let a simulated node check whether its teller has anything to do.
+        at: when, in ms; by default, in a moment.
+        """
         when = self.time + self.chance.randint(0, 200) if at is None else at
         planned = self._stirred.get(node.name)
         if planned is None or when < planned or planned <= self.time:

@@ -34,14 +34,18 @@ SCENES: Final[dict[Scene | str, int]] = {
     "good": 7,
     "duel": 15,
 }
-"""Type of faults -> how often it is drawn, in hundredths. `duel` is one ballot against an adversary, see `AdversarialBallot`."""
+"""Type of faults -> how often it is drawn, in hundredths. `duel` is one ballot against an adversary,
+see `AdversarialBallot`.
+"""
 _VERSIONS: Final = (*[NEWEST_RULES] * (len(RULES_BY_VERSION) - 2), *RULES_BY_VERSION)
 """The versions of the rules that seeds take in turn. Half of the counts use the newest."""
 
 
 @dataclass(frozen=True)
 class Scenario:
-    """What determines a simulated count of votes. scene: the type of faults. bug: the name of a planted fault, if any."""
+    """What determines a simulated count of votes. scene: the type of faults.
+    bug: the name of a planted fault, if any.
+    """
 
     seed: int
     profile: str
@@ -90,7 +94,9 @@ def run_in_pool(game: Scenario) -> tuple[Scenario, Findings]:
 
 
 def init_worker_process() -> None:
-    """Adapt garbage collection and signals of a new process to simulations, which create many objects that live long."""
+    """Adapt garbage collection and signals of a new process to simulations, which create many objects
+    that live long.
+    """
     gc.set_threshold(100_000, 50, 50)
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent process prints the results so far
 

@@ -76,7 +76,9 @@ class _BallotFacts:
         return "hidden" if self._body["hidden"] else "plain"
 
     def is_owed(self) -> bool:
-        """Return whether a quorum of honest tellers promised in their term to count it, and no one has called it off."""
+        """Return whether a quorum of honest tellers promised in their term to count it,
+        and no one has called it off.
+        """
         story = self._story
         if self._epoch is None or self.has_withdrawal():
             return False
@@ -125,7 +127,9 @@ class _BallotFacts:
         return self.sort == "secret" and len(holders - self._list_tellers_without_own_key()) < quorum
 
     def has_lost_keys(self) -> bool:
-        """Return whether too few tellers have its keys. They also delete them after a withdrawal, which can stop counting."""
+        """Return whether too few tellers have its keys. They also delete them after a withdrawal,
+        which can stop counting.
+        """
         return self.lacks_key_holders() or (self.has_withdrawal() and self.has_many_declines())
 
     def needs_a_liar_since_exchange(self) -> bool:
@@ -159,7 +163,9 @@ class _BallotFacts:
         return frozenset(one.operation.author for one in everything if one.operation.id in self._body["secret"])
 
     def _list_tellers_without_own_key(self) -> set[bytes]:
-        """Return the tellers that never accepted it, and whose key another ballot names too, since they had none left."""
+        """Return the tellers that never accepted it, and whose key another ballot names too,
+        since they had none left.
+        """
         story = self._story
         operations = [one.operation for one in (*story.setting.said, *story.said.values())]
         others = [one for one in operations if one.kind == "ballot.open" and one.id != self._id]

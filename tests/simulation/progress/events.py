@@ -203,7 +203,9 @@ class Events:
             self._story.restore(node)
 
     def _make_faulty(self) -> StoryNode | None:
-        """Choose a running teller that the others can do without, and note it as faulty. Return None if there is none."""
+        """Choose a running teller that the others can do without, and note it as faulty.
+        Return None if there is none.
+        """
         candidates = [node for node in self._story.tellers() if node.up and self._changes.can_spare(node.name)]
         if not candidates:
             return None

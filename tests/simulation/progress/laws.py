@@ -93,7 +93,9 @@ def _check_opened_votes(story: Story) -> None:
 
 
 def _check_repeated_steps(story: Story) -> None:
-    """Check that no teller signs a step twice, unless the log has dropped the first, or the teller has lost its disk."""
+    """Check that no teller signs a step twice, unless the log has dropped the first, or the teller has
+    lost its disk.
+    """
     dag = story.hall.council.dag
     steps = set()
     for operation in _list_signed(story, _SIGNED_ONCE, story.restored):

@@ -78,7 +78,9 @@ class Members:
         self.agree(node, {"kind": "office", "office": office, "members": [node.council.id]})
 
     def draw_ballot(self, node: StoryNode, epoch: Any = None, sort: str = "") -> dict[str, Any]:
-        """Return the body of a ballot's opening. By default, it names the latest epoch and is of one of the script's sorts."""
+        """Return the body of a ballot's opening. By default, it names the latest epoch and is of one
+        of the script's sorts.
+        """
         council = node.council
         latest = council.branch.links[-1]
         epoch = epoch or latest

@@ -85,7 +85,9 @@ class StoryNode(Node):
             self._check_acceptance(action.body["ballot"])
 
     def _check_acceptance(self, ballot: bytes) -> None:
-        """Check an acceptance that this teller is about to send. It may join a quorum, which counts the votes anyway."""
+        """Check an acceptance that this teller is about to send. It may join a quorum,
+        which counts the votes anyway.
+        """
         said = self.story.said
         links = self.council.branch.links
         if not is_out_of_term(said, links, ballot):

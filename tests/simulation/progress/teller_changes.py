@@ -1,4 +1,6 @@
-"""Choose other tellers for a story's council, and keep the number of faulty ones within what each profile withstands."""
+"""Choose other tellers for a story's council, and keep the number of faulty ones within what each profile
+withstands.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +48,9 @@ class TellerChanges:
         return all(self._can_work(profile, team, faulty) for profile, team in self._teams)
 
     def draw(self, node: StoryNode) -> TellersChange:
-        """Draw any other team. Those that stay are any of the node's present tellers, those that are on, or those that are off."""
+        """Draw any other team. Those that stay are any of the node's present tellers, those that are on,
+        or those that are off.
+        """
         present, spares = self._split_names(node)
         while True:
             states = self._chance.choice(((True, False), (True,), (False,)))

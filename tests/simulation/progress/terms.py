@@ -49,7 +49,8 @@ def list_past(said: Said, id: bytes) -> set[bytes]:
 
 
 def is_out_of_term(said: Said, links: Sequence[Any], ballot: bytes, ignored: Set[bytes] = frozenset()) -> bool:
-    """Return whether a ballot has earlier tellers, of whom no quorum accepted it before the epoch that ended their term.
+    """Return whether a ballot has earlier tellers, of whom no quorum accepted it before the epoch
+    that ended their term.
 
     ignored: the keys of tellers whose acceptances do not count.
     """

@@ -44,7 +44,9 @@ def test_tellers_finish_their_work_once_the_faults_stop(seeds):
 
 
 def plant(fault, scene, profile, first, finding):
-    """Return the parameters for one planted fault. first: a seed whose story has found it, at which the search begins."""
+    """Return the parameters for one planted fault. first: a seed whose story has found it,
+    at which the search begins.
+    """
     return pytest.param(fault, scene, profile, first, finding, id=fault)
 
 

@@ -1,4 +1,5 @@
-"""A lying teller that does an honest teller's tasks, but repeats, alters or omits operations without knowing their meaning.
+"""A lying teller that does an honest teller's tasks, but repeats, alters or omits operations
+without knowing their meaning.
 
 Lies that are written by hand contain only what their author thought of.
 """

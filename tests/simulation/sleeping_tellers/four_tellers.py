@@ -98,7 +98,9 @@ def _list_in_time(net: Vote) -> list[str]:
 
 
 def _vote_anywhere(net: Vote, who: Person, names: Iterable[str]) -> list[bytes]:
-    """Vote yes at the first of these computers that takes the vote. Return its id in a list, which is otherwise empty."""
+    """Vote yes at the first of these computers that takes the vote.
+    Return its id in a list, which is otherwise empty.
+    """
     for name in names:
         # Only this program's queries can be asked.
         if net[name].program == Program() and (vote := try_vote(net, name, who, net.id, "yes")):

@@ -1,7 +1,8 @@
 """Simulate weeks in which the tellers' computers are on for an hour a day, one evening a week, or only by day.
 
-Now and then one starts with the wrong date, which someone corrects within an hour. `simulate_weeks(seed)` returns the outcomes,
-and raises `InvariantViolation` if a vote has no result, or if a vote that enough computers had confirmed was not counted.
+Now and then one starts with the wrong date, which someone corrects within an hour. `simulate_weeks(seed)` returns the
+outcomes, and raises `InvariantViolation` if a vote has no result, or if a vote that enough computers had confirmed was
+not counted.
 """
 
 import random
@@ -142,6 +143,8 @@ class WeekSimulation:
 
 
 def simulate_weeks(seed: int, **more: Any) -> Counter[str]:
-    """Simulate the weeks with this seed; return how often ballots had each outcome. more: other fields of `WeekSimulation`."""
+    """Simulate the weeks with this seed; return how often ballots had each outcome.
+    more: other fields of `WeekSimulation`.
+    """
     with cache_libsodium():
         return WeekSimulation(seed, **more).run()

@@ -2,8 +2,8 @@
 
 Tellers can also be on, but cut off from the other computers.
 
-`simulate_night(seed)` returns the outcomes of votes. It raises `InvariantViolation` if a vote has no result although the tellers did not
-refuse to count it, if someone's vote was lost, or if computers differ in the end.
+`simulate_night(seed)` returns the outcomes of votes. It raises `InvariantViolation` if a vote has no result although
+the tellers did not refuse to count it, if someone's vote was lost, or if computers differ in the end.
 """
 
 import random
@@ -241,6 +241,8 @@ class NightSimulation:
 
 
 def simulate_night(seed: int, **more: Any) -> Counter[str]:
-    """Simulate the night with this seed; return how often ballots had each outcome. more: other arguments of `NightSimulation`."""
+    """Simulate the night with this seed; return how often ballots had each outcome.
+    more: other arguments of `NightSimulation`.
+    """
     with cache_libsodium():
         return NightSimulation(seed, **more).run()

@@ -5,9 +5,9 @@ Each event is a day (0 is the assembly, which begins at 20:00), an hour, who, an
     -21 18:00 Ana calls accounts=ordinary board=choice
                     items with the majority `ordinary` (half) or `statutes` (3 of 4), or `choice` between options;
                     `house=statutes:rules` adopts the text "rules", `house=statutes:rules+` any version of it;
-                    `treasurer=election` elects someone; at the end `chaired by Ana,Ben`, otherwise everyone who opens a vote
-    0 20:05 Ana opens accounts 5             for 5 minutes; more words: secret, again (a second call), A/B/C (options)
-    0 20:06 Ana,Ben vote accounts yes        yes, no or abstain; with options A>B>C, or just A
+                    `treasurer=election` elects someone; at the end `chaired by Ana,Ben`, otherwise everyone who opens a
+    vote 0 20:05 Ana opens accounts 5             for 5 minutes; more words: secret, again (a second call), A/B/C
+    (options) 0 20:06 Ana,Ben vote accounts yes        yes, no or abstain; with options A>B>C, or just A
     0 20:06 Ben votes accounts no for Olga
     0 20:06 Ana withdraws accounts           the vote that is open; or: comments accounts
     -2 10:00 Olga gives Ben                  lets him vote for her; or: gives nobody
@@ -30,8 +30,8 @@ Each event is a day (0 is the assembly, which begins at 20:00), an hour, who, an
 
 If there are several calls, each item belongs to the last one that names it, and everything else to the last call.
 
-At the end of an event, `~20:06` says when it reaches the tellers, on the same day, and `~-3/20:06` on another. If that is
-earlier, the actor's clock is wrong. `~T1` says that only this teller receives it before the vote ends.
+At the end of an event, `~20:06` says when it reaches the tellers, on the same day, and `~-3/20:06` on another. If that
+is earlier, the actor's clock is wrong. `~T1` says that only this teller receives it before the vote ends.
 """
 
 import random
@@ -555,7 +555,9 @@ class AssemblyEvening(Computers):
         return ballot
 
     def _revise(self, *about: str) -> tuple[dict[str, Any], tuple[bytes, ...]]:
-        """Return the fields and the dependencies with which an operation replaces the last vote or proxy for `about`."""
+        """Return the fields and the dependencies with which an operation replaces the last vote or proxy
+        for `about`.
+        """
         last = self.said.get(about)
         if last is None or last not in self.council or last in self.council.without_effect:
             return {"revision": 0}, ()

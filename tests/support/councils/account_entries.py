@@ -24,7 +24,9 @@ Given = tuple[Whose, int]
 
 
 def account(world: World, owner: Whose) -> Account:
-    """Return the account of a person, the council's own account for None, or the one with this pair of type and name."""
+    """Return the account of a person, the council's own account for None, or the one with this pair
+    of type and name.
+    """
     if isinstance(owner, Person):
         return Account(MEMBER_ACCOUNT, membership(world, owner))
     return ALL if owner is None else Account(owner[0], owner[1].encode())

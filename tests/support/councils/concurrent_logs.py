@@ -229,7 +229,8 @@ CASES = (
 class Reader(EarlyWitness):
     """A log with the first `start` operations of `world`, which all its tellers share.
 
-    `elapsed` is the tellers' stopwatch, and `began` the time at its start, ms. `published` has the kinds of their operations.
+    `elapsed` is the tellers' stopwatch, and `began` the time at its start, ms.
+    `published` has the kinds of their operations.
     """
 
     def __init__(self, world, start, keys=()):

@@ -1,8 +1,8 @@
 """Random councils with conflicting decisions, for tests: concurrent motions and ballots about one office and one
 committee.
 
-There is one function per step, as in `tests.support.councils.council_steps`. No one waits for the tellers: many operations are written
-before the tellers sign the council's next state.
+There is one function per step, as in `tests.support.councils.council_steps`. No one waits for the tellers: many
+operations are written before the tellers sign the council's next state.
 """
 
 from typing import Any, Final

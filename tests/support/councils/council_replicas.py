@@ -99,7 +99,9 @@ class Computer(PunctualWitness):
             waiting = remaining
 
     def start(self) -> None:
-        """Restart the program that counts votes on this computer. It keeps only the log and what it had saved to disk."""
+        """Restart the program that counts votes on this computer.
+        It keeps only the log and what it had saved to disk.
+        """
         if self.seed is not None:
             checks = {"check_connection": lambda deadline: self.is_connected(), "has_synced": self.has_synced}
             more = checks if self.program == Program() else {}
@@ -123,7 +125,9 @@ class Computers:
         self.notices_cuts = False
         """Whether a teller regards the other computers as steady, and extends a ballot if it is cut off."""
         self.unreachable: set[bytes] = set()
-        """The keys of nodes that are off, among those that are not simulated, such as the tellers of member councils."""
+        """The keys of nodes that are off, among those that are not simulated, such as the tellers
+        of member councils.
+        """
         self._flying: list[tuple[int, str, str, tuple[bytes, bytes]]] = []
         self.trace: list[tuple[int, str, str]] = []
         """The time, computer and kind of each operation by a teller, with the rule by which it declined, if it did."""

@@ -18,7 +18,9 @@ CASHIER = {"rule": "approval/1", "options": ["Ben", "Cyd"]}
 
 
 class V3World:
-    """A council of Ada and `others` (by default Ben, Cyd, Dov and Eve) with one teller, for `folkmoot/3` or newer rules."""
+    """A council of Ada and `others` (by default Ben, Cyd, Dov and Eve) with one teller,
+    for `folkmoot/3` or newer rules.
+    """
 
     def __init__(self, *others: str, **charter: Any) -> None:
         terms = {"durations": {"discussion": 0, "notice": 0}, **charter}

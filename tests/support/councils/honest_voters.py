@@ -1,4 +1,6 @@
-"""Let simulated members vote as they do on a node: only while it takes their vote, and with the fields that it drafts."""
+"""Let simulated members vote as they do on a node: only while it takes their vote, and with the fields
+that it drafts.
+"""
 
 from types import SimpleNamespace
 

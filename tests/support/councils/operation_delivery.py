@@ -134,7 +134,9 @@ def _describe_ballot(ballot: Ballot) -> dict[str, Any]:
 
 
 def comparable_state(council: Council) -> dict[str, Any]:
-    """Return the part of a council's state that must be equal in all councils that have received the same operations."""
+    """Return the part of a council's state that must be equal in all councils that have received the same
+    operations.
+    """
     assert_consistent(council)
     dag = council.dag
     rows = dag.kept_rows()

@@ -1,4 +1,6 @@
-"""Find out how many a decision needs by playing it, with real signatures. docs/reference/charter.md shows the results."""
+"""Find out how many a decision needs by playing it, with real signatures.
+docs/reference/charter.md shows the results.
+"""
 
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Sequence

@@ -86,7 +86,9 @@ class PunctualWitness:
 
 @dataclass
 class RandomCouncil:
-    """A random council with three copies, the `sites`. pool: every operation that was written, including refused ones."""
+    """A random council with three copies, the `sites`. pool: every operation that was written,
+    including refused ones.
+    """
 
     rules: str = NEWEST_RULES
     """The version of the rules that the council's charter names at first."""

@@ -95,7 +95,9 @@ class AgedFederation(TieredWorld):
         return self.world.clock + 1000 * days * _DAY
 
     def _hear_communes(self, ballot: bytes) -> str:
-        """Count the answers, and return the outcome. A fifth of the communes is silent; every seventh question fails."""
+        """Count the answers, and return the outcome. A fifth of the communes is silent;
+        every seventh question fails.
+        """
         run_tellers(self.world, self.tellers, 20)
         for place in range(len(self.communes)):
             if len(self.communes) < 5 or (place + self.weeks + 1) % 5:

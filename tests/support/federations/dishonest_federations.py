@@ -1,9 +1,10 @@
 """Random federations for tests: a council of three communes, one of which lies with its tellers' keys, under a lying
 teller of its own.
 
-A step is a tuple of small numbers, as in `tests.support.councils.council_steps`, so every list of steps describes a federation. The
-communes mill and barn are honest, and so are their nodes, which deliver their signed decisions and report how they vote
-in open ballots. The tellers of the third commune, the weir, sign decisions that do not follow from any operations.
+A step is a tuple of small numbers, as in `tests.support.councils.council_steps`, so every list of steps describes a
+federation. The communes mill and barn are honest, and so are their nodes, which deliver their signed decisions and
+report how they vote in open ballots. The tellers of the third commune, the weir, sign decisions that do not follow
+from any operations.
 """
 
 from collections.abc import Callable, Sequence

@@ -90,7 +90,9 @@ def epochs_of(council: Council, envelopes: Iterable[Envelope]) -> list[Parts]:
 
 
 def new_light_client(founding: Envelope) -> EpochChain:
-    """Create a light client, which follows a council without its log. It knows only the council's founding operation."""
+    """Create a light client, which follows a council without its log.
+    It knows only the council's founding operation.
+    """
     link = read_founding_link(founding)
     assert isinstance(link, EpochLink), link
     return EpochChain([link])

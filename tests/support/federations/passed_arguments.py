@@ -25,7 +25,9 @@ def erase_text(world: World, who: Person, operation: bytes) -> None:
 
 
 def repeat(parent: World, node: str, body: dict[str, Any], *texts: str) -> bytes:
-    """Let the node with this name sign a pass in a parent's log, and return its id. `texts`: the text, then the name."""
+    """Let the node with this name sign a pass in a parent's log, and return its id.
+    `texts`: the text, then the name.
+    """
     indexes = dict(zip(("text", "name"), range(len(texts)), strict=False))
     envelope = parent.draft(seed("node", node), "talk.pass", body | indexes, contents=tuple(map(attachment, texts)))
     parent.insert(envelope)

@@ -1,6 +1,7 @@
 """Random federations for tests, called valleys, with two communes that may join, and liars who submit forged states.
 
-A step is a tuple of small numbers, as in `tests.support.councils.council_steps`: every list of steps describes a valley.
+A step is a tuple of small numbers, as in `tests.support.councils.council_steps`: every list
+of steps describes a valley.
 """
 
 from collections.abc import Callable, Sequence

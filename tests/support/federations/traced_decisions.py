@@ -19,7 +19,8 @@ __all__ = ["ChainLevel", "CouncilChain", "require_valid_trace"]
 
 
 class ChainLevel:
-    """One council of a `CouncilChain`: three people, its tellers, and the id under which the council below is a member of it.
+    """One council of a `CouncilChain`: three people, its tellers, and the id under which the council below is a
+    member of it.
 
     halls: how many tellers.
     """

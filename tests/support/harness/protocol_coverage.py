@@ -1,4 +1,5 @@
-"""Report code of `protocol/` that no test reaches: `pytest -p tests.support.harness.protocol_coverage`, as `.ci/run quick` calls it.
+"""Report code of `protocol/` that no test reaches: `pytest -p tests.support.harness.protocol_coverage`,
+as `.ci/run quick` calls it.
 
 One worker measures which lines and branches of `protocol/` run. It starts with the tests that are meant to reach them,
 and stops measuring a line once it has run.

@@ -51,7 +51,9 @@ class Api:
     schema: Mapping[str, Any]
     known: Mapping[str, Mapping[str, Sequence[Any]]]
     binary: Sequence[bytes] = ()
-    """Examples of request bodies for routes that expect something other than JSON; some are sent with one bit changed."""
+    """Examples of request bodies for routes that expect something other than JSON; some are sent
+    with one bit changed.
+    """
     chance: Random = field(default_factory=lambda: Random(0))
 
     def routes(self) -> Iterator[tuple[str, str, Mapping[str, Any]]]:

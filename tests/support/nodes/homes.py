@@ -1,4 +1,6 @@
-"""Data folders with running nodes, for tests of the command line and the local API: real nodes and keys, on loopback."""
+"""Data folders with running nodes, for tests of the command line and the local API: real nodes and keys,
+on loopback.
+"""
 
 import contextlib
 import io

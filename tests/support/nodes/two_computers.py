@@ -101,7 +101,9 @@ class TwoComputers:
         return answer
 
     def motions(self, kind: str) -> list[Any]:
-        """Return the motions in the council Mill that propose a change of this kind, as the command shows them in JSON."""
+        """Return the motions in the council Mill that propose a change of this kind, as the command shows
+        them in JSON.
+        """
         motions: list[Any] = self.mill.moot("motion", "list", "-c", "mill", "--all", "--json").json["motions"]
         return [motion for motion in motions if motion["kind"] == kind]
 
@@ -112,7 +114,9 @@ class TwoComputers:
             wait_until(home, lambda home=home: self.seat(home)["epoch"] >= number)  # type: ignore[misc]  # mypy rejects lambda defaults
 
     def seat(self, home: Home) -> Any:
-        """Return the membership of the council Mill in the federation, as the computer with this data folder knows it."""
+        """Return the membership of the council Mill in the federation, as the computer
+        with this data folder knows it.
+        """
         (seat,) = home.moot("seat", "list", "-c", "valley", "--json").json["seats"]
         return seat
 

@@ -36,7 +36,9 @@ def _bundle_scripts() -> str:
 async def read_presses(
     pages: PageClient, who: Person, presses: Sequence[Sequence[bytes]], language: str = "en"
 ) -> list[PhoneWords]:
-    """Return what the phone of `who` says about each press, which is given as the ids of the operations that it signed."""
+    """Return what the phone of `who` says about each press, which is given as the ids of the operations
+    that it signed.
+    """
     headers = {one.operation.id: one.operation.header.hex() for one in pages.world.said}
     task = format_operation_id(pages.world.council.id), [[headers[id] for id in press] for press in presses]
     words, found = build_words_script(list_script_texts(_bundle_scripts()), load_language(language)), []

@@ -144,7 +144,9 @@ def test_file_extension_selects_the_export_format() -> None:
 
 
 def test_a_table_for_locales_with_decimal_commas_can_be_read_back() -> None:
-    """Spreadsheets with a decimal comma expect semicolons between the columns, and read 1.234 as more than a thousand."""
+    """Spreadsheets with a decimal comma expect semicolons between the columns, and read 1.234
+    as more than a thousand.
+    """
     german = ENGLISH_TITLES._replace(point=",")
     data = export_entries(".csv", [make_entry(1, member_account("Ben"), member_account("Ada"), 1234)], german)
     rows = [line.split(";") for line in data.decode("utf-8-sig").splitlines()]
@@ -153,7 +155,9 @@ def test_a_table_for_locales_with_decimal_commas_can_be_read_back() -> None:
 
 
 def test_entries_that_no_one_confirmed_are_marked() -> None:
-    """An exported table has the column for that only if there are such entries, so all other tables stay as they were."""
+    """An exported table has the column for that only if there are such entries, so all other tables stay
+    as they were.
+    """
     confirmed, unconfirmed = (
         make_entry(number, member_account("Ana"), member_account("Ben"), 600, unconfirmed=number == 1)
         for number in range(2)

@@ -291,7 +291,9 @@ class Member:
         self.seed = seed
 
     def envelope(self, kind: str, body: dict[str, Any], *contents: Content, needs: tuple[str, ...] = ()) -> Envelope:
-        """Return a signed operation that builds on the latest ones and on those in `needs`. contents: its attachments."""
+        """Return a signed operation that builds on the latest ones and on those in `needs`.
+        contents: its attachments.
+        """
         position = self.client.post(f"/v1/councils/{self.council}/draft", DraftAsked(needs=list(needs)), DraftAnswer)
         assert position.council == self.council
         assert set(needs) <= set(position.deps)

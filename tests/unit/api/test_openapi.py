@@ -32,7 +32,9 @@ _ID_PARAMETERS = {
 
 
 def _load_vector(home: Home, vector: str) -> dict[str, list[str]]:
-    """Submit the council of a test vector to a node, and return the ids in it, by the API's parameter that takes them."""
+    """Submit the council of a test vector to a node, and return the ids in it, by the API's parameter
+    that takes them.
+    """
     client, steps = home.client(), json.loads((FOLDER / vector).read_text())["steps"]
     founding, *envelopes = [bytes.fromhex(step["envelope"]) for step in steps if step["outcome"] == "inserted"]
     council = client.send("/v1/operations", founding, Outcome).id

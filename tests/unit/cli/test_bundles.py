@@ -163,7 +163,9 @@ def test_operation_can_be_saved_as_a_qr_code(places: MemberPair, tmp_path: Path)
 
 
 def test_unrelated_node_refuses_a_bundle(places: MemberPair, tmp_path: Path) -> None:
-    """A node that neither belongs to the council nor has asked to join it refuses a file with the council's operations."""
+    """A node that neither belongs to the council nor has asked to join it refuses a file
+    with the council's operations.
+    """
     stick = str(tmp_path / "stick")
     places.ana.moot("bundle", "write", stick)
     with run_in_thread(tmp_path / "eve") as eve:
@@ -175,7 +177,9 @@ def test_unrelated_node_refuses_a_bundle(places: MemberPair, tmp_path: Path) -> 
 
 @pytest.mark.slow
 def test_an_invited_person_can_get_the_council_on_a_stick(places: MemberPair, tmp_path: Path) -> None:
-    """None of the nodes that the invitation code names can be reached, so the person gets the council's log as a file."""
+    """None of the nodes that the invitation code names can be reached, so the person gets the council's
+    log as a file.
+    """
     ana, ben = places
     ticket = ana.sign("invite", "--json").json["ticket"]
     stick, slip = str(tmp_path / "stick"), str(tmp_path / "slip")
@@ -201,7 +205,9 @@ def test_an_invited_person_can_get_the_council_on_a_stick(places: MemberPair, tm
 
 @pytest.mark.slow
 def test_a_person_with_a_ticket_can_join_offline_by_files(places: MemberPair, tmp_path: Path) -> None:
-    """The nodes cannot reach one another: the request to join, an agreement to it and the log are all carried as files."""
+    """The nodes cannot reach one another: the request to join, an agreement to it and the log are all
+    carried as files.
+    """
     ana, ben = places
     ticket = ana.sign("invite", "--json").json["ticket"]
     stick, slip = str(tmp_path / "stick"), str(tmp_path / "slip.txt")

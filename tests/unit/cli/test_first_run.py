@@ -1,4 +1,6 @@
-"""Tests of the first commands of new users: missing keys and nodes are created, and several people can join together."""
+"""Tests of the first commands of new users: missing keys and nodes are created, and several people can
+join together.
+"""
 
 import os
 import re

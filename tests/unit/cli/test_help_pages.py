@@ -58,7 +58,9 @@ def test_json_keys_are_read_from_the_docstring() -> None:
 
 
 def test_new_commands_name_a_type_for_their_json() -> None:
-    """Nothing compares the keys that a docstring lists with those that its command prints. This number may only shrink."""
+    """Nothing compares the keys that a docstring lists with those that its command prints.
+    This number may only shrink.
+    """
     outputs = [describe_json_output(ctx.command) for ctx in walk_commands()]
     in_prose = sum(any(part.keys or "these fields" in part.introduction for part in parts) for parts in outputs)
     assert in_prose <= 144, "print a Struct of node/views/schemas/, and end the docstring with `JSON: the NameAnswer.`"

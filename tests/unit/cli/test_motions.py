@@ -287,7 +287,9 @@ def test_absence_and_removal_change_who_decides(hall: Hall) -> None:
 
 @pytest.mark.slow
 def test_present_members_cannot_decide_alone_about_absent_ones(hall: Hall) -> None:
-    """Under the newest version of the council's rules, this is impossible; under version 1 it needs an explicit option."""
+    """Under the newest version of the council's rules, this is impossible; under version 1 it needs an
+    explicit option.
+    """
     let_cleo_in(hall)
     hall.sign("ben", "absent")
     hall.sign("cleo", "absent", *WAIT)

@@ -1,4 +1,6 @@
-"""Tests of classes of members, elections to offices and drawing lots with `moot`, with several people at one computer."""
+"""Tests of classes of members, elections to offices and drawing lots with `moot`, with several people at
+one computer.
+"""
 
 from collections.abc import Iterator
 from pathlib import Path

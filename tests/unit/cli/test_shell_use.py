@@ -1,4 +1,6 @@
-"""Tests of `moot` in a shell: the default council, errors as JSON, tables, completion, and `--offline` without a node."""
+"""Tests of `moot` in a shell: the default council, errors as JSON, tables, completion,
+and `--offline` without a node.
+"""
 
 import json
 import os

@@ -63,7 +63,9 @@ def submit_logs(home: Home, *floors: ChainLevel) -> None:
 
 
 def store_key(home: Home, name: str, person: Person) -> None:
-    """Store a person's key in this data folder under `name`, with another device key than the one with which she voted."""
+    """Store a person's key in this data folder under `name`, with another device key than the one with
+    which she voted.
+    """
     Keystore(home.config.keys_dir, cost=CHEAP).create(name, b"x", person.seed)
 
 

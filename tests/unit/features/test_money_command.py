@@ -1,4 +1,6 @@
-"""Tests of `moot money` on two nodes: one member pays, the other confirms or refuses it, and they settle their debts."""
+"""Tests of `moot money` on two nodes: one member pays, the other confirms or refuses it,
+and they settle their debts.
+"""
 
 from pathlib import Path
 

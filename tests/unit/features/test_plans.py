@@ -31,7 +31,9 @@ CARE, ENGLISH = "Care (hours)", load_language("en")
 
 
 class Planners:
-    """A tower whose top has started a plan. Each tier reads only its own log and its parent's. Ada is every delegate."""
+    """A tower whose top has started a plan. Each tier reads only its own log and its parent's.
+    Ada is every delegate.
+    """
 
     def __init__(self, height=1, item=CARE):
         self.tiers, self.id = build_tower(height, "Ada Mill", "Ben Mill", "Cyd Mill"), ""

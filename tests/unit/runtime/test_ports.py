@@ -35,7 +35,9 @@ def _has_ipv6() -> None:
 
 
 def assign_port(home: Path) -> int:
-    """Give the pages of a data folder's node a fixed port that no program on this computer uses, and return the port."""
+    """Give the pages of a data folder's node a fixed port that no program on this computer uses,
+    and return the port.
+    """
     (port,) = free_ports(1)
     with closing(Store(home / "folkmoot.db")) as store:
         store.save_fact("hall port", b"%d" % port)

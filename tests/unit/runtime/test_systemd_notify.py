@@ -147,7 +147,9 @@ def test_default_port_redirects_to_the_pages(
 
 
 def test_package_reports_an_unsupported_python_version() -> None:
-    """The test starts the command from a checkout, where it does not know for which version of Python it was compiled."""
+    """The test starts the command from a checkout, where it does not know for which version
+    of Python it was compiled.
+    """
     command = Path(__file__).parents[3] / "scripts" / "package" / "moot.py"
     done = subprocess.run([sys.executable, command, "node", "run"], capture_output=True, text=True, check=False)
     version = ".".join(map(str, sys.version_info[:2]))

@@ -52,7 +52,9 @@ def test_random_coalitions_learn_nothing_in_larger_profiles(tellers: int, q: int
 
 @pytest.mark.parametrize(("tellers", "q"), PROFILES)
 def test_q_tellers_read_every_vote(tellers: int, q: int) -> None:
-    """As many tellers as a quorum can read the votes together. This shows that the model notices if votes can be read."""
+    """As many tellers as a quorum can read the votes together. This shows that the model notices
+    if votes can be read.
+    """
     for liars in combinations(range(tellers), q):
         one, other = build_worlds(tellers, q, set(liars))
         assert not are_indistinguishable(one.seen, other.seen)

@@ -1,4 +1,6 @@
-"""Tests of questions that cannot be counted and of votes that a voting rule does not know, each refused with a reason."""
+"""Tests of questions that cannot be counted and of votes that a voting rule does not know,
+each refused with a reason.
+"""
 
 from fractions import Fraction
 from typing import Any

@@ -1,4 +1,6 @@
-"""Tests of votes that are encrypted for one teller: only it can read them, and their size does not reveal the choice."""
+"""Tests of votes that are encrypted for one teller: only it can read them, and their size does not reveal
+the choice.
+"""
 
 import pytest
 from nacl.bindings import crypto_box_seal, crypto_sign_ed25519_pk_to_curve25519

@@ -1,4 +1,5 @@
-"""Every field that alters an effect's meaning alters its words: on the page, on the phone, at a terminal and in minutes.
+"""Every field that alters an effect's meaning alters its words: on the page, on the phone,
+at a terminal and in minutes.
 
 Most of these effects contradict each other, so none is decided: the terminal and the minutes lay out the API's answers.
 """

@@ -76,7 +76,9 @@ def check_wording(caller: CommandContext, question: EndorsementAnswer | None, in
 
 
 def confirm_missing(signer: Signer, lines: Sequence[str]) -> None:
-    """Add a warning to the question before signing if the printed `lines` of `fetch_changes` say that a part is missing."""
+    """Add a warning to the question before signing if the printed `lines` of `fetch_changes` say
+    that a part is missing.
+    """
     if NOT_ARRIVED in lines and signer.asks:
         get_consent().set_question("A part is missing. Continue anyway?")
 

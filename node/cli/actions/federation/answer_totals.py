@@ -9,7 +9,9 @@ from node.views.schemas.answer_totals import AnswerTotals
 
 
 def fetch_totals(client: Client, council: str, ballot: str) -> AnswerTotals | None:
-    """Return a council's totals. None if the ballot has none, a log is missing, or the node is of an earlier release."""
+    """Return a council's totals. None if the ballot has none, a log is missing, or the node is
+    of an earlier release.
+    """
     try:
         return client.get(f"/v1/councils/{council}/totals/{ballot}", AnswerTotals)
     except UnknownPath:

@@ -138,7 +138,9 @@ def _list_steps_to_seat(signer: Signer, parent: str, joining: str, delegates: Ma
 
 
 def _support_unless_early(signer: Signer, delegates: Mandated) -> str | None:
-    """Agree to `delegates`, and return the motion's id. None if that would choose them before the council has joined."""
+    """Agree to `delegates`, and return the motion's id. None if that would choose them
+    before the council has joined.
+    """
     try:
         return sign_in_favour(signer, delegates, (), None)
     except Refused as refused:

@@ -36,7 +36,9 @@ def show_early_ends(client: Client, councils: Iterable[str]) -> None:
 
 
 def show_end_after_answer(client: Client, row: AskedAnswer) -> None:
-    """Print the early end, if the answer that a commune has just decided was the last. Wait briefly for its delivery."""
+    """Print the early end, if the answer that a commune has just decided was the last.
+    Wait briefly for its delivery.
+    """
     if not is_read_at_terminal() or is_node_stopped():
         return
     path = f"/v1/councils/{row.endorsement.council}/endorsements/{row.endorsement.ballot}"

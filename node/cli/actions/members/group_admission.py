@@ -46,7 +46,8 @@ def assent_to_admissions(signer: Signer, requests: Sequence[RequestAnswer], *, r
 
     If they arrived one by one, each admission would raise the majority for the remaining ones.
 
-    renews_idle: whether to agree again to a motion that has enough support, but needs one more signature to take effect.
+    renews_idle: whether to agree again to a motion that has enough support, but needs one more signature
+        to take effect.
     """
     from protocol.council.operations.kinds import Assent
 

@@ -57,7 +57,9 @@ def check_log_chunks(chunks: Iterator[bytes], seals: Set[str], title: str | None
 
 
 def _guess_kind(beginning: bytes) -> FileKind:
-    """Tell a file's kind by its first bytes, so that a damaged one is refused as what it was. Raise `Refused` if none."""
+    """Tell a file's kind by its first bytes, so that a damaged one is refused as what it was.
+    Raise `Refused` if none.
+    """
     if not beginning:
         raise Refused("archive", "The file is empty.")
     if is_bundle(beginning):

@@ -80,7 +80,9 @@ def _fits_balances(grid: PaymentGrid, layout: AmountLayout) -> bool:
 
 
 def _has_in_and_out(grid: PaymentGrid, in_column: int, out_column: int) -> bool:
-    """Return whether one column has the incoming amounts and another the outgoing ones, with exactly one in each row."""
+    """Return whether one column has the incoming amounts and another the outgoing ones,
+    with exactly one in each row.
+    """
     if not grid.has_heading(in_column, "in") or not grid.has_heading(out_column, "out"):
         return False
     return (

@@ -399,8 +399,8 @@ def _has_clear_direction(grid: PaymentGrid, layout: AmountLayout) -> bool:
 def _prove_by_edge_rows(grid: PaymentGrid, layout: AmountLayout) -> ConfirmedLayout | None:
     """Check a guess about a bank table's amount columns (`layout`) against balances in its first and last rows.
 
-    Return a `ConfirmedLayout` if the opening balance plus all payments equals the closing balance, otherwise None. The first and
-    last rows may also include totals.
+    Return a `ConfirmedLayout` if the opening balance plus all payments equals the closing balance, otherwise None. The
+    first and last rows may also include totals.
     """
     values = compute_amounts(grid, layout)
     all_rows = list(range(len(values)))

@@ -31,7 +31,8 @@ _PDF_COMMENT: Final = re.compile(rb"/Subtype\s*/(?:Text|FreeText|Popup|FileAttac
 
 
 def has_hidden_content(data: bytes) -> bool:
-    """Return whether a file has comments, tracked deletions, hidden text, hidden sheets or columns, or earlier versions.
+    """Return whether a file has comments, tracked deletions, hidden text, hidden sheets or columns,
+    or earlier versions.
 
     True also if an office file is too large or too damaged to tell. In a PDF, only comments that are not compressed are
     found.

@@ -392,7 +392,9 @@ class _ThreadBuilder:
             ]
 
     def _list_people(self) -> tuple[list[str], list[str]]:
-        """Return the names of the current members, and those of former members and deactivated users. Bots are left out."""
+        """Return the names of the current members, and those of former members and deactivated users.
+        Bots are left out.
+        """
         current, former = dict[str, str](), dict[str, str]()  # By user, since two people can have the same name.
         for membership in self._records.get("memberships", ()):
             user = self._users.get(get_text(membership, "user_id"), {})

@@ -24,7 +24,8 @@ _DIVIDED_WORD: Final = re.compile(r"(?<=[a-zà-ÿ])-\n(?=[a-zà-ÿ])")
 def read_pdf(data: bytes) -> str | None:
     """Return the text of a PDF. None if `pdftotext` cannot be run, or needs more than 30 seconds.
 
-    Tables keep the spaces that align their columns, since a PDF does not say which cell a word belongs to. Empty if the PDF is damaged, or only has pictures. Text beyond the first 8 MiB is left out.
+    Tables keep the spaces that align their columns, since a PDF does not say which cell a word belongs to.
+    Empty if the PDF is damaged, or only has pictures. Text beyond the first 8 MiB is left out.
     """
     program = shutil.which(_PROGRAM)
     if program is None:

@@ -32,8 +32,8 @@ _ADDRESS: Final = re.compile(r"[<(\[]?(?<![^\s,;<>()\[\]@])[^\s,;<>()\[\]@]++@[^
 _LIST_MARK: Final = re.compile(r"^\s*(?:[-*•–]|\d{1,3}[.)])\s+")
 
 Reason = Literal["heading", "total", "gone", "repeated", "sheet"]
-"""Why a row is left out: it is a title or has headings, has totals, is marked as someone who has left or died, equals an
-earlier row, or is on a sheet without a heading for names while another sheet has one.
+"""Why a row is left out: it is a title or has headings, has totals, is marked as someone who has left or died, equals
+an earlier row, or is on a sheet without a heading for names while another sheet has one.
 """
 
 
@@ -102,7 +102,9 @@ def list_names(tables: Sequence[MemberTable]) -> list[str]:
 
 
 def clean_name(text: str) -> str:
-    """Return a name without the bullet or number of a list and needless spaces, and without an email address beside it."""
+    """Return a name without the bullet or number of a list and needless spaces, and without an email
+    address beside it.
+    """
     text = _LIST_MARK.sub("", clean_cell(text[:_MAX_CELL]))
     name = " ".join(_ADDRESS.sub(" ", text).split()).strip(" \"',;") or text.strip(" \"',;<>")
     return name[:MAX_NAME].strip() if any(map(str.isalnum, name)) else ""

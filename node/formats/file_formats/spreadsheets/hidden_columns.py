@@ -1,4 +1,6 @@
-"""Find the columns that are hidden in an ``.xlsx`` or ``.ods`` file. The library that reads cells does not report them."""
+"""Find the columns that are hidden in an ``.xlsx`` or ``.ods`` file.
+The library that reads cells does not report them.
+"""
 
 from io import BytesIO
 from pathlib import PurePosixPath

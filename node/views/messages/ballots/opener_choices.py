@@ -19,7 +19,9 @@ _HALF = ("more_than", 1, 2)
 
 
 def describe_people_choices(names: PeopleNames, ballot: Ballot) -> list[str]:
-    """Say how classes count, and whom the opener gave a weight, put into a quota, or listed under a misleading label."""
+    """Say how classes count, and whom the opener gave a weight, put into a quota, or listed under a
+    misleading label.
+    """
     if ballot.endorsing:
         return []
     question = build_shown_question(names, ballot)

@@ -33,7 +33,9 @@ class _Seat(NamedTuple):
 
 
 class Majorities(NamedTuple):
-    """`needed` of the `communes` have to agree, with `people_needed` of the `people`. blockers: a sentence, or empty."""
+    """`needed` of the `communes` have to agree, with `people_needed` of the `people`.
+    blockers: a sentence, or empty.
+    """
 
     needed: int
     communes: int
@@ -118,7 +120,9 @@ def count_applicant_people(council: Council, application: bytes) -> int | None:
 
 
 def describe_applicant_share(council: Council, names: PeopleNames, application: bytes) -> list[str]:
-    """Return `describe_newcomer` for an application. Empty once it was granted, and for the reviewer, which has no vote."""
+    """Return `describe_newcomer` for an application. Empty once it was granted, and for the reviewer,
+    which has no vote.
+    """
     carried = council.fold.seats.carried.get(application)
     check = council.charter.check
     if carried is None or application in council.branch.people or (check and check.id == carried.links[0].council):

@@ -97,7 +97,9 @@ def get_section(field: str) -> str:
 
 
 def get_value_kind(field: str) -> str:
-    """Return the placeholder for a field's value, `count` if its sentence has a plural, or `choice` if it has neither."""
+    """Return the placeholder for a field's value, `count` if its sentence has a plural,
+    or `choice` if it has neither.
+    """
     text = _ROWS[field][1].get("*", "")
     if isinstance(text, list):
         return "count"

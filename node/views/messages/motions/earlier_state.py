@@ -25,7 +25,9 @@ def find_entry_effect(council: Council, entry: EpochEntry) -> dict[str, Any] | N
 
 
 class EarlierState:
-    """The state before the motion, ballot or certificate `id` was settled. The present one if it is not, or for None."""
+    """The state before the motion, ballot or certificate `id` was settled.
+    The present one if it is not, or for None.
+    """
 
     def __init__(self, council: Council, id: bytes | None) -> None:
         self._council = council
@@ -43,7 +45,9 @@ class EarlierState:
         self.charter = council.charters[self.link.number]
 
     def _list_backwards(self, parent: bytes, *kinds: str) -> Iterator[EpochEntry]:
-        """Yield the earlier entries of some kinds about a parent, the latest first, back to when the council left it."""
+        """Yield the earlier entries of some kinds about a parent, the latest first, back to
+        when the council left it.
+        """
         council = self._council
         kinds = (*kinds, "part")
         numbers = {number for kind in kinds for number, _ in list_entries(council, kind) if number <= self.link.number}

@@ -1,13 +1,14 @@
 """Word an effect as a title and rows, from effect_sentences.json, which phones read too.
 
-A text in `titles` or `sentences` is a string, a singular and a plural (counted by `number`), or a choice. A choice takes
-the first text whose key is `*`, or names only values that are not empty. A text with an unknown placeholder is unknown.
+A text in `titles` or `sentences` is a string, a singular and a plural (counted by `number`), or a choice. A choice
+takes the first text whose key is `*`, or names only values that are not empty.
+A text with an unknown placeholder is unknown.
 
 `unsaid` has the plan for each kind:
 - `values`: name -> a format, and the effect's field that it gets, if any. A value is unknown if that field is absent.
 - `state`: the same, for values that need the council's state. Phones may leave these unknown.
-- `rows`: `label`, `before` and `after` each name a sentence or a value. A row is left out if its `after` is unknown, and
-  its `before` if that is the same. `each` names a list of further values, and repeats the row for each item.
+- `rows`: `label`, `before` and `after` each name a sentence or a value. A row is left out if its `after` is unknown,
+  and its `before` if that is the same. `each` names a list of further values, and repeats the row for each item.
 - `about`: the field with the operation that pages link to.
 """
 
@@ -47,7 +48,9 @@ class EffectWording(NamedTuple):
 
 
 def summarize_effect(title: str, rows: Sequence[EffectRow], language: Language) -> str:
-    """Return one line for lists: the title or, for a charter, its first new sentence and the number of other changes."""
+    """Return one line for lists: the title or, for a charter, its first new sentence and the number
+    of other changes.
+    """
     first = next((row.after for row in rows if row.sort == "rule" and row.after), "").removesuffix(".")
     if not first or len(rows) == 1:
         return first or title

@@ -19,7 +19,9 @@ _DECISIONS: "WeakKeyDictionary[Council, CachedValue[dict[bytes, list[bytes]]]]" 
 
 
 class RuleLabel(NamedTuple):
-    """Whether a proposal or ballot is a rule (True), a task (False) or neither, who says so, and whether that is final."""
+    """Whether a proposal or ballot is a rule (True), a task (False) or neither, who says so,
+    and whether that is final.
+    """
 
     rule: bool | None
     author: Membership | None = None

@@ -1,4 +1,6 @@
-"""What ballots say about a wording. A text can be decided by a vote or by agreeing, and neither may ignore the other."""
+"""What ballots say about a wording. A text can be decided by a vote or by agreeing, and neither may
+ignore the other.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
@@ -24,7 +26,9 @@ from protocol.ids import Membership, format_operation_id
 from protocol.time_units import DAY_MS
 
 MAX_VOTE_WAIT_MS: Final = 31 * DAY_MS
-"""How long before its end a vote on a text takes the place of agreeing. One member could otherwise shelve it for years."""
+"""How long before its end a vote on a text takes the place of agreeing.
+One member could otherwise shelve it for years.
+"""
 _VOTING: Final = gettext_noop("We are voting on this text. If enough of us agree here, that vote no longer counts.")
 _VOTED_DOWN: Final = gettext_noop(
     "A vote did not approve this text. If enough of us agree here, we overrule that vote."

@@ -258,7 +258,9 @@ def _find_taking_version(
 
 
 def _has_suggestion(service: CouncilSource, council: Council, annotation: Annotation, version: Version) -> bool:
-    """Return whether a version has all changes of a suggestion. False if one of the texts is missing, erased or long."""
+    """Return whether a version has all changes of a suggestion. False if one of the texts is missing,
+    erased or long.
+    """
     body = annotation.body
     known = _CACHES.setdefault(council, _Cache()).contained
     assert isinstance(body, Suggest)

@@ -35,7 +35,9 @@ def find_uncounted_ballot(service: CouncilSource, council: Council, above: Ballo
 
 
 def needs_answer_ballot(service: CouncilSource, council: Council, above: Ballot, running: Sequence[Ballot]) -> bool:
-    """Return whether the next yes or no opens a ballot. One among `running` that ends too late does not prevent that."""
+    """Return whether the next yes or no opens a ballot. One among `running` that ends too late does not
+    prevent that.
+    """
     end = compute_answer_deadline(above)
     return (
         has_low_quorum(council.charter)
@@ -79,7 +81,9 @@ def list_missing_voters(
 
 
 def map_crossed_voters(service: CouncilSource, council: Council, running: Sequence[Ballot]) -> dict[bytes, bool]:
-    """Map the members whose votes in one of these ballots have crossed, and who can vote again, to whether they should."""
+    """Map the members whose votes in one of these ballots have crossed, and who can vote again,
+    to whether they should.
+    """
     crossed = dict[bytes, bool]()
     for ballot in running:
         facts = BallotFacts(service, council, ballot)

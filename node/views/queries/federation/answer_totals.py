@@ -116,7 +116,9 @@ def _find_vote(service: CouncilSource, council: Council, ballot: Ballot) -> tupl
 
 
 def _find_tier_answer(tier: TierQuestion, commune: Council) -> CastVote | None:
-    """Return the yes by which a commune's delegate freely answered in the middle tier, with that answer as its choice."""
+    """Return the yes by which a commune's delegate freely answered in the middle tier,
+    with that answer as its choice.
+    """
     seats = set(tier.middle.branch.seats_of(commune.id)) & tier.map_answers().keys()
     for one in tier.leading:
         for seat in seats & one.supporters:

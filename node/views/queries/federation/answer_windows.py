@@ -56,7 +56,8 @@ def find_tier_window(home: Council, tier: TierQuestion) -> AnswerWindow | None:
         return AnswerWindow(tier.above, seats, tier.deadline, tier.standing.all_answered, tier)
     if find_seat(tier.middle, home.id) not in seats:
         return None
-    # Members normally leave their delegate time to follow them. Latecomers and those who insist have as long as she has.
+    # Members normally leave their delegate time to follow them. Latecomers and those who insist have as long
+    # as she has.
     is_late = tier.service.clock() >= tier.communes_deadline
     end = tier.deadline if is_late or tier.list_contrary(home) else tier.communes_deadline
     return AnswerWindow(tier.above, _list_voters(home), end, tier.standing.all_answered, tier)

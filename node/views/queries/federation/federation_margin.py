@@ -106,13 +106,17 @@ class FederationMargin:
 
     @property
     def lock(self) -> Literal["unheard", "quiet"] | None:
-        """Why no repair leads to decisions again, or None. `quiet` ends if the quiet seats return, `unheard` does not."""
+        """Why no repair leads to decisions again, or None. `quiet` ends if the quiet seats return,
+        `unheard` does not.
+        """
         if self._recovers():
             return None
         return "quiet" if self.at_best._recovers() else "unheard"
 
     def is_locked_by_rescue(self, seats: Seats) -> bool:
-        """Return whether the federation works, but would be locked if these seats replaced their tellers by signatures."""
+        """Return whether the federation works, but would be locked if these seats replaced their tellers
+        by signatures.
+        """
         rescued = replace(self, unheard=self.unheard | (seats & self.voting - self.quiet))
         return self._recovers() and not rescued._recovers()
 
@@ -121,7 +125,9 @@ class FederationMargin:
         return sum(self.state.seats[seat].people or 1 for seat in seats)
 
     def has_delegates(self, matter: str) -> bool:
-        """Return whether a ballot of the delegates can pass. An unheard seat keeps its delegate, but gets no new one."""
+        """Return whether a ballot of the delegates can pass. An unheard seat keeps its delegate,
+        but gets no new one.
+        """
         seats = self.answering | (self.unheard & self.speaking)
         return len(seats) + len(self.in_person) >= self._count_needed_delegates(matter)
 
@@ -147,7 +153,9 @@ class FederationMargin:
         return min(by_motion, max(by_ballot, 1 if matter == "adoption" else voters // 2 + 1))
 
     def _iterate_repairs(self) -> Iterator[tuple[bytes, "FederationMargin"]]:
-        """Yield each repair with the margin after it. A belief is never harder than a suspension, so those come first."""
+        """Yield each repair with the margin after it. A belief is never harder than a suspension,
+        so those come first.
+        """
         margin = self
         for seat in (*sorted(self.unheard), *sorted(self.quiet)):
             if margin.can_decide_on(seat, believes=seat in self.unheard):

@@ -1,4 +1,6 @@
-"""Store each teller's latest report on the councils above, and combine them so that one liar cannot overrule the rest."""
+"""Store each teller's latest report on the councils above, and combine them so that one liar cannot
+overrule the rest.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
@@ -70,7 +72,9 @@ def load_recent_report(service: CouncilSource, council: Council, teller: bytes, 
 
 
 def save_report(service: CouncilService, council: Council, teller: bytes, data: bytes, *, below: bool) -> None:
-    """Store a teller's report, and forget outdated ones and those of former tellers. Raise `Malformed` if it is none."""
+    """Store a teller's report, and forget outdated ones and those of former tellers.
+    Raise `Malformed` if it is none.
+    """
     decode_report(data)
     now = service.clock()
     others = {one.node for one in council.head.tellers} - {teller}

@@ -77,7 +77,8 @@ def group_texts_by_matter(council: Council) -> Mapping[str, list[bytes]]:
 
 
 def build_matters(service: CouncilSource, council: Council) -> MattersAnswer:
-    """Return the matters that a council has delegated to its parents, and those that its member councils delegated to it.
+    """Return the matters that a council has delegated to its parents, and those that its member councils
+    delegated to it.
 
     A matter is a subject on which the parent may then decide.
     """

@@ -125,7 +125,9 @@ class OutcomesAbove:
         return reported.outcome.state in _LATER_STATES.get(logged.above.state, ())
 
     def _build_reported(self, id: bytes) -> DecidedAnswer | None:
-        """Return the first report on a ballot that is from the past, and names no council whose log could confirm it."""
+        """Return the first report on a ballot that is from the past, and names no council whose log could
+        confirm it.
+        """
         for held in self._reports:
             result = held.report.results.get(id)
             if result is None or id in self._home or has_current_log(self._service, parse_operation_id(result.council)):
@@ -137,7 +139,9 @@ class OutcomesAbove:
     # --- which ballot has the outcome ---------------------------------------------------------------------
 
     def list_candidates(self) -> Iterator[tuple[int, bytes]]:
-        """Yield `(the latest time that its outcome can have in ms, id)` for the ballots, the newest first, each once."""
+        """Yield `(the latest time that its outcome can have in ms, id)` for the ballots,
+        the newest first, each once.
+        """
         logged = [_list_tier_candidates(self._service, tier) for tier in self._tiers]
         reported = [((one.time, id) for id, one in held.report.results.items()) for held in self._reports]
         seen = set[bytes]()
@@ -264,7 +268,9 @@ def _list_tier_candidates(service: CouncilSource, tier: FollowedTier) -> Iterato
 
 
 def _list_dated_ballots(service: CouncilSource, parent: Council) -> list[tuple[int, bytes]]:
-    """Return `(the latest time that its outcome can have in ms, id)` for the ballots that may have one, newest first."""
+    """Return `(the latest time that its outcome can have in ms, id)` for the ballots that may have one,
+    newest first.
+    """
     councils = dict(service.councils)
 
     def find_latest(council: Council, ballot: Ballot, below: tuple[Council, ...] = ()) -> int:

@@ -81,7 +81,9 @@ def list_missing_seats(parent: Council) -> frozenset[bytes]:
 
 
 def _are_overdue(questions: Iterable[int], heard: int, now: int) -> bool:
-    """Return whether three questions were asked after `heard`, the first of them over a month ago. All are times in ms."""
+    """Return whether three questions were asked after `heard`, the first of them over a month ago.
+    All are times in ms.
+    """
     unanswered = [time for time in questions if heard < time <= now]
     return len(unanswered) >= _MISSED_QUESTIONS and now - min(unanswered) > _IGNORED_MS
 

@@ -44,7 +44,9 @@ Outcome = Literal[
 
 
 class OutcomeTerms(NamedTuple):
-    """An outcome as `EndorsementAnswer.state`, as a question's stage, and as `BindingAnswer.state` if it is a result."""
+    """An outcome as `EndorsementAnswer.state`, as a question's stage, and as `BindingAnswer.state`
+    if it is a result.
+    """
 
     state: Literal["waits", "asked", "endorsed", "returned", "in force", "answered", "lapsed"]
     stage: Stage

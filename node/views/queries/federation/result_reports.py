@@ -84,7 +84,9 @@ def encode_report(results: list[ReportedResult], texts: list[TextAbove]) -> byte
 
 
 def decode_report(data: bytes) -> ResultReport:
-    """Return the report in `data`, or raise `Malformed`. Invalid entries, which a later release may send, are left out."""
+    """Return the report in `data`, or raise `Malformed`. Invalid entries, which a later release may send,
+    are left out.
+    """
     try:
         frame = msgspec.json.decode(data, type=_Frame)
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:

@@ -1,8 +1,8 @@
 """Texts that members propose to a council above, and how far the delegates have taken them.
 
 A member asks with a `talk.about` that names the destination and a version in her own council's log. In each council on
-the way, the delegate makes a draft of it and asks in the same way. A copy is recognised by its content alone, so that no
-one can pass off other words as that text.
+the way, the delegate makes a draft of it and asks in the same way. A copy is recognised by its content alone, so that
+no one can pass off other words as that text.
 """
 
 from typing import Literal, NamedTuple

@@ -43,8 +43,8 @@ class _OldNames(PeopleNames):
 def find_continued_council(service: CouncilSource, new: Council, member: Member) -> Council | None:
     """Return the council of `member` on this node that `new` continues, or seems to continue.
 
-    Only the hall on which it was founded has a record, and its founder need not write one into the log. Elsewhere, it is
-    a council that she joined earlier, that knows the founder, and whose members are largely the same.
+    Only the hall on which it was founded has a record, and its founder need not write one into the log. Elsewhere, it
+    is a council that she joined earlier, that knows the founder, and whose members are largely the same.
     """
     recorded = find_predecessor(service, new)
     people = set(new.head.persons())

@@ -69,7 +69,9 @@ def _list_signature_times(council: Council, member: bytes, since: int, now: int)
 
 
 def map_last_signatures(council: Council, now: int) -> dict[bytes, int]:
-    """Map each person on the roll to the time (ms) of their latest signature, or of their admission if that is later."""
+    """Map each person on the roll to the time (ms) of their latest signature, or of their admission if
+    that is later.
+    """
     return {id: find_last_signature(council, one, now) for id, one in council.head.members.items() if one.seat is None}
 
 

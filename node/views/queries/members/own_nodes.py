@@ -118,7 +118,9 @@ def _map_listings(council: Council) -> dict[bytes, dict[bytes, _Listing]]:
 
 
 def _find_companion(council: Council, listing: EpochEntry, enrolments: list[EnrolDeviceEntry]) -> bytes | None:
-    """Return the device that a node's signer enrolled just before it, as `moot device enrol` does for a new computer."""
+    """Return the device that a node's signer enrolled just before it, as `moot device enrol` does
+    for a new computer.
+    """
     time = council.time_of(listing["reason"])
     signer = _get_signer(council, listing)
     gaps = [

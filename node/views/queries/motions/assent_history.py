@@ -118,7 +118,9 @@ def select_standing(council: Council, answers: Sequence[SignedAnswer]) -> list[S
 
 
 def _list_recent_decisions(council: Council) -> Iterator[tuple[bytes, Sequence[bytes]]]:
-    """Yield the motions that were decided in the months before the latest epoch or since, each with its counted assents."""
+    """Yield the motions that were decided in the months before the latest epoch or since,
+    each with its counted assents.
+    """
     links = council.branch.links
     since = council.time_of(links[-1].operation) - LONGEST_NOTICE_MS
     pending = council.pending().motions

@@ -1,4 +1,6 @@
-"""Whom committees have elected. Such an election gives no rights: its options are only names, and its title has the role."""
+"""Whom committees have elected. Such an election gives no rights: its options are only names,
+and its title has the role.
+"""
 
 from collections import Counter
 from collections.abc import Iterable

@@ -1,4 +1,6 @@
-"""Warn a member of the ballots and copies that depend on a proposal, an invitation or a text that she is about to withdraw."""
+"""Warn a member of the ballots and copies that depend on a proposal, an invitation or a text that she is about
+to withdraw.
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace

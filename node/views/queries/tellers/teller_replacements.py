@@ -166,7 +166,9 @@ def _parse_body(envelope: Envelope) -> object:
 def _judge_offers(
     service: CouncilSource, council: Council
 ) -> Iterator[tuple[Envelope, list[Envelope], ComposedEpoch | None]]:
-    """Yield each offer, its signatures, and its epoch. That is None if it is invalid, has lapsed or has taken effect."""
+    """Yield each offer, its signatures, and its epoch. That is None if it is invalid,
+    has lapsed or has taken effect.
+    """
     offers = _load_offers(service, council)
     by_member: dict[bytes | None, list[bytes]] = {}
     for offer, signatures in offers:

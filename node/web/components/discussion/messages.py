@@ -75,7 +75,9 @@ class Message:
 
 
 def read_message(visit: Visit, id: bytes, *, is_secret: bool) -> Message:
-    """Read a message. With `is_secret`, likes and the label of an objection are left out, since they give votes away."""
+    """Read a message. With `is_secret`, likes and the label of an objection are left out,
+    since they give votes away.
+    """
     service = visit.service
     council = visit.council
     remarks = visit.council.talk.remarks

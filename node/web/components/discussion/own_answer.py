@@ -17,7 +17,9 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 
 class ShownText(NamedTuple):
-    """The ids of a version on a page, and of the one that was adopted then. The page sends them in the header `reads`."""
+    """The ids of a version on a page, and of the one that was adopted then.
+    The page sends them in the header `reads`.
+    """
 
     version: str
     holds: str
@@ -114,7 +116,9 @@ def build_own_answer(
 def list_replaced(
     visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version, wording: Wording
 ) -> list[Version]:
-    """List the versions to which the reader agrees, and which their author has replaced with `shown`, the latest first."""
+    """List the versions to which the reader agrees, and which their author has replaced with `shown`,
+    the latest first.
+    """
     versions = statuses.arrange(proposal)
     earlier = [one.version for one in versions.earlier] if wording is versions.text else []
     earlier += [version for version in list_bases(proposal, shown) if version.author == shown.author]

@@ -106,7 +106,9 @@ def _find_effect(visit: Visit, parent: Council, question: FederationQuestion) ->
 
 
 async def build_question_text(visit: Visit, parent: Council, question: FederationQuestion) -> ChangeView:
-    """Return the version that a question is about. Once it is in force, it is compared with the one that it replaced."""
+    """Return the version that a question is about. Once it is in force, it is compared with the one
+    that it replaced.
+    """
     change = make_foreign(await build_change(replace(visit, council=parent), question.id))
     if question.is_open or (link := find_epoch_in_force(parent, question.id)) is None:
         return change

@@ -63,7 +63,9 @@ def remember_invited_person(visit: Visit, invitation: bytes, name: str) -> None:
 
 
 def list_known_people(visit: Visit, sent: list[SentInvitation]) -> set[str]:
-    """Return the normalized names of all members, of people who asked to join, and of people with a valid invitation."""
+    """Return the normalized names of all members, of people who asked to join, and of people
+    with a valid invitation.
+    """
     invited = load_invited_people(visit)
     named = (invited.get(format_operation_id(entry.invitation)) for entry in sent if entry.state == "open")
     return _list_arrived_people(visit, sent) | {normalized_name(person.name) for person in named if person is not None}

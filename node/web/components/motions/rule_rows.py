@@ -94,7 +94,9 @@ def view_changes(changes: Sequence[sentences.RuleChange], language: Language) ->
 
 
 def _emphasize(names: PeopleNames, charter: Charter, rule: sentences.Rule, value: Any) -> Markup:
-    """Return a rule's sentence with its value in bold. For a rule that is on or off, those are the words that differ."""
+    """Return a rule's sentence with its value in bold. For a rule that is on or off, those are the words
+    that differ.
+    """
     language = names.language
     mark = "\x02{}\x03".format
     if rule == SECOND_VOTE and value is None:

@@ -1,4 +1,6 @@
-"""Tests: tellers state which accounting entries they have, so that these count after three days without an objection."""
+"""Tests: tellers state which accounting entries they have, so that these count after three days
+without an objection.
+"""
 
 from typing import Any
 

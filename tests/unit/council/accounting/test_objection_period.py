@@ -38,7 +38,9 @@ def report_entries(world: World, day: float, *entries: bytes, by: Teller | None 
 
 
 def pass_days(world: World, *entries: bytes, days: int = 3, since: int = 10) -> None:
-    """Let days pass: each day, the council's teller states that it has these accounting entries. since: the first day."""
+    """Let days pass: each day, the council's teller states that it has these accounting entries.
+    since: the first day.
+    """
     for day in range(days + 1):
         report_entries(world, since + day, *entries)
 

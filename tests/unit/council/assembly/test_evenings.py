@@ -1,16 +1,17 @@
 """Tests that play whole general assemblies, with real members, phones and tellers.
 
-**To add a story**, add a line to the table in `evenings.md`, or in `convened.md` if it needs the newest rules: what happens, the events, and the results. Events are
-separated by `;`, and so are results. `tests/support/assemblies/assembly_evenings.py` lists what people and tellers can do. Four words set
-what else a story needs, and come first: `tellers 4` for a number of tellers or a profile (otherwise it is played with
-one, three and four), `proxies 1` for how many others one person can vote for, `quorum 3/4` for how many have to vote, and
-`shares 0` or `shares 1` if members can have different shares: that many, unless the council `sets` them. The majorities
-are then `ordinary` (heads), `owners` (more than half of all shares) and `both`, and a result is `adopted 3:1 600:400`, by
-heads and by shares. There is also `quorum 3/4 shares` or `quorum 3/4 both`. The stories of `convened.md` are also played
-with as few epochs as possible, unless they have the word `prompt`.
+**To add a story**, add a line to the table in `evenings.md`, or in `convened.md` if it needs the newest rules: what
+happens, the events, and the results. Events are separated by `;`, and so are results.
+`tests/support/assemblies/assembly_evenings.py` lists what people and tellers can do. Four words set what else a story
+needs, and come first: `tellers 4` for a number of tellers or a profile (otherwise it is played with one, three and
+four), `proxies 1` for how many others one person can vote for, `quorum 3/4` for how many have to vote, and `shares 0`
+or `shares 1` if members can have different shares: that many, unless the council `sets` them. The majorities are then
+`ordinary` (heads), `owners` (more than half of all shares) and `both`, and a result is `adopted 3:1 600:400`, by heads
+and by shares. There is also `quorum 3/4 shares` or `quorum 3/4 both`.
+The stories of `convened.md` are also played with as few epochs as possible, unless they have the word `prompt`.
 
-A result is an item, and `adopted 3:1`, `rejected 1:3` (yes and no), who won, `no quorum`, `declined`, or why the vote could
-not be opened, such as `not called in time` (`REFUSALS` has all of these). To play only some stories:
+A result is an item, and `adopted 3:1`, `rejected 1:3` (yes and no), who won, `no quorum`, `declined`, or why the vote
+could not be opened, such as `not called in time` (`REFUSALS` has all of these). To play only some stories:
 
     .venv/bin/python -m pytest tests/unit/council/assembly/test_evenings.py -k "Olga and ill"
 """

@@ -45,7 +45,9 @@ class CommitteeCouncil:
         return sign_due_changes(self.world)
 
     def why(self, effect: dict[str, Any]) -> str:
-        """Let everyone agree to an impossible change of the council, and return the reason for which the motion lapses."""
+        """Let everyone agree to an impossible change of the council, and return the reason for
+        which the motion lapses.
+        """
         decide(self.world, self.people, effect)
         return sign_lapse(self.world)
 
@@ -243,7 +245,9 @@ def test_committee_ballots_ignore_the_charters_openers_and_classes(lane: Committ
     ],
 )
 def test_a_committees_decision_changes_nothing_in_the_council(lane: CommitteeCouncil, effect: dict[str, Any]) -> None:
-    """A decision of the committee cannot change the members, the charter, offices, other committees or adopted texts."""
+    """A decision of the committee cannot change the members, the charter, offices, other committees
+    or adopted texts.
+    """
     lane.decide(lane.form("Ben", "Cyd"))
     assert lane.refused("Ben", effect=effect) == "ballot-committee"
 

@@ -33,7 +33,9 @@ REMOVAL = Remove(b"f")
 
 
 def build_state(charter=None, **changes):
-    """Return a council of the members a to f, whose devices are A to F. changes: a member's name -> her other fields."""
+    """Return a council of the members a to f, whose devices are A to F.
+    changes: a member's name -> her other fields.
+    """
     members = {
         name.encode(): replace(
             Member(name.encode(), b"", 0, frozenset({name.upper().encode()}), {}), **changes.get(name, {})

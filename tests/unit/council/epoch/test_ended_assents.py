@@ -73,7 +73,9 @@ def test_a_founder_admits_a_dozen_at_once() -> None:
 
 
 def test_newcomers_count_for_motions_other_than_admissions() -> None:
-    """The founder cannot change the charter before the new members can vote, although there are enough members by then."""
+    """The founder cannot change the charter before the new members can vote, although there are enough
+    members by then.
+    """
     world, (ada,) = found_with_members(size={"min": 3, "max": 24, "reason": "few"})
     world.move(ada, charter_change(world, purpose="mine"))
     invitation = world.invite(ada, uses=2)

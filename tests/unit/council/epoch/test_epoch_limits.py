@@ -12,7 +12,9 @@ from tests.vectors.council_histories import charter_change, decide, list_node
 
 
 def found_forming_council(**charter: object) -> V3World:
-    """Return a council of Ada and Ben, who need a third member before they can decide. charter: terms of its charter."""
+    """Return a council of Ada and Ben, who need a third member before they can decide.
+    charter: terms of its charter.
+    """
     return V3World("Ben", size={"min": 3, "max": 24, "reason": "few"}, **charter)
 
 

@@ -195,7 +195,9 @@ def test_the_new_treasurers_entries_count_though_another_was_chosen_before_her(a
 
 
 def test_entries_signed_an_epoch_before_the_election_do_not_count() -> None:
-    """Cyd paid from the fund when three members had assented to her as treasurer, of whom Dov had withdrawn his assent."""
+    """Cyd paid from the fund when three members had assented to her as treasurer, of whom Dov had withdrawn
+    his assent.
+    """
     world = found_house()
     motion = world.move(ADA, treasurer_effect(world, CYD))
     world.say(DOV, "motion.withdraw", {"assent": world.assent(DOV, motion)})

@@ -1,4 +1,6 @@
-"""Tests of joint orders of a council: whose changes count, whole packs, and shares that add up exactly to the invoice."""
+"""Tests of joint orders of a council: whose changes count, whole packs, and shares that add up exactly
+to the invoice.
+"""
 
 from typing import Any
 

@@ -1,4 +1,6 @@
-"""Tests of programs' keys, which may only write some kinds of operations in a member's name (version 5 of the rules)."""
+"""Tests of programs' keys, which may only write some kinds of operations in a member's name (version 5
+of the rules).
+"""
 
 import pytest
 

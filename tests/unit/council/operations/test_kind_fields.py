@@ -4,7 +4,9 @@ from tests.vectors.kind_fields import RECORDED, list_kind_fields, read_recorded_
 
 
 def test_a_kind_keeps_its_fields() -> None:
-    """A program that does not know a field ignores the whole operation: neighbours who have not updated would lose it."""
+    """A program that does not know a field ignores the whole operation: neighbours who have not updated
+    would lose it.
+    """
     now, recorded = list_kind_fields(), read_recorded_fields()
     changed = [f"{kind}: {now.get(kind)}" for kind, fields in recorded.items() if now.get(kind) != fields]
     assert not changed, "\n".join(

@@ -7,7 +7,9 @@ from tests.support.councils.small_councils import Person
 
 
 def vote_on_two_applicants(street, gap):
-    """Let three of five vote for each, in ballots whose ends are `gap` ms apart. Return the requests and the first end."""
+    """Let three of five vote for each, in ballots whose ends are `gap` ms apart.
+    Return the requests and the first end.
+    """
     world, ada = street.world, street.people[0]
     requests, end = [world.request(world.invite(ada), Person(name)) for name in ("Ida", "Jo")], world.clock + DAY + HOUR
     for request, deadline in zip(requests, (end, end + gap), strict=True):

@@ -341,7 +341,9 @@ def test_only_the_new_key_can_revoke_a_new_phone_during_a_vote(by_thief: bool, y
 
 
 def test_a_person_who_joins_and_leaves_before_an_epoch_has_no_vote() -> None:
-    """Gil is admitted to the council and leaves before the teller signs his admission; later he is admitted for good."""
+    """Gil is admitted to the council and leaves before the teller signs his admission;
+    later he is admitted for good.
+    """
     street = create_street()
     world, people = street.world, street.people
     invitation, gil = world.invite(people[0], 2), Person("Gil")

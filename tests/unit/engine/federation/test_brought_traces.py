@@ -25,7 +25,9 @@ async def run_round(carrier):
 
 
 def deliver(folder, chain):
-    """Run the town's first teller, and restart it. Return how many traces it wrote, and the results that members see."""
+    """Run the town's first teller, and restart it. Return how many traces it wrote, and the results
+    that members see.
+    """
 
     async def ask(service):
         brought = service.councils[chain.floors[1].id].fold.brought

@@ -1,4 +1,6 @@
-"""Tests: a member's applications, epochs, addresses and ballots neither misdirect honest nodes nor multiply their work."""
+"""Tests: a member's applications, epochs, addresses and ballots neither misdirect honest nodes nor multiply
+their work.
+"""
 
 import pytest
 

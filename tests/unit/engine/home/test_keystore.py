@@ -28,7 +28,9 @@ CHEAP = HashingCost(1, 8192)
 
 
 def make_entropy(seed: bytes = b"") -> Callable[[int], bytes]:
-    """Return a stand-in for the system's randomness: its bytes differ at each call, but are the same for each `seed`."""
+    """Return a stand-in for the system's randomness: its bytes differ at each call, but are the same
+    for each `seed`.
+    """
     count = 0
 
     def entropy(size: int) -> bytes:

@@ -1,4 +1,6 @@
-"""Tests of backups: a data folder becomes one file and is restored from it, complete, verified, and marked as a copy."""
+"""Tests of backups: a data folder becomes one file and is restored from it, complete, verified,
+and marked as a copy.
+"""
 
 import contextlib
 import fcntl

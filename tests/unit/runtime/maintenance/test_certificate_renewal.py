@@ -56,7 +56,9 @@ echo key >KEPT/certificates/hall.test.key
 
 @pytest.mark.slow
 def test_the_script_gets_a_certificate_and_later_renews_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A stand-in that writes the same files replaces the certificate program lego, which would ask a remote authority."""
+    """A stand-in that writes the same files replaces the certificate program lego, which would ask a
+    remote authority.
+    """
     kept, home, lego = tmp_path / "kept", tmp_path / "a home", tmp_path / "bin" / "lego"
     monkeypatch.setattr(tls_certificate_renewal, "_KEPT", str(kept))
     home.mkdir()

@@ -38,7 +38,9 @@ ACTIVITY_PAGES: Final = ("/money", "/till", "/year", "/hours", "/orders", "/rota
 UNDECLARED_KINDS: Final = {
     "book.receipt", "comment.write", "device.enrol", "device.revoke", "proposal.suggest", "talk.about", "talk.draft", "talk.edit", "talk.erase", "talk.names", "talk.pass", "talk.rule", "talk.summary", "talk.touch",
 }  # fmt: skip
-"""Operations that anyone can write about anything, and withdraw, and keys for printed letters. They answer no question."""
+"""Operations that anyone can write about anything, and withdraw, and keys for printed letters.
+They answer no question.
+"""
 DOWNLOAD_SUFFIXES: Final = (".csv", ".xlsx", "/proof")
 
 

@@ -30,7 +30,9 @@ NAMES = ("Ben", "Cyd", "Dov", "Eve", "Fay", "Gil")
 
 
 class Village(Vote):
-    """Ada asks seven people for three days. kind: `plain`, `early`, `hidden` or `secret`. Pages are read on `laptop`."""
+    """Ada asks seven people for three days. kind: `plain`, `early`, `hidden` or `secret`.
+    Pages are read on `laptop`.
+    """
 
     def __init__(self, profile="4", kind="plain"):
         halls = tuple(Teller(f"hall {number}") for number in range(TELLER_PROFILES[profile].n))

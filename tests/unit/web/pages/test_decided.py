@@ -1,4 +1,6 @@
-"""Tests of the page "Decided": the council's rules, what has to be done, who has which role, and the latest decisions."""
+"""Tests of the page "Decided": the council's rules, what has to be done, who has which role,
+and the latest decisions.
+"""
 
 import re
 from pathlib import Path

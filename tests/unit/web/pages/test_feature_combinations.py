@@ -178,7 +178,9 @@ async def test_a_member_with_new_keys_is_asked_to_vote_again(hall: CouncilOnNode
 
 
 async def test_hidden_comments_are_shown_only_on_request(hall: CouncilOnNode) -> None:
-    """Ben insults Ada, and the others hide his comment. The news on Ada's page and the search must not show its text."""
+    """Ben insults Ada, and the others hide his comment. The news on Ada's page and the search must not
+    show its text.
+    """
     bench = hall.world.proposal(ADA, "A bench")
     insult = hall.world.say(BEN, "comment.write", {"on": bench, "text": 0}, (bench,), texts=("You old fool.",))
     for who in (ADA, CLEO):

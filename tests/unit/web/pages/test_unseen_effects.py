@@ -120,7 +120,9 @@ async def test_meetings_and_paper_show_the_subject_and_sign_no_other(valley, fou
 
 
 def overtake(valley, matter="roads"):
-    """Decide `CHEAP` while the second founder agrees to `DOGS`, and return the three versions. It is not yet endorsed."""
+    """Decide `CHEAP` while the second founder agrees to `DOGS`, and return the three versions.
+    It is not yet endorsed.
+    """
     world = valley.world
     first = world.proposal(VALLEY[0], "Rules", RULES)
     valley.decide(adoption(first, first, matter="roads"), first)

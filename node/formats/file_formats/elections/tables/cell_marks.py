@@ -33,7 +33,9 @@ _NEGATIVE_NUMBER = re.compile(r"[-\u2212\u2013]\s*\d+(?:[.,]\d+)?\s*%?")
 
 
 class BallotRow(NamedTuple):
-    """A row of a table with ballots: its line, how many ballots it stands for, and its cells in the candidates' order."""
+    """A row of a table with ballots: its line, how many ballots it stands for, and its cells
+    in the candidates' order.
+    """
 
     line: int
     weight: Weight

@@ -1,4 +1,6 @@
-"""Recognize tables of results, whose rows are options with their numbers of votes, so that they are not read as ballots."""
+"""Recognize tables of results, whose rows are options with their numbers of votes, so that they are not read
+as ballots.
+"""
 
 from __future__ import annotations
 

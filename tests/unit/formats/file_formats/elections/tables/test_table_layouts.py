@@ -1,4 +1,6 @@
-"""Tests of tables of ballots that people drew in an email, or that name the question only once, above its candidates."""
+"""Tests of tables of ballots that people drew in an email, or that name the question only once,
+above its candidates.
+"""
 
 import pytest
 
