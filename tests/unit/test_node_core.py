@@ -12,10 +12,10 @@ from protocol.council.core import CoreCouncil
 from protocol.council.council import Council
 from protocol.council.operations.kinds import OPERATION_KINDS
 from tests.support.councils.small_councils import Person, World
-from tests.unit.test_house import ROOT, find_files, relative_path
-from tests.unit.test_rooms import list_imports
+from tests.unit.test_conventions import ROOT, find_files, relative_path
+from tests.unit.test_layers import list_imports
 
-pytestmark = pytest.mark.xdist_group("house")
+pytestmark = pytest.mark.xdist_group("source")
 
 CORE_OPERATIONS = {
     "annotations", "assemblies", "ballot_effects", "ballots", "base", "committees", "kinds", "members", "proposals",

@@ -13,8 +13,8 @@ from protocol.council.council import Council
 from protocol.council.operations.accounts import ACCOUNTING_KINDS
 from tests.life.stories import simulate_unchecked
 from tests.support.councils.small_councils import World
-from tests.unit.test_house import ROOT, find_files, parse_file, relative_path
-from tests.unit.test_rooms import list_imports
+from tests.unit.test_conventions import ROOT, find_files, parse_file, relative_path
+from tests.unit.test_layers import list_imports
 
 pytestmark = pytest.mark.slow
 
@@ -67,14 +67,14 @@ def list_core_files() -> list[Path]:
     return [path for path in files if relative_path(path) not in ENTRANCES and not is_everyday(to_module(path))]
 
 
-@pytest.mark.xdist_group("house")
+@pytest.mark.xdist_group("source")
 def test_the_core_imports_nothing_of_the_everyday_subjects() -> None:
     wrong = [(relative_path(path), name) for path in list_core_files() for name in list_imports(path)]
     assert len(wrong) > 1000
     assert [(path, name) for path, name in wrong if is_everyday(name)] == []
 
 
-@pytest.mark.xdist_group("house")
+@pytest.mark.xdist_group("source")
 def test_the_core_reads_no_attribute_that_only_the_subjects_add() -> None:
     """mypy finds these too, unless the council has the type `Any`."""
     founding = World().said[0]

@@ -23,7 +23,7 @@ from tests.support.councils.small_councils import Person, World, attachment, sma
 from tests.support.federations.federation_starts import found_valley
 from tests.support.pages.page_client import PageClient, _asked, open_pages
 from tests.unit.features.test_groups import sign_group_founding
-from tests.unit.test_house import ROOT, relative_path
+from tests.unit.test_conventions import ROOT, relative_path
 
 ADA, BEN = Person("Ada"), Person("Ben")
 NEVER = 1 << 61

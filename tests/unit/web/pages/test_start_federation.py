@@ -23,7 +23,7 @@ from tests.support.councils.small_councils import Person, Teller, World, seed, s
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF
 from tests.support.federations.federations import build_mandate, decide, submit_application
 from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.test_house import ROOT
+from tests.unit.test_conventions import ROOT
 
 LEA = Person("Lea")
 START = "Start with these communes"

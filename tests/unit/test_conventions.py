@@ -1,6 +1,4 @@
-"""Tests of the project's own rules that no linter checks: purity, layers, names, reasons,
-and complete documentation.
-"""
+"""Tests of the project's conventions that no linter checks: purity, names, reasons and complete documentation."""
 
 import ast
 import importlib
@@ -34,7 +32,7 @@ from scripts.command_tree import walk_commands
 from scripts.reference_pages import list_outdated
 
 # These tests share one worker, so that each file is parsed only once.
-pytestmark = pytest.mark.xdist_group("house")
+pytestmark = pytest.mark.xdist_group("source")
 
 ROOT = Path(__file__).parents[2]
 GENERATED = {
@@ -46,27 +44,6 @@ PURE = {
     "fractions", "functools", "hashlib", "heapq", "hmac", "itertools", "json", "math", "numbers", "operator", "re", "string",
     "struct", "types", "typing", "warnings", "zlib",
 }  # fmt: skip
-LAYERS = {
-    "counting": {"errors", "text"},
-    "log": {"errors", "text", "ids", "keys", "codec"},
-    "council": {
-        "errors",
-        "text",
-        "time_units",
-        "ids",
-        "keys",
-        "codec",
-        "log",
-        "counting",
-        "tellers",
-        "light_client",
-        "secret_ballots",
-    },
-    "light_client": {"errors", "text", "ids", "keys", "codec", "log", "tellers"},
-    "tellers": {"errors", "text", "time_units", "ids", "keys", "codec", "log", "counting", "secret_ballots"},
-    "secret_ballots": {"errors"},
-}
-"""The packages that each package of protocol/ may import, apart from itself."""
 
 
 @cache
@@ -198,18 +175,6 @@ def test_the_length_of_a_day_is_defined_once() -> None:
     files = find_files("cli.py", "protocol/**/*.py", "node/**/*.py", "bench/**/*.py", "scripts/**/*.py")
     found = [relative_path(path) for path in files if day.search(path.read_text())]
     assert found == ["protocol/time_units.py"], "use DAY_SECONDS or DAY_MS"
-
-
-def test_layers_import_downwards() -> None:
-    upwards = []
-    for path in find_files("protocol/*/**/*.py"):
-        inside = path.relative_to(ROOT / "protocol").parts
-        for level, name in iter_imports(path):
-            # One dot is the module's own package; each further dot leaves one package.
-            reached = [*inside[: len(inside) - level], *name.split(".")][0]
-            if level > 0 and reached != inside[0] and reached not in LAYERS[inside[0]]:
-                upwards.append(f"{relative_path(path)}: {'.' * level}{name}")
-    assert not upwards, "\n".join(upwards)
 
 
 PLAIN_NURSERY_FILES: dict[str, str] = {
@@ -539,7 +504,7 @@ def test_a_broken_link_is_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch)
     assert links.find_missing_pages(links.list_code_files()) == ["cli.py: docs/index.md"]
 
 
-def test_the_map_names_the_floors_and_the_packages_of_the_engine_and_the_views() -> None:
+def test_the_map_names_the_layers_and_the_packages_of_the_engine_and_the_views() -> None:
     text = (ROOT / "HACKING.md").read_text()
     tree = text.split("## The map")[1].split("```")[1].strip("\n")
     inside, mapped = list[str](), set[str]()

@@ -1,4 +1,4 @@
-"""Tests of the layering of node/: each folder (a floor) and each package on it (a room) imports only lower ones."""
+"""Tests of the layers of node/ and protocol/: each layer, and each component in it, imports only lower ones."""
 
 import ast
 import subprocess
@@ -10,26 +10,26 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.test_house import ROOT, all_statements, find_files, parse_file, relative_path
+from tests.unit.test_conventions import ROOT, all_statements, find_files, iter_imports, parse_file, relative_path
 
-pytestmark = pytest.mark.xdist_group("house")
+pytestmark = pytest.mark.xdist_group("source")
 
-FLOORS = ["support", "plugins", "formats", "engine", "views", "api", "client", "web", "runtime", "cli", "features"]
+LAYERS = ["support", "plugins", "formats", "engine", "views", "api", "client", "web", "runtime", "cli", "features"]
 """The folders of node/. Each imports only those before it."""
 DIVIDED = {"formats", "engine", "views", "api", "runtime", "cli"}
-"""The floors on which each package and module is a room of its own. Any other floor is one room."""
-GROUND = {"errors", "kind_hooks", "plugins", "support", "texts"}
-"""The rooms that every room may import, apart from protocol/."""
+"""The layers in which each package and module is a component of its own. Any other layer is one component."""
+SHARED = {"errors", "kind_hooks", "plugins", "support", "texts"}
+"""The components that every component may import, apart from protocol/."""
 API = {
     "app", "lazy_routes", "server", "http_connection_limits", "hypercorn_patches", "routes", "metrics", "observer_hooks", "streaming", "token_auth",
     "pending", "queries", "messages", "schemas", "context",
 }  # fmt: skip
-"""The rooms of the API, the views that it serves, and their access to the running node."""
+"""The components of the API, the views that it serves, and their access to the running node."""
 BELOW_API = {
     "i18n", "p2p", "federation", "tellers", "serialization", "councils", "home", "storage", "documents", "parsing", "features", "file_formats",
 }  # fmt: skip
-"""The other rooms that those may import."""
-ROOMS: dict[str, set[str]] = {
+"""The other components that those may import."""
+COMPONENTS: dict[str, set[str]] = {
     "top-level": {"embedding", "testing", "client", *API},
     "embedding": {"run", "client", *API, "home"},
     "commands": {
@@ -77,14 +77,36 @@ ROOMS: dict[str, set[str]] = {
     "i18n": set(),
     "_moved": set(),
 }  # fmt: skip
-"""The packages that each room may import, apart from itself and those that every one may import."""
+"""The components that each component may import, apart from itself and `SHARED`."""
 PARTS = {
     "schemas": "schemas", "messages": "messages", "queries": "queries", "pending": "pending", "routes": "routes",
     "calendar": "web", "texts": "web", "pages": "web", "command": "commands", "peers": "p2p", "observers": "observer_hooks", "demo": "demo",
 }  # fmt: skip
-"""The room to which each part of a feature belongs. The rest of a feature's folder belongs to `features`."""
+"""The component to which each part of a feature belongs. The rest of a feature's folder belongs to `features`."""
 
-LAYERS: dict[str, list[str]] = {
+PROTOCOL_LAYERS = {
+    "counting": {"errors", "text"},
+    "log": {"errors", "text", "ids", "keys", "codec"},
+    "council": {
+        "errors",
+        "text",
+        "time_units",
+        "ids",
+        "keys",
+        "codec",
+        "log",
+        "counting",
+        "tellers",
+        "light_client",
+        "secret_ballots",
+    },
+    "light_client": {"errors", "text", "ids", "keys", "codec", "log", "tellers"},
+    "tellers": {"errors", "text", "time_units", "ids", "keys", "codec", "log", "counting", "secret_ballots"},
+    "secret_ballots": {"errors"},
+}
+"""The packages that each package of protocol/ may import, apart from itself."""
+
+SUBLAYERS: dict[str, list[str]] = {
     "protocol/council": [
         "household.rota_draft household.rota_lists",  # the council's rota
         "council",  # the core with the everyday subjects
@@ -211,12 +233,12 @@ A line names a folder, a module, or some modules of a folder that are placed apa
 """
 
 
-def find_room(name: str) -> str:
-    """Return the room of a module of node/, or of something in it."""
-    _, floor, package, module, *_ = [*name.split("."), "", ""]
-    if floor == "features":
-        return PARTS.get(module.rpartition("_")[2], floor)
-    return package if floor in DIVIDED else floor
+def find_component(name: str) -> str:
+    """Return the component of a module of node/, or of something in it."""
+    _, layer, package, module, *_ = [*name.split("."), "", ""]
+    if layer == "features":
+        return PARTS.get(module.rpartition("_")[2], layer)
+    return package if layer in DIVIDED else layer
 
 
 def to_module_name(path: Path) -> str:
@@ -237,74 +259,89 @@ def list_imports(path: Path) -> set[str]:
     return {name for name in found if name.startswith(("node.", "protocol."))}
 
 
-def test_the_folders_are_floors_that_import_downwards() -> None:
-    assert {path.parent.name for path in find_files("node/*/__init__.py")} == set(FLOORS)
+def test_the_folders_are_layers_that_import_downwards() -> None:
+    assert {path.parent.name for path in find_files("node/*/__init__.py")} == set(LAYERS)
     wrong = [
         f"{relative_path(path)} may not import {name}"
-        for height, floor in enumerate(FLOORS)
-        for path in find_files(f"node/{floor}/**/*.py")
+        for index, layer in enumerate(LAYERS)
+        for path in find_files(f"node/{layer}/**/*.py")
         for name in sorted(list_imports(path))
-        if name.startswith("node.") and name.split(".")[1] in FLOORS[height + 1 :]
+        if name.startswith("node.") and name.split(".")[1] in LAYERS[index + 1 :]
     ]
     assert not wrong, "\n".join(wrong)
 
 
-def test_every_room_is_listed() -> None:
-    rooms = {find_room(to_module_name(path)) for path in find_files("node/**/*.py")}
-    assert rooms - {"__init__"} == ROOMS.keys() | GROUND
+def test_every_component_is_listed() -> None:
+    components = {find_component(to_module_name(path)) for path in find_files("node/**/*.py")}
+    assert components - {"__init__"} == COMPONENTS.keys() | SHARED
 
 
-def test_rooms_are_listed_from_top_to_bottom() -> None:
-    for index, room in enumerate(ROOMS):
-        assert ROOMS[room] <= set(list(ROOMS)[index + 1 :]), f"{room} may import only what stands below it in the list"
+def test_components_are_listed_from_top_to_bottom() -> None:
+    for index, component in enumerate(COMPONENTS):
+        assert COMPONENTS[component] <= set(list(COMPONENTS)[index + 1 :]), (
+            f"{component} may import only what is below it in the list"
+        )
 
 
-def test_rooms_import_downwards() -> None:
+def test_components_import_downwards() -> None:
     wrong = [
         f"{relative_path(path)} may not import {name}"
         for path in find_files("node/**/*.py")
-        if (room := find_room(to_module_name(path))) != "__init__"
+        if (component := find_component(to_module_name(path))) != "__init__"
         for name in sorted(list_imports(path))
-        if name.startswith("node.") and find_room(name) not in ROOMS.get(room, set()) | GROUND | {room}
+        if name.startswith("node.")
+        and find_component(name) not in COMPONENTS.get(component, set()) | SHARED | {component}
     ]
     assert not wrong, "\n".join(wrong)
 
 
-def find_layer(inside: str, name: str) -> int:
-    """Return the line of `LAYERS` to which a module, or something in it, belongs.
+def test_the_packages_of_protocol_import_downwards() -> None:
+    upwards = []
+    for path in find_files("protocol/*/**/*.py"):
+        inside = path.relative_to(ROOT / "protocol").parts
+        for level, name in iter_imports(path):
+            # One dot is the module's own package; each further dot leaves one package.
+            reached = [*inside[: len(inside) - level], *name.split(".")][0]
+            if level > 0 and reached != inside[0] and reached not in PROTOCOL_LAYERS[inside[0]]:
+                upwards.append(f"{relative_path(path)}: {'.' * level}{name}")
+    assert not upwards, "\n".join(upwards)
+
+
+def find_sublayer(inside: str, name: str) -> int:
+    """Return the line of `SUBLAYERS` to which a module, or something in it, belongs.
 
     name: dotted, without the folder.
     """
-    lines = {one: index for index, line in enumerate(LAYERS[inside]) for one in line.split()}
+    lines = {one: index for index, line in enumerate(SUBLAYERS[inside]) for one in line.split()}
     first, second, *_ = [*name.split("."), ""]
     if not any((ROOT / inside / f"{first}{end}").exists() for end in (".py", "/__init__.py")):
         first = "__init__"  # a name that the package itself exports
     number = next((lines[one] for one in (f"{first}.{second}", first, "*") if one in lines), None)
-    assert number is not None, f"{inside}/{first} has no line in LAYERS"
+    assert number is not None, f"{inside}/{first} has no line in SUBLAYERS"
     return number
 
 
-@pytest.mark.parametrize("inside", LAYERS)
-def test_layers_import_downwards(inside: str) -> None:
+@pytest.mark.parametrize("inside", SUBLAYERS)
+def test_sublayers_import_downwards(inside: str) -> None:
     folder, wrong = f"{inside.replace('/', '.')}.", []
     for path in find_files(f"{inside}/**/*.py"):
         importer = to_module_name(path).removeprefix(folder)
         for name in sorted(list_imports(path)):
             target = name.removeprefix(folder)
             same = importer.split(".")[0] == target.split(".")[0]
-            if target != name and find_layer(inside, target) < find_layer(inside, importer) + (not same):
+            if target != name and find_sublayer(inside, target) < find_sublayer(inside, importer) + (not same):
                 wrong.append(f"{relative_path(path)} may not import {name}")
     assert not wrong, "\n".join(wrong)
 
 
-@pytest.mark.parametrize("inside", LAYERS)
-def test_every_layer_names_existing_packages(inside: str) -> None:
+@pytest.mark.parametrize("inside", SUBLAYERS)
+def test_every_sublayer_names_existing_packages(inside: str) -> None:
     existing = {
         ".".join(to_module_name(path).split(".")[inside.count("/") + 1 :][:depth])
         for path in find_files(f"{inside}/**/*.py")
         for depth in (1, 2)
     }
-    lines = [one for line in LAYERS[inside] for one in line.split()]
+    lines = [one for line in SUBLAYERS[inside] for one in line.split()]
     assert len(lines) == len(set(lines))
     assert set(lines) - {"*"} <= existing
 
@@ -314,8 +351,8 @@ def test_features_do_not_import_the_pages_routes_or_commands_of_others() -> None
     for path in find_files("node/features/**/*.py"):
         own = to_module_name(path).split(".")[2]
         for name in sorted(list_imports(path)):
-            _, room, feature, part, *_ = [*name.split("."), "", "", ""]
-            if room == "features" and feature != own and part in ("command", "pages", "routes"):
+            _, layer, feature, part, *_ = [*name.split("."), "", "", ""]
+            if layer == "features" and feature != own and part in ("command", "pages", "routes"):
                 wrong.append(f"{relative_path(path)} may not import {name}")
     assert not wrong, "\n".join(wrong)
 
