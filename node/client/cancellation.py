@@ -76,7 +76,8 @@ class InterruptibleConnection(http.client.HTTPConnection):
         super().connect()
         watched = _WatchedSocket(fileno=self.sock.detach())
         watched.settimeout(self.timeout)
-        watched.check, watched.process = self._check, os.getpid()
+        watched.check = self._check
+        watched.process = os.getpid()
         self.sock = watched
 
 

@@ -84,7 +84,8 @@ class Commissioning(Deciding):
             it = self._read(f"/services/{service}", dict[str, Any])
             if it["step"] != "appoint":
                 raise Refused("service-step", "No one who was drawn for this service is waiting to be appointed.")
-            name, committees = it["terms"]["committee"], self._read("/committees", list[dict[str, Any]])
+            name = it["terms"]["committee"]
+            committees = self._read("/committees", list[dict[str, Any]])
             members: list[bytes] = [parse_operation_id(one["membership"]) for one in it["assessors"]]
             if any(one["committee"] == name and not one["dissolved"] for one in committees):
                 return Reform(name, members=members)

@@ -18,7 +18,8 @@ def is_own_computer(client: Client, keystore: "Keystore", person: str) -> bool:
     """
     if len(keystore.names()) > 1:
         return False
-    node, owners = client.get("/v1/node", NodeAnswer), set[str]()
+    node = client.get("/v1/node", NodeAnswer)
+    owners = set[str]()
     for line in (one for one in node.councils if one.current):
         path = f"/v1/councils/{line.council}"
         counts = any(one.teller and one.peer == node.peer for one in client.get(f"{path}/nodes", list[ListedNode]))

@@ -32,12 +32,10 @@ class Planning(ABC):
         figures: an item's name -> what she needs and what she can provide, as numbers or as people type them. Other
             items keep her earlier figures.
         """
-        typed = {
-            item: [f"{one.normalize():f}" if isinstance(one, Decimal) else str(one) for one in pair]
-            if isinstance(pair, tuple | list)
-            else pair
-            for item, pair in dict[str, object](figures).items()
-        }
+        typed = dict[str, object](figures)
+        for item, pair in typed.items():
+            if isinstance(pair, tuple | list):
+                typed[item] = [f"{one.normalize():f}" if isinstance(one, Decimal) else str(one) for one in pair]
         return self._sign_plan_step("answer", once, plan=plan, figures=typed)
 
     def ask_plan_again(self, plan: str, *, days: int = 14, once: str | None = None) -> str:

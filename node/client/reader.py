@@ -149,7 +149,9 @@ def _end_when_closed() -> Iterator[None]:
 def find_council(client: Client, council: str) -> CouncilLine:
     """Return the council with this id or exact name. Raise `Refused` unless the node has exactly one."""
     known = client.get("/v1/councils", list[CouncilLine])
-    lines = [one for one in known if one.council == council] or [one for one in known if one.name == council]
+    lines = [one for one in known if one.council == council]
+    if not lines:
+        lines = [one for one in known if one.name == council]
     if not lines:
         raise Refused("unknown-council", f"This node has no council with the id or exact name {council!r}.")
     if len(lines) > 1:

@@ -62,7 +62,8 @@ def ensure_reading(
         for row in due:
             sign_pass(client, row, get_key(row))
             signed.add(row.device)
-        return None if due or any(row.state == "waiting" and row.device in signed for row in rows) else rows
+        is_waiting = any(row.state == "waiting" and row.device in signed for row in rows)
+        return None if due or is_waiting else rows
 
     try:
         return client.wait(None, advance, seconds) if (unread := advance()) is None else unread

@@ -81,8 +81,10 @@ class ReconnectingClient(Client):
     def branch(self) -> "ReconnectingClient":
         """Return a client that waits whenever this one does and is closed with it, but can also be closed alone."""
         other = ReconnectingClient(self._config, self._wait)
-        other._lifetime.parent, other._streams = self._lifetime, self._streams
-        other.port, other._token = self.port, self._token
+        other._lifetime.parent = self._lifetime
+        other._streams = self._streams
+        other.port = self.port
+        other._token = self._token
         return other
 
     def close(self) -> None:
@@ -162,7 +164,8 @@ class ReconnectingClient(Client):
         return super()._ask(connection, method, *args, **options)
 
     def _find_node(self) -> None:
-        self.port, self._token = 0, ""  # The first connection finds it.
+        self.port = 0  # The first connection finds it.
+        self._token = ""
 
     def _repeat(self, attempt: Callable[[], T]) -> T:
         """Return the result of `attempt`, and call it again for as long as the node is down.
@@ -180,7 +183,8 @@ class ReconnectingClient(Client):
             except Refused as error:
                 if error.rule not in NODE_IS_DOWN:
                     raise
-                first_error, is_silent = first_error or error, error.rule == "node-silent"
+                first_error = first_error or error
+                is_silent = error.rule == "node-silent"
             except TimeoutError:
                 if not self._should_wait():
                     raise

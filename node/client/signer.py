@@ -83,12 +83,10 @@ def build_body(kind: str, fields: Mapping[str, Any]) -> "tuple[Body, AttachmentL
     if kind not in OPERATION_KINDS:
         return _build_own_body(fields)
     body = OPERATION_KINDS[kind]
-    types, contents, attached, referenced_ids = (
-        get_type_hints(body),
-        CONTENT_FIELDS[body],
-        AttachmentList.empty(),
-        list[str](),
-    )
+    types = get_type_hints(body)
+    contents = CONTENT_FIELDS[body]
+    attached = AttachmentList.empty()
+    referenced_ids = list[str]()
 
     def convert(name: str, value: Any) -> Any:
         if isinstance(value, list | tuple) and (name in contents or types[name] in ID_TYPES):

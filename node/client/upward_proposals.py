@@ -46,7 +46,8 @@ def take_up(delegate: MemberSigner, plan: UpwardPlanAnswer, original: list[bytes
     In its destination, move its adoption under `matter`. On the way there, make it a draft and ask the next delegate.
     Raise `Refused` if the node names an earlier copy that differs from `original`.
     """
-    (title, text, *files), copy = original, plan.status.copy
+    title, text, *files = original
+    copy = plan.status.copy
     if copy is None:
         copy = delegate.sign("proposal.open", title=title, text=text, files=files or None)
     elif _read_parts(delegate, plan.status.parent, plan.copied_parts) != original:

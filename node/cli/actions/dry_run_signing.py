@@ -35,7 +35,8 @@ class DryRunClient(Client):
     def _ask(
         self, connection: http.client.HTTPConnection, method: str, path: str, *args: Any, **more: Any
     ) -> http.client.HTTPResponse:
-        plan, route = _require_plan(), path.partition("?")[0]
+        plan = _require_plan()
+        route = path.partition("?")[0]
         if method != "GET" and not (method == "POST" and _READING_POSTS.fullmatch(route)):
             if not plan.operations:
                 plan.also.append(f"ask the node for a change ({method} {route})")

@@ -73,7 +73,8 @@ def open_offline_node(config: Config, *, snapshot: bool = False) -> Iterator[Off
 
 @contextmanager
 def _run_in_thread(config: Config, opened: Config, *, snapshot: bool) -> Iterator[OfflineClient]:
-    outcomes, stop = SimpleQueue[OfflineClient | BaseException](), Event()
+    outcomes = SimpleQueue[OfflineClient | BaseException]()
+    stop = Event()
 
     async def run_until_stopped() -> None:
         async with _serve_api(config, opened, snapshot=snapshot) as client:

@@ -183,13 +183,14 @@ class QuestionFinder:
     @cached_property
     def _approvals(self) -> list[tuple[CouncilLine, EndorsementAnswer]]:
         """The decisions from above that these people's councils can approve now, without passing them on."""
-        return [
-            (home, row.endorsement)
-            for home in self._voting_homes
-            if self._list_parents(home.council)
-            for row in self.client.get(f"/v1/councils/{home.council}/endorsements", EndorsementsAnswer).asked
-            if not row.passes and row.endorsement.end is not None
-        ]
+        approvals = []
+        for home in self._voting_homes:
+            if not self._list_parents(home.council):
+                continue
+            for row in self.client.get(f"/v1/councils/{home.council}/endorsements", EndorsementsAnswer).asked:
+                if not row.passes and row.endorsement.end is not None:
+                    approvals.append((home, row.endorsement))
+        return approvals
 
     def _find_approvals(self, query: str, ballots: set[str]) -> Iterator[OpenQuestion]:
         """Yield the approvals that `query` names, or whose ballot is among the ids `ballots`."""

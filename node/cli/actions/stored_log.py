@@ -77,7 +77,8 @@ class StoredLogClient(Client):
         client = self._command.with_resource(open_offline_node(self._config, snapshot=True))
         if not self.port:
             print_notes(["Folkmoot is not running here, so what you see may be out of date. Start it: moot node start"])
-        self.port, self._token = client.port, client._token
+        self.port = client.port
+        self._token = client._token
         self._check_unchanged: Callable[[], None] = client.check_unchanged
 
 

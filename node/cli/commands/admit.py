@@ -111,8 +111,12 @@ def command(
 
 def _suggest_admission(client: Client, caller: CommandContext, council: str, requests: Sequence[RequestAnswer]) -> str:
     """Return the command that agrees to a request, with `--as` if several people have keys here."""
-    name = requests[0].name
-    who = "NAME" if len(requests) > 1 else name if name.isalnum() else short_id(requests[0].request)
+    if len(requests) > 1:
+        who = "NAME"
+    elif requests[0].name.isalnum():
+        who = requests[0].name
+    else:
+        who = short_id(requests[0].request)
     if len(caller.keystore().names()) < 2:
         return f"moot admit {who}"
     members = {one.person for one in client.get(f"/v1/councils/{council}/roll", list[MemberAnswer])}

@@ -33,10 +33,13 @@ class _EndorseGroup(click.Group):
         has_subcommand = bool(args) and (args[0] in self.commands or args[0] in ctx.help_option_names)
         if not has_subcommand and not ctx.resilient_parsing:
             has_title = bool(args) and not args[0].startswith("-")
-            args = [
-                "answer" if {arg.casefold() for arg in args} & set(_ANSWERS) else "show" if has_title else "list",
-                *args,
-            ]
+            if any(arg.casefold() in _ANSWERS for arg in args):
+                subcommand = "answer"
+            elif has_title:
+                subcommand = "show"
+            else:
+                subcommand = "list"
+            args = [subcommand, *args]
         return super().parse_args(ctx, args)
 
 

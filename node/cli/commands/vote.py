@@ -129,7 +129,11 @@ def _describe(finder: QuestionFinder, question: OpenQuestion) -> str:
 
 def _mention(finder: QuestionFinder, others: Sequence[OpenQuestion]) -> None:
     for other in others[:_MAX_OTHERS]:
-        how = "yes" if other.kind == "agreement" else "CHOICE" if other.how else ""
+        how = ""
+        if other.kind == "agreement":
+            how = "yes"
+        elif other.how:
+            how = "CHOICE"
         print_notes(f"Also open: {_describe(finder, other)}: {format_vote_command(finder, other, how)}")
     if len(others) > _MAX_OTHERS:
         print_notes(f"And {len(others) - _MAX_OTHERS} more.")

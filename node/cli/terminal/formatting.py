@@ -317,7 +317,8 @@ def indent(text: str, width: int = 4) -> str:
 
     Long runs of blank lines are counted instead of printed, since they could push earlier words off the screen.
     """
-    margin, lines = " " * width, reveal_text(normalize_line_breaks(text)).splitlines()
+    margin = " " * width
+    lines = reveal_text(normalize_line_breaks(text)).splitlines()
     indented = "\n".join((margin + line).rstrip() for line in lines)
     return _MANY_BLANK_LINES.sub(lambda match: f"\n{margin}[{len(match[0]) - 1} blank lines]\n", indented)
 

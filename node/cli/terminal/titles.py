@@ -51,9 +51,9 @@ def pick_titled(
     by_id = {identify(item)[0]: item for item in items}
     titles = dict(map(identify, items))
     searched = {id: "" if is_copied_id(wanted) else normalized_name(title or "") for id, title in titles.items()}
-    ids = [id for id in titles if searched[id] == wanted] or [
-        id for id in titles if id.startswith(wanted) or wanted in searched[id]
-    ]
+    ids = [id for id in titles if searched[id] == wanted]
+    if not ids:
+        ids = [id for id in titles if id.startswith(wanted) or wanted in searched[id]]
     matches = {id: titles[id] for id in ids}
     running = [id for id in ids if is_open(by_id[id])]
     if len(running or ids) == 1 and _are_alike(matches):

@@ -116,7 +116,8 @@ def _list_samples(video: bytearray, table: _Box) -> Iterator[tuple[int, int]]:
             if offset + size > len(video):
                 return
             yield offset, size
-            offset, sample = offset + size, sample + 1  # the next sample follows directly
+            offset += size  # the next sample follows directly
+            sample += 1
 
 
 def _read_numbers(video: bytearray, box: _Box) -> list[int]:

@@ -51,7 +51,8 @@ def describe_answer_at_home(caller: CommandContext, client: Client, query: str) 
         item = find_asked(client, line.council, query) if members else None
         if item is None or not item.open:
             continue
-        path, option = f"/v1/councils/{line.council}/turns", f" -c {council_argument(client, line.council)}"
+        path = f"/v1/councils/{line.council}/turns"
+        option = f" -c {council_argument(client, line.council)}"
         turns = (turn for member in members for turn in client.get(path, list[TurnAnswer], membership=member))
         if turn := next((one for one in turns if one.id == item.id and "answer" in one.can), None):
             return f"To answer as a member of {one_line(line.name)}: {suggest_command(turn, option)}"

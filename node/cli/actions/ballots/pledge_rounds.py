@@ -103,13 +103,12 @@ def format_own_pledges(signer: Signer, parent_ballot: BallotAnswer) -> str:
     assert question is not None
     names = [need.name for need in question.needs]
     title = (parent_ballot.title or "").casefold()
-    matches = [
-        line
-        for line in signer.client.get(f"{signer.path}/ballots", list[BallotLine])
-        if line.brief is not None
-        and [pledge.name for pledge in line.brief.given] == names
-        and (line.title or "").casefold() == title
-    ]
+    matches = []
+    for line in signer.client.get(f"{signer.path}/ballots", list[BallotLine]):
+        if line.brief is None or (line.title or "").casefold() != title:
+            continue
+        if [pledge.name for pledge in line.brief.given] == names:
+            matches.append(line)
     if not matches:
         title = quote_at_terminal(parent_ballot.title or "TITLE", "'{}'")
         raise Refused(

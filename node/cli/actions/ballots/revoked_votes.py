@@ -57,11 +57,12 @@ def list_votes_by_device(signer: Signer, device: str) -> list[RevokedVote]:
 def _build_revoked_vote(signer: Signer, answer: BallotAnswer) -> RevokedVote:
     cast = next(vote.cast for vote in answer.votes if vote.voter.membership == signer.me.membership)
     assert cast is not None
-    hidden = cast.words is None
-    description = (
-        f"a {'secret' if answer.secret else 'hidden'} vote" if hidden else f"your vote '{one_line(cast.words or '')}'"
-    )
-    choice = answer.question.how if hidden else quote_argument(cast.words or "")
+    if cast.words is None:
+        description = "a secret vote" if answer.secret else "a hidden vote"
+        choice = answer.question.how
+    else:
+        description = f"your vote '{one_line(cast.words)}'"
+        choice = quote_argument(cast.words)
     command = f"moot ballot cast {short_id(answer.ballot)}{'' if answer.secret else f' {choice}'}"
 
     def repeat() -> None:
@@ -73,7 +74,7 @@ def _build_revoked_vote(signer: Signer, answer: BallotAnswer) -> RevokedVote:
         answer.ballot,
         f"{description} in {quoted_title(answer.title)}, {format_time(cast.time)}",
         clean_text(command),
-        None if hidden else repeat,
+        None if cast.words is None else repeat,
     )
 
 

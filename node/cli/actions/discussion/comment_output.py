@@ -29,13 +29,14 @@ def show_comment(comment: CommentAnswer, subject: str | None = None) -> None:
     subject: the name of what it is about, if that is not obvious.
     """
     margin = 2 + 2 * min(comment.level, _MAX_COMMENT_DEPTH)
-    print_lines(
-        " " * margin
-        + f"{clean_text(comment.author.name)}, {format_time(comment.time)}  {short_id(comment.comment)}"
-        + (f"  (on {subject})" if subject else "")
-        + (f"  (edited {format_time(comment.edited)})" if comment.edited is not None else "")
-        + ("  (before the edit)" if comment.to_earlier else "")
-    )
+    byline = f"{clean_text(comment.author.name)}, {format_time(comment.time)}  {short_id(comment.comment)}"
+    if subject:
+        byline += f"  (on {subject})"
+    if comment.edited is not None:
+        byline += f"  (edited {format_time(comment.edited)})"
+    if comment.to_earlier:
+        byline += "  (before the edit)"
+    print_lines(" " * margin + byline)
     if (reasons := describe_hiding(comment.folding)) is not None:
         return print_lines(
             indent(f"({reasons}. To read it: moot show {short_id(comment.comment)})", margin + 2), hang=0

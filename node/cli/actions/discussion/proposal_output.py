@@ -154,7 +154,8 @@ def _format_hint(answer: ProposalAnswer, version: VersionAnswer, reader: Reader,
 
 def _show_other_versions(answer: ProposalAnswer, reader: Reader, view: ProposalView) -> None:
     """Print the alternatives, and every other version that someone agrees to, asked for, or could sign by a script."""
-    text, current = answer.get_text(), get_current(answer)
+    text = answer.get_text()
+    current = get_current(answer)
     is_open = answer.state != "withdrawn"
     latest = find_latest_version(answer)
     cards = {one.version: one for one in answer.alternatives}
@@ -169,10 +170,12 @@ def _show_other_versions(answer: ProposalAnswer, reader: Reader, view: ProposalV
     )
     shown = [one for one in others if view.everything or one.version in wanted]
     for version in shown:
-        card = None if version.version == current.base else cards.get(version.version)
-        kind = (
-            "not in force yet: " if version.version == current.base else "alternative: " if card else "not the text: "
-        )
+        if version.version == current.base:
+            card = None
+            kind = "not in force yet: "
+        else:
+            card = cards.get(version.version)
+            kind = "alternative: " if card else "not the text: "
         print_lines(["", _format_byline(answer, version, view.details, kind), *_format_note(version.note)])
         if view.everything or version.version in in_full or card is None:
             if version.text is not None and (card is not None or version.version in in_full):
@@ -186,10 +189,11 @@ def _show_other_versions(answer: ProposalAnswer, reader: Reader, view: ProposalV
             print_lines(
                 f"  {pluralize(len(card.agree), 'member agrees', 'members agree')}; {card.needed} {'is' if card.needed == 1 else 'are'} needed."
             )
+        elif version.agree and version.erased:
+            print_lines(f"  {len(version.agree)} of us agreed.")
         elif version.agree:
-            print_lines(
-                f"  {len(version.agree)} of us {'agreed' if version.erased else 'still agrees' if len(version.agree) == 1 else 'still agree'}."
-            )
+            verb = "agrees" if len(version.agree) == 1 else "agree"
+            print_lines(f"  {len(version.agree)} of us still {verb}.")
         if is_open and version.text is not None and (card is not None or version.agree):
             print_lines(_format_hint(answer, version, reader, view))
     if rest := len(others) - len(shown):

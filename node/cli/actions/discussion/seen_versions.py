@@ -38,10 +38,8 @@ def record_seen_versions(caller: CommandContext, proposal: ProposalAnswer) -> No
         return  # Reading needs no key, and a person without one signs nothing.
     latest = find_latest_version(proposal)
     # A version that could be signed counts as seen only once its text has arrived.
-    seen = SeenVersions(
-        [one.version for one in proposal.versions if one.text is not None or one.erased or not one.latest],
-        None if latest is None else latest.version,
-    )
+    seen_ids = [one.version for one in proposal.versions if one.text is not None or one.erased or not one.latest]
+    seen = SeenVersions(seen_ids, None if latest is None else latest.version)
     if seen != load_seen_versions(caller, proposal):
         try:
             private_files.write(path, msgspec.json.encode(seen))

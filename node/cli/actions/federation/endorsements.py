@@ -52,21 +52,20 @@ def list_endorsements(client: Client, council: str | None) -> EndorsementsAnswer
 
     lines = client.get("/v1/councils", list[CouncilLine]) if council is None else [pick_council(client, council)]
     answers = [client.get(f"/v1/councils/{line.council}/endorsements", EndorsementsAnswer) for line in lines]
-    return EndorsementsAnswer(
-        [text for part in answers for text in part.waits],
-        [text for part in answers for text in part.asked],
-        list({(text.council, text.subject): text for part in answers for text in part.ended}.values()),
-    )
+    waiting = [text for part in answers for text in part.waits]
+    asked = [text for part in answers for text in part.asked]
+    ended = {(text.council, text.subject): text for part in answers for text in part.ended}
+    return EndorsementsAnswer(waiting, asked, list(ended.values()))
 
 
 def _match_texts(texts: Sequence[EndorsementAnswer], query: str) -> list[EndorsementAnswer]:
     """Return the adopted texts that match the search term `query`: words of a title, or the start of an id."""
-    return find_by_title(
-        texts,
-        query if is_copied_id(query) else _bare(query),
-        lambda text: [_bare(text.title)],
-        lambda text: [id for id in (text.subject, text.proposal, text.ballot) if id],
-    )
+
+    def list_ids(text: EndorsementAnswer) -> list[str]:
+        return [id for id in (text.subject, text.proposal, text.ballot) if id]
+
+    wanted = query if is_copied_id(query) else _bare(query)
+    return find_by_title(texts, wanted, lambda text: [_bare(text.title)], list_ids)
 
 
 def fetch_labels(client: Client) -> Callable[[str], str]:
@@ -76,7 +75,8 @@ def fetch_labels(client: Client) -> Callable[[str], str]:
     """
     if not is_read_at_terminal():
         return short_id
-    pending, councils = list_endorsements(client, None), client.get("/v1/councils", list[CouncilLine])
+    pending = list_endorsements(client, None)
+    councils = client.get("/v1/councils", list[CouncilLine])
     texts = [*pending.waits, *(row.endorsement for row in pending.asked)]
 
     def label(id: str) -> str:

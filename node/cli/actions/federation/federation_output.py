@@ -79,7 +79,15 @@ def show_applications(client: Client, councils: Iterable[CouncilLine]) -> None:
 
 
 def _show_margin(label: str, count: str, needed: int, spare: int) -> None:
-    mark, rest = ("✗", "not enough") if spare < 0 else ("✓" if spare else "!", f"{spare or 'none'} to spare")
+    if spare < 0:
+        mark = "✗"
+        rest = "not enough"
+    elif spare == 0:
+        mark = "!"
+        rest = "none to spare"
+    else:
+        mark = "✓"
+        rest = f"{spare} to spare"
     print_lines(f"{mark} {label}  {count}, {needed} needed: {rest}", hang=12)
 
 
@@ -98,12 +106,10 @@ def _list_rows(
             # Only a council's own log has its delegate's name.
             name = f"{one_line(line.delegates[0])}, " if line.here and line.delegates else ""
             delegate = f"{name}until {format_local_time(seat.until, _DAY)}"
-        yield [
-            f"{prefix}{'└─' if is_last else '├─'} {one_line(line.name)}",
-            "" if line.people is None else str(line.people),
-            delegate,
-            format_local_time(seat.answered, _DAY) if seat and seat.answered else "",
-            _TELLERS[seat.teller if seat else None],
-        ]
+        branch = "└─" if is_last else "├─"
+        people = "" if line.people is None else str(line.people)
+        answered = format_local_time(seat.answered, _DAY) if seat and seat.answered else ""
+        teller = _TELLERS[seat.teller if seat else None]
+        yield [f"{prefix}{branch} {one_line(line.name)}", people, delegate, answered, teller]
         below = fetch_activity(client, line.council) if line.here and line.seats else None
         yield from _list_rows(client, line, below, prefix + ("   " if is_last else "│  "))

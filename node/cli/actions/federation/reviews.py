@@ -112,12 +112,13 @@ def find_reviewing_council(client: Client, caller: CommandContext, query: str | 
         return query
     keystore = caller.keystore()
     person = keystore.person(keystore.pick_name(caller.name)).person
-    councils = [
-        line.council
-        for line in client.get("/v1/councils", list[CouncilLine])
-        if any(parent.reviews for parent in get_seats(client, line.council).parents)
-        and any(m.person == person for m in client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer]))
-    ]
+    councils = []
+    for line in client.get("/v1/councils", list[CouncilLine]):
+        if not any(parent.reviews for parent in get_seats(client, line.council).parents):
+            continue
+        roll = client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer])
+        if any(member.person == person for member in roll):
+            councils.append(line.council)
     return councils[0] if len(councils) == 1 else None
 
 

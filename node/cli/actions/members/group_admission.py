@@ -54,13 +54,12 @@ def assent_to_admissions(signer: Signer, requests: Sequence[RequestAnswer], *, r
     ids = {request.request for request in requests}
     pending = signer.client.get(f"{signer.path}/requests", list[RequestAnswer])
     wanted = {motion for request in pending if request.request in ids for motion in request.motions}
-    unsigned = [
-        motion
-        for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
-        if motion.motion in wanted
-        and motion.state == "open"
-        and ((renews_idle and motion.idle) or not list_own_assents(signer, motion))
-    ]
+    unsigned = []
+    for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer]):
+        if motion.motion not in wanted or motion.state != "open":
+            continue
+        if (renews_idle and motion.idle) or not list_own_assents(signer, motion):
+            unsigned.append(motion)
     if unsupported := [motion for motion in unsigned if not motion.yes]:
         check_not_alone(signer, unsupported[0].effect)
     if unsigned:

@@ -176,7 +176,8 @@ def _wait_for_passes(origin: str, keys: Secrets, councils: Set[str], seconds: fl
                 raise Refused("pass-device", message) from refused
             if refused.rule != "hall-away":
                 raise
-            texts, status = [], str(refused)
+            texts = []
+            status = str(refused)
         # Each pass makes this computer sign and dial, so a server gets only one for each council.
         by_council = {format_operation_id(one.council): one for one in map(DevicePass.parse, texts)}
         if passes := [one for council, one in by_council.items() if council in councils]:

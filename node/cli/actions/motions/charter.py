@@ -356,20 +356,28 @@ def describe_charter_terms(charter: Mapping[str, Any], name_of: Callable[[str], 
     members = "one member asks" if ballots["supporters"] == 1 else f"{ballots['supporters']} members ask"
     classes = ballots.get("classes")
     class_text = "" if classes is None else describe_classes(classes, name_of)
-    return [
+    sentences = [
         f"{describe_absentee_rule(charter['rules'])}.",
         f"A vote can start once {members} for it, and {format_threshold(ballots['quorum'])} of the members have to vote.",
         f"Minimum time for voting: {format_duration(durations['notice'])}. Minimum time to discuss a proposal before that: {format_duration(durations['discussion'])}.",
         f"Counting computers wait {format_duration(durations['grace'])} for each other; {describe_extensions(charter)}.",
         *_describe_secret_votes(charter),
-        *(f"{line[:1].upper()}{line[1:]}." for line in describe_assemblies(charter.get("assembly"))),
-        *(_list_assembly_turnouts(charter) if charter.get("assembly") else ()),
-        *([f"Only someone with the role '{ballots['openers']}' can start votes."] if "openers" in ballots else []),
-        *(f"{line[:1].upper()}{line[1:]}." for line in describe_mandate_limits(charter.get("mandates"))),
-        *(f"{line[:1].upper()}{line[1:]}." for line in describe_endorsement(charter.get("endorsement"))),
-        *(f"{line[:1].upper()}{line[1:]}." for line in describe_review(charter.get("check"), reviewer)),
-        *([f"{class_text[:1].upper()}{class_text[1:]}."] if class_text else []),
+        *map(_format_sentence, describe_assemblies(charter.get("assembly"))),
     ]
+    if charter.get("assembly"):
+        sentences += _list_assembly_turnouts(charter)
+    if "openers" in ballots:
+        sentences.append(f"Only someone with the role '{ballots['openers']}' can start votes.")
+    sentences += map(_format_sentence, describe_mandate_limits(charter.get("mandates")))
+    sentences += map(_format_sentence, describe_endorsement(charter.get("endorsement")))
+    sentences += map(_format_sentence, describe_review(charter.get("check"), reviewer))
+    if class_text:
+        sentences.append(_format_sentence(class_text))
+    return sentences
+
+
+def _format_sentence(clause: str) -> str:
+    return f"{clause[:1].upper()}{clause[1:]}."
 
 
 def parse_threshold(text: str) -> tuple[str, list[str | int]]:

@@ -100,7 +100,12 @@ def describe_owner(name: str, council: str, seals: Iterable[str], typed: Set[str
     name = one_line(name, MAX_TITLE)
     lines = [name if typed else _CLAIMED_NAME + name, f"  Its id: {council}"]
     for seal in seals:
-        note = "as you typed it" if seal in typed else "not the one that you typed" if typed else "not compared"
+        if seal in typed:
+            note = "as you typed it"
+        elif typed:
+            note = "not the one that you typed"
+        else:
+            note = "not compared"
         lines.append(f"  Seal in this file: {seal} ({note})")
     return lines
 

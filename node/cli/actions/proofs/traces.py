@@ -80,6 +80,16 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
     if trace.summary.choice is None:
         sentences[-1] = "The trace does not go down to a person's vote."
     signers = "Its counting computer" if top.tellers == 1 else f"{top.signed} of its {top.tellers} counting computers"
+    proved = [f"{signers} signed the result of {top.name}."]
+    if len(trace.summary.steps) > 1:
+        proved.append("Each answer shown was counted in the result above it.")
+    if trace.summary.choice is not None:
+        proved.append("The vote at the end was signed, and counted.")
+    if top.title is not None:
+        proved.append("The titles shown are those that were put to the vote.")
+    proved.append(SIGNATURES_CHECKED)
+    if seals:
+        proved.append(f"It has the seal that you typed. That seal only covers this result of {top.name}.")
     claims = [limit.claim for limit in trace.limits]
     return ProofReport(
         "trace",
@@ -91,14 +101,7 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
             *(f"{'  ' * depth}{sentence}" for depth, sentence in enumerate(sentences)),
             f"Voting was to end on {format_long_time(step.opening.operation.body['deadline'])}.",
         ],
-        proved=[
-            f"{signers} signed the result of {top.name}.",
-            *(["Each answer shown was counted in the result above it."] if trace.summary.steps[1:] else []),
-            *(["The vote at the end was signed, and counted."] if trace.summary.choice is not None else []),
-            *(["The titles shown are those that were put to the vote."] if top.title is not None else []),
-            SIGNATURES_CHECKED,
-            *([f"It has the seal that you typed. That seal only covers this result of {top.name}."] if seals else []),
-        ],
+        proved=proved,
         unproved=[
             *([] if seals else [NO_SEAL]),
             *(limit.explanation for limit in trace.limits),

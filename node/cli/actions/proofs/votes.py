@@ -211,7 +211,9 @@ def _check_assembly(
 
 def _list_shared(groups: Sequence[Sequence[str]]) -> list[str]:
     """List the sentences that are in every group."""
-    return [sentence for sentence in (groups[0] if groups else ()) if all(sentence in group for group in groups)]
+    if not groups:
+        return []
+    return [sentence for sentence in groups[0] if all(sentence in group for group in groups)]
 
 
 def _list_seals(certificates: Sequence[Certificate]) -> list[str]:
@@ -320,10 +322,12 @@ def _describe_wording(summary: dict[str, Any]) -> list[str]:
 
 def _describe_tellers(summary: dict[str, Any], *, is_known: bool) -> list[str]:
     """List the tellers' keys, and mark those that signed. is_known: whether the reader typed these keys."""
-    return [
-        f"The counting computers, by {'the keys that you entered' if is_known else 'their keys'}:",
-        *(f"  {teller['key']}{', signed' if teller['signed'] else ''}" for teller in summary["tellers"]),
-    ]
+    keys = "the keys that you entered" if is_known else "their keys"
+    lines = [f"The counting computers, by {keys}:"]
+    for teller in summary["tellers"]:
+        mark = ", signed" if teller["signed"] else ""
+        lines.append(f"  {teller['key']}{mark}")
+    return lines
 
 
 def _vote_to_json(vote: AssemblyVote, summary: dict[str, Any] | None, votes: Sequence[AssemblyVote]) -> dict[str, Any]:

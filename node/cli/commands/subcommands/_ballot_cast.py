@@ -209,7 +209,8 @@ def cast(
         _warn_of_ignored_vote(signer, path)
     skip_in_dry_run(f"vote in {quoted_title(answer.title)}: {answer_text}")
     if (plan := get_plan()) is not None:
-        plan.counts, plan.instructed = not draft.against_instruction, find_instruction(answer, signer.me.membership)
+        plan.counts = not draft.against_instruction
+        plan.instructed = find_instruction(answer, signer.me.membership)
     signer.confirm()
     # Unlock the key, then fetch the draft again: the user may have voted on a phone while the prompts were open.
     _ = signer.device_key

@@ -208,7 +208,8 @@ def found_and_report(
     if people is not None:
         people = max(people, present)
         set_size_defaults(params, people)
-    params["template"], params["purpose"] = params["template"] or "commune", params["purpose"] or ""
+    params["template"] = params["template"] or "commune"
+    params["purpose"] = params["purpose"] or ""
     is_unsettled = params["template"] == "federation" and "endorsement" not in terms
     if is_unsettled and params["rules"] in (None, NEWEST_RULES) and is_typed_by_person() and not is_dry_run():
         is_unsettled = False

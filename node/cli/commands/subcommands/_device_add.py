@@ -44,7 +44,8 @@ def add(caller: CommandContext, address: str, digits: tuple[str, ...]) -> None:
     from node.cli.actions.members.joining_by_address import ask_hall, sign_challenge
     from node.engine.serialization.phone_code import format_phone_code
 
-    origin, typed = parse_hall_origin(address), "".join(digits).replace("-", "").replace(" ", "")
+    origin = parse_hall_origin(address)
+    typed = "".join(digits).replace("-", "").replace(" ", "")
     client = connect_to_node(caller)
     _, secrets = unlock_keys(caller)
     person = format_did_key(secrets.person)

@@ -36,7 +36,8 @@ def fetch(caller: CommandContext, stop: bool, yes: bool) -> None:
     keystore = caller.keystore()
     check_can_sign(caller)
     person = keystore.person(caller.person()).person
-    rows, is_own = list_readings(client, person), is_own_computer(client, keystore, person)
+    rows = list_readings(client, person)
+    is_own = is_own_computer(client, keystore, person)
     if not rows:
         return caller.print_answer(
             ReadingsAnswer(readings=rows), "This computer knows no mandate of yours that needs this."
