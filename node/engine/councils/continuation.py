@@ -31,7 +31,8 @@ def copy_charter(old: Charter, name: str, minimum: int, reason: str, template: s
 def is_charter_copied(old: Charter, new: Charter) -> bool:
     """Return whether `new` has the voting rules that `copy_charter` would give it. A founder can sign any charter."""
     try:
-        copy, actual = copy_charter(old, old.name, old.size.min, old.name, old.template).data(), new.data()
+        copy = copy_charter(old, old.name, old.size.min, old.name, old.template).data()
+        actual = new.data()
     except Malformed:  # The newest rules do not allow the old terms.
         return False
     compared = (copy.keys() | actual.keys()) - {"name", "purpose", "template", "size", "tellers"}

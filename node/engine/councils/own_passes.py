@@ -88,13 +88,14 @@ class OwnPasses:
         copy = self._councils.get(council)
         if copy is None:
             return True
-        return any(
-            (peer in child.head.listed() and own.signer not in copy.head.devices_ever)
-            or any(teller.node == peer for teller in child.head.tellers)
-            or copy.entitled(peer)
-            for child, own in self.list_current()
-            if own.council == council
-        )
+        for child, own in self.list_current():
+            if own.council != council:
+                continue
+            if peer in child.head.listed() and own.signer not in copy.head.devices_ever:
+                return True
+            if any(teller.node == peer for teller in child.head.tellers) or copy.entitled(peer):
+                return True
+        return False
 
     def list_borrowed(self) -> Set[bytes]:
         """Return the ids of the councils whose logs are only here because of a pass, which may have ended."""

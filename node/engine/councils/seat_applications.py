@@ -147,11 +147,10 @@ class SeatApplications:
         if not by_child:
             return []
         seated = {link.council for link in parent.head.seats.values()}
-        in_log = {
-            link.council
-            for pool in parent.pending().carried.values()
-            if (link := pool.begin()) is not None
-            and any(parent.id in epoch.parents for epoch, _ in pool.links.values())
-        }
+        in_log: set[bytes] = set()
+        for pool in parent.pending().carried.values():
+            link = pool.begin()
+            if link is not None and any(parent.id in epoch.parents for epoch, _ in pool.links.values()):
+                in_log.add(link.council)
         waiting = [item for child, item in by_child.items() if child not in seated | in_log]
         return [item for item in waiting if not has_left(parent, item.link.council, item.link.number)]

@@ -82,7 +82,9 @@ def load_states(store: Store) -> Iterator[tuple[int, CachedState]]:
         path = _get_state_path(store, number)
         try:
             with path.open("rb") as file:
-                _, program, row = file.read(_HASH_BYTES), file.read(_HASH_BYTES), file.read(_ROW_BYTES)
+                file.read(_HASH_BYTES)  # The file's own hash is checked later.
+                program = file.read(_HASH_BYTES)
+                row = file.read(_ROW_BYTES)
         except FileNotFoundError:
             continue
         except OSError as error:

@@ -36,7 +36,8 @@ class _VisibleCouncils(Mapping[bytes, Council]):
             return True
         if self._reader is None or not self._service.own_passes.has_pass(id):
             return False
-        council, now = self._all[id], self._service.clock()
+        council = self._all[id]
+        now = self._service.clock()
         people = (find_acting_person(council, membership, now) for membership in council.head.members)
         return self._reader == ANY_READER or self._reader in people
 

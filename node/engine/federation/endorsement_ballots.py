@@ -126,7 +126,8 @@ def list_answer_chain(councils: Mapping[bytes, Council], ballot: Ballot) -> list
 
 def list_same_questions(council: Council, ballot: Ballot) -> list[Ballot]:
     """Return the other ballots that ask for the same endorsement."""
-    subject, effect = ballot.body.endorses, read_effect(ballot.body.effect)
+    subject = ballot.body.endorses
+    effect = read_effect(ballot.body.effect)
     others = (one for one in list_endorsements_about(council, subject) if one.body.endorses == subject)
     return [one for one in others if one is not ballot and read_effect(one.body.effect) == effect]
 
@@ -194,7 +195,8 @@ def find_endorsement_ballot(
 
 def _compute_acceptance_depth(council: Council, ballot: Ballot) -> float:
     """Return the depth in the log at which a quorum had accepted a ballot, or infinity if none has."""
-    dag, tellers = council.dag, set()
+    dag = council.dag
+    tellers: set[bytes] = set()
     for depth, teller in sorted((dag.depth[dag.rows[id]], teller) for id, (teller, _) in ballot.accepts.items()):
         tellers.add(teller)
         if len(tellers) >= ballot.profile.q:
@@ -405,10 +407,12 @@ def _needs_repeating(council: Council, ballot: Ballot) -> bool:
     for certificate, (_, certified) in ballot.certificates.items():
         if certificate not in council.settled:
             continue
-        (number, entry), reply = council.settled[certificate], ballot.effect(certified)
+        number, entry = council.settled[certificate]
+        reply = ballot.effect(certified)
         if entry["kind"] == "lapse":
             return entry["why"] in _OUTDATED_BALLOT
         if isinstance(reply, EndorsementReply) and not reply.given:
-            requests, effect = council.box.relay_requests.values(), read_effect(ballot.body.effect)
+            requests = council.box.relay_requests.values()
+            effect = read_effect(ballot.body.effect)
             return any(epoch >= number and read_effect(body.effect) == effect for epoch, body in requests)
     return False

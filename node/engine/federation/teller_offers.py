@@ -93,7 +93,8 @@ def list_offers(
     communes: the ids of the only councils to consider.
     usable: the nodes whose offers are preferred.
     """
-    present, candidates = {one.key for one in parent.head.tellers}, list(list_all_offers(service, parent, communes))
+    present = {one.key for one in parent.head.tellers}
+    candidates = list(list_all_offers(service, parent, communes))
     offers: dict[bytes, CommuneOffer] = {}
     suppliers: dict[bytes | str, bytes] = {}
     doubtful = _find_doubtful_keys([offer.teller for offer in candidates])

@@ -22,7 +22,9 @@ class _OneLineFormatter(logging.Formatter):
 
     def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802  # `logging` sets this name.
         line = super().formatMessage(record)
-        return line if line.isprintable() else "".join(char if char.isprintable() else " " for char in line)
+        if line.isprintable():
+            return line
+        return "".join(char if char.isprintable() else " " for char in line)
 
 
 def create_formatter(log_format: str) -> logging.Formatter:

@@ -219,6 +219,16 @@ class _Guess(NamedTuple):
     word: int
 
 
+def _list_checksum_matches(indexes: Sequence[int | None]) -> list[int]:
+    """Return the indexes of the words that give a correct checksum in place of the one unknown word, which is None."""
+    matches: list[int] = []
+    for candidate in range(_LIST_LENGTH):
+        completed = [candidate if index is None else index for index in indexes]
+        if _decode_seed(completed):
+            matches.append(candidate)
+    return matches
+
+
 def _build_typing_error(typed_words: Sequence[str], word_list: _WordList) -> Refused:
     """Return the error for mistyped recovery words, which names the wrong words and suggests corrections."""
     indexes = [next(iter(_find_positions(word, word_list)), None) for word in typed_words]
@@ -239,11 +249,7 @@ def _build_typing_error(typed_words: Sequence[str], word_list: _WordList) -> Ref
         typed = typed_words[position]
         candidates: Sequence[int] = range(_LIST_LENGTH)
         if len(wrong) == 1:  # The checksum excludes most words.
-            candidates = [
-                candidate
-                for candidate in candidates
-                if _decode_seed([candidate if index is None else index for index in indexes])
-            ]
+            candidates = _list_checksum_matches(indexes)
         guess = min(
             (_rate_guess(typed, word_list.plain[candidate], candidate) for candidate in candidates), default=None
         )

@@ -113,7 +113,8 @@ class AddressBook:
 
     def _update_own(self, addresses: Sequence[str], now: float) -> bool:
         """Sign a new record if the addresses have changed, or if peers have a higher one. Return whether it did."""
-        own, rival = self.records.get(self._node), self._waiting.get(self._node)
+        own = self.records.get(self._node)
+        rival = self._waiting.get(self._node)
         if own is None or set(own.addresses) <= set(addresses):
             self._missing_since = None
         elif self._missing_since is None:

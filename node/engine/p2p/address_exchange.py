@@ -129,11 +129,13 @@ class AddressExchange:
 
     def _may_see_addresses(self, peer: bytes) -> bool:
         """Return whether a peer shares a council with this node, or both count for member councils of one."""
-        pair = {peer, self._host.peer}
-        return any(peer in entitled for _, entitled in self._list_rolls()) or any(
-            pair <= {node for link in council.head.seats.values() for _, node in link.tellers}
-            for council in self._service.councils.values()
-        )
+        if any(peer in entitled for _, entitled in self._list_rolls()):
+            return True
+        for council in self._service.councils.values():
+            member_tellers = {node for link in council.head.seats.values() for _, node in link.tellers}
+            if {peer, self._host.peer} <= member_tellers:
+                return True
+        return False
 
     def _report(self, node: bytes) -> None:
         if node != self._host.peer:
@@ -201,7 +203,9 @@ class AddressExchange:
 
     async def _keep_informed(self, peer: bytes, partner: _Partner) -> None:
         while True:
-            partner.woken, pause, known_before = trio.Event(), math.inf, partner.counters
+            partner.woken = trio.Event()
+            pause = math.inf
+            known_before = partner.counters
             try:
                 await self._send_news(peer, partner)
             except ProtocolUnsupported:

@@ -123,7 +123,8 @@ class PassExchange:
 
     async def _keep_delivering(self, tasks: IsolatedNursery) -> None:
         while True:
-            self._woken, now = trio.Event(), trio.current_time()
+            self._woken = trio.Event()
+            now = trio.current_time()
             self._update_holders()
             self._wake_sources()
             deadline = now + self._intervals.every if self._holders else math.inf  # No event reports an expiry.
@@ -135,7 +136,8 @@ class PassExchange:
                 if due > now:
                     deadline = min(deadline, due)
                 else:
-                    delivery.is_running, delivery.shown = True, frozenset(passes)
+                    delivery.is_running = True
+                    delivery.shown = frozenset(passes)
                     tasks.start_isolated(self._deliver, peer, passes, delivery, is_own)
             with trio.move_on_at(deadline):
                 await self._woken.wait()
@@ -186,7 +188,8 @@ class PassExchange:
 
     def _list_deliveries(self) -> Iterator[tuple[bytes, list[ReadingPass], bool]]:
         """Yield each connected peer with one council's passes for it, and whether these are this node's own."""
-        passes, connected = self._service.passes, self._host.list_connected_peers()
+        passes = self._service.passes
+        connected = self._host.list_connected_peers()
         for served in self._list_served():
             kept = passes.list_passes(served)
             yield from ((peer, kept, False) for peer in connected & passes.list_entitled(served))
@@ -209,7 +212,8 @@ class PassExchange:
         finally:
             longest = self._intervals.ask_most
             delivery.delay = longest if delivery.is_ok else min(longest, 1.5 * delivery.delay)
-            delivery.is_running, delivery.ended_at = False, trio.current_time()
+            delivery.is_running = False
+            delivery.ended_at = trio.current_time()
             self._woken.set()
 
     async def _spread(self, peer: bytes, passes: list[ReadingPass]) -> bool:

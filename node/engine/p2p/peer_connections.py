@@ -155,21 +155,24 @@ class PeerConnections:
     def list_known_peers(self) -> list[KnownPeer]:
         """Return all peers that this node knows, the connected ones first."""
         connected = self._host.list_connected_peers()
-        peers = [
-            KnownPeer(
-                peer,
-                route.list_addresses(),
-                next((source for source in ADDRESS_SOURCES if source in route.addresses.keys() - {"claimed"}), "met"),
-                peer in connected,
-                route.seen,
-                route.version_error if peer in connected else route.last_error,
-                route.known_rules,
-                self._host.find_relay(peer),
-                peer in connected or peer not in self._keeper.plan.optional,
-                frozenset(route.list_claimed_addresses() - {route.reached_at}),
+        peers: list[KnownPeer] = []
+        for peer, route in sorted(self._routes.items()):
+            is_connected = peer in connected
+            sources = route.addresses.keys() - {"claimed"}
+            peers.append(
+                KnownPeer(
+                    peer=peer,
+                    addresses=route.list_addresses(),
+                    source=next((source for source in ADDRESS_SOURCES if source in sources), "met"),
+                    connected=is_connected,
+                    seen=route.seen,
+                    problem=route.version_error if is_connected else route.last_error,
+                    rules=route.known_rules,
+                    relay=self._host.find_relay(peer),
+                    needed=is_connected or peer not in self._keeper.plan.optional,
+                    unconfirmed=frozenset(route.list_claimed_addresses() - {route.reached_at}),
+                )
             )
-            for peer, route in sorted(self._routes.items())
-        ]
         return sorted(peers, key=lambda known: not known.connected)
 
     def list_dial_targets(self, peer: bytes) -> list[DialTarget]:
@@ -356,7 +359,9 @@ class PeerConnections:
         match event:
             case Connected(peer, _):
                 route = self._routes.get_or_add(peer)
-                route.last_error, route.version_error, route.seen = None, None, self._service.clock()
+                route.last_error = None
+                route.version_error = None
+                route.seen = self._service.clock()
                 # Strangers can have any number of keys, so they are listed while connected, and then forgotten.
                 if self._routes.is_known(peer):
                     self._store.save_peer_seen(peer, route.seen)

@@ -32,13 +32,17 @@ class PeerContacts:
         """Return the unconnected peers that answered last time, and that rest or are being dialled
         for the first time.
         """
-        return {
-            peer
-            for peer, route in self._routes.items()
-            if route.seen is not None
-            and (self._resting.is_resting(peer) or (route.dialling and route.tried_at == -math.inf))
-            and not (self._resting.is_unanswered(peer) or self._host.is_blocked(peer))
-        } - self._host.list_connected_peers()
+        untried: set[bytes] = set()
+        for peer, route in self._routes.items():
+            if route.seen is None:
+                continue
+            is_first_dial = route.dialling and route.tried_at == -math.inf
+            if not (self._resting.is_resting(peer) or is_first_dial):
+                continue
+            if self._resting.is_unanswered(peer) or self._host.is_blocked(peer):
+                continue
+            untried.add(peer)
+        return untried - self._host.list_connected_peers()
 
     def list_awaited(self) -> set[bytes]:
         """Return the untried peers that are being dialled."""

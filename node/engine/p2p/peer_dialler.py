@@ -84,5 +84,11 @@ def list_dial_targets(peer: bytes, route: PeerRoute, own_addresses: Sequence[str
             route.last_error = f"The port of {text} usually belongs to another service. To connect anyway, type: moot node peers add {address}"
             continue
         is_near = text in route.addresses.get("mdns", ()) or address.host.rpartition(".")[0] in own_networks
-        ranked.append((0 if is_near else 1 if is_public_address(text) else 2, DialTarget(address, text in claimed)))
+        if is_near:
+            rank = 0
+        elif is_public_address(text):
+            rank = 1
+        else:
+            rank = 2
+        ranked.append((rank, DialTarget(address, text in claimed)))
     return [target for _, target in sorted(ranked, key=lambda pair: pair[0])]

@@ -164,7 +164,8 @@ class PushQueue:
         self._unnamed = {}
         self._name_at = inf
         self._served = {}
-        self._sent_councils, self._changed = set(), trio.Event()
+        self._sent_councils = set()
+        self._changed = trio.Event()
 
     def _leave_to_sync(self) -> None:
         """Empty the queue because sending failed, and request a sync of the affected councils."""

@@ -277,14 +277,17 @@ class Reachability:
             callers.sort(key=lambda caller: caller.peer in self._asked)
             self._asked.update(caller.peer for caller in callers)
             advertised = await self._resolve_advertised()
-            calls = {
-                version: await self._collect_calls([one for one in callers if one.version == version], advertised)
-                for version in {caller.version for caller in callers} & {ip_address(ip).version for ip in advertised}
-            }
+            caller_versions = {caller.version for caller in callers}
+            own_versions = {ip_address(ip).version for ip in advertised}
+            calls: dict[int, list[CallResult]] = {}
+            for version in caller_versions & own_versions:
+                callers_of_version = [caller for caller in callers if caller.version == version]
+                calls[version] = await self._collect_calls(callers_of_version, advertised)
             self._forget_if_moved()
             if addresses is not self._addresses:
                 return
-            self._checked_at, is_proved = self._clock(), bool(calls)
+            self._checked_at = self._clock()
+            is_proved = bool(calls)
             for version, results in calls.items():
                 finding = judge_calls(self._get_finding(version), results, advertised, self._checked_at)
                 is_proved &= finding is not None and finding.state == "reachable"
@@ -311,7 +314,9 @@ class Reachability:
     async def _ask(self, caller: Caller, advertised: set[str]) -> CallResult | None:
         """Ask one peer to connect. Return None if it did not try, or if it is behind the same router."""
         peer, port, version = caller
-        arrived, sources = self._calls[peer] = trio.Event(), list[str]()
+        arrived = trio.Event()
+        sources: list[str] = []
+        self._calls[peer] = arrived, sources
         try:
             ip = await request_call(self._host, peer, port)
             if ip is None or not is_public_ip(ip) or ip_address(ip).version != version:

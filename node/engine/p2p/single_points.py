@@ -68,9 +68,14 @@ class Layout:
         nodes = set(self.homes)
         open_nodes = nodes & {way.node for way in self.ways}
         nearby = nodes & self.nearby
-        links = {
-            node: nodes if node in open_nodes else open_nodes | (nearby if node in nearby else {node}) for node in nodes
-        }
+        links: dict[bytes, set[bytes]] = {}
+        for node in nodes:
+            if node in open_nodes:
+                links[node] = nodes
+            elif node in nearby:
+                links[node] = open_nodes | nearby
+            else:
+                links[node] = open_nodes | {node}
         tellers = nodes & self.tellers
 
         def can_reach(node: bytes, teller: bytes) -> bool:

@@ -133,11 +133,14 @@ class _PeerState:
 def _is_deciding(council: Council, now: int) -> bool:
     """Return whether an epoch is proposed, or a ballot is unanswered, near its deadline or past it. now: ms."""
     epoch = council.box.epochs.get(council.head.digest)
-    return (epoch is not None and bool(epoch.agreement.proposals)) or any(
-        not ballot.accepted() or ballot.current.deadline <= now + RECENT_MS
-        for ballot in council.box.running.values()
-        if not ballot.refused() and ballot.epoch >= council.head.replaced
-    )
+    if epoch is not None and epoch.agreement.proposals:
+        return True
+    for ballot in council.box.running.values():
+        if ballot.refused() or ballot.epoch < council.head.replaced:
+            continue
+        if not ballot.accepted() or ballot.current.deadline <= now + RECENT_MS:
+            return True
+    return False
 
 
 class Syncer:

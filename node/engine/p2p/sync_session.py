@@ -292,7 +292,8 @@ class SyncSession:
         if council is None:
             return iter(())
         items = council.items.snapshot()
-        begin, end = items.lower_bound(depth.to_bytes(8, "big") + id), len(items)
+        begin = items.lower_bound(depth.to_bytes(8, "big") + id)
+        end = len(items)
         if self._fork is not None:
             return iter(self._list_sendable(items.ids(begin, end)))
         return chain.from_iterable(

@@ -163,7 +163,8 @@ def parse_ticket(text: str) -> Ticket:
         number = number << 5 | value
     size = length * 5 // 8
     data = (number >> length * 5 - size * 8).to_bytes(size, "big")
-    data, checksum = data[:-_CHECKSUM_BYTES], data[-_CHECKSUM_BYTES:]
+    checksum = data[-_CHECKSUM_BYTES:]
+    data = data[:-_CHECKSUM_BYTES]
     if sha256(_PREFIX.encode() + data).digest()[:_CHECKSUM_BYTES] != checksum:
         raise Malformed(
             "ticket-checksum", "The ticket has a typing error. Compare it letter by letter, or copy it again."

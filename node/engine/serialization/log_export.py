@@ -302,7 +302,8 @@ class _CheckedLog:
             result.unverified = self._audit.unverified
             return
         result.state = self._council
-        result.state_digest, result.heads = self._council.digest(), tuple(self._council.heads())
+        result.state_digest = self._council.digest()
+        result.heads = tuple(self._council.heads())
         if head.state_digest and result.state_digest != head.state_digest:
             result.fault("The operations lead to a different state than the one that the file names.")
 

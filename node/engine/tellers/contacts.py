@@ -52,7 +52,8 @@ class Contacts:
         """Answer `has_synced` of `TellerTasks`, and ask for the syncs that keep the answer current."""
         if self._service.node in nodes:
             return True
-        now, keys = self._service.clock(), [(council, node) for node in sorted(nodes)]
+        now = self._service.clock()
+        keys = [(council, node) for node in sorted(nodes)]
         for key in keys:
             if max(self._fetched.get(key, 0), self._requested.get(key, 0)) <= now - SYNC_CHECK_INTERVAL:
                 self._requested[key] = now

@@ -122,7 +122,12 @@ class TellerRecovery:
         elif (cut_off and reason is None) or (away and reason != _RESTORED):
             self._store.save_fact(_fact_name(council), _AWAY if away else _CUT_OFF)
         reason = self._store.load_fact(_fact_name(council))
-        timeout = _FOREVER if reason == _RESTORED else self._timeouts.cut_off if reason else self._timeouts.ended
+        if reason == _RESTORED:
+            timeout = _FOREVER
+        elif reason:
+            timeout = self._timeouts.cut_off
+        else:
+            timeout = self._timeouts.ended
         self._synced_peers.pop(council, None)
         self._deadlines[council] = self._steady() + timeout
         for id in (council, *parents):

@@ -36,7 +36,8 @@ class BufferedSocket(TrioTCPStream):
         piece = self._read[self._at : end]
         self._at = end
         if end == len(self._read):
-            self._read, self._at = b"", 0  # Free the buffer, since the connection may now be idle for a long time.
+            self._read = b""  # Free the buffer, since the connection may now be idle for a long time.
+            self._at = 0
         return piece
 
     async def write(self, data: bytes) -> None:
