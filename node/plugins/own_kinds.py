@@ -53,7 +53,8 @@ def encode_fields(fields: Mapping[str, object]) -> OwnBody:
 
     Raises `Refused` for a value that the format cannot hold.
     """
-    texts, needs = list[str](), list[str]()
+    texts: list[str] = []
+    needs: list[str] = []
 
     def encode(name: str, value: object) -> object:
         if isinstance(value, list | tuple):

@@ -120,19 +120,24 @@ def find_by_name(
     names, ids: functions that return the names and the ids of an item.
     """
     if is_copied_id(query):
-        return [item for item in items if any(_has_id_prefix(id, query) for id in ids(item))]
+        return _select_by_id(items, query, ids)
     wanted = normalized_name(query)
     if not wanted:
         return []
     candidates = [(item, [normalized_name(name) for name in names(item) if name]) for item in items]
     if exact := [item for item, item_names in candidates if wanted in item_names]:
         return match_whole_names(exact, query, names)
-    return (
-        [item for item, item_names in candidates if any(name.startswith(wanted) for name in item_names)]
-        or [item for item, item_names in candidates if any(f" {wanted}" in f" {name}" for name in item_names)]
-        or [item for item in items if any(_has_id_prefix(id, query.strip()) for id in ids(item))]
-        or [item for item, item_names in candidates if any(_is_spelled_alike(name, wanted) for name in item_names)]
-    )
+
+    def select_by_name(is_match: Callable[[str], bool]) -> list[_T]:
+        return [item for item, item_names in candidates if any(map(is_match, item_names))]
+
+    if by_beginning := select_by_name(lambda name: name.startswith(wanted)):
+        return by_beginning
+    if by_word := select_by_name(lambda name: f" {wanted}" in f" {name}"):
+        return by_word
+    if by_id := _select_by_id(items, query.strip(), ids):
+        return by_id
+    return select_by_name(lambda name: _is_spelled_alike(name, wanted))
 
 
 def find_by_title(
@@ -146,11 +151,12 @@ def find_by_title(
     if is_copied_id(query) or all(any(is_whole_title(title, query) for title in titles(item)) for item in best):
         return best
     found = set(map(id, best))
-    return [
-        item
-        for item in items
-        if id(item) in found or any(_is_spelled_alike(title or "", query) for title in titles(item))
-    ]
+    matches: list[_T] = []
+    for item in items:
+        is_best = id(item) in found
+        if is_best or any(_is_spelled_alike(title or "", query) for title in titles(item)):
+            matches.append(item)
+    return matches
 
 
 def is_whole_title(title: str | None, query: str) -> bool:
@@ -170,6 +176,10 @@ def _is_spelled_alike(name: str, query: str) -> bool:
         for name_form in list_spellings(name)
     )
     return is_alike and list_signs(query) <= list_signs(name)
+
+
+def _select_by_id(items: Sequence[_T], query: str, ids: Callable[[_T], Iterable[str]]) -> list[_T]:
+    return [item for item in items if any(_has_id_prefix(id, query) for id in ids(item))]
 
 
 def _has_id_prefix(id: str, query: str) -> bool:

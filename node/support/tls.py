@@ -25,5 +25,6 @@ def create_unverified_context() -> ssl.SSLContext:
     Use them only if the caller compares the server's key itself, or runs the server itself.
     """
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
     return context

@@ -18,7 +18,8 @@ _BASE = "/v1/councils/{council:str}/endorsements"
 @get(_BASE, sync_to_thread=False)
 def list_endorsements(local: NodeDependency, council: FromPath[str]) -> EndorsementsAnswer:
     """Return a council's texts that await its member councils' agreement, and those its parents ask it to agree to."""
-    service, own = local.service, local.get_council(council)
+    service = local.service
+    own = local.get_council(council)
     deciding = [own, *(service.councils[id] for id in sorted(own.head.parents & service.councils.keys()))]
     ended = [answer for one in deciding for answer in endorsements.list_ended_endorsements(service, one)]
     return replace(endorsements.build_endorsements(service, own), ended=ended)

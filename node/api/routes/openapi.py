@@ -70,8 +70,12 @@ def _complete_tuples(value: object) -> None:
         parts = value["x-positions"] = value.pop("prefixItems")
         types = [part for index, part in enumerate(parts) if part not in parts[:index]]
         value |= {"minItems": len(parts), "maxItems": len(parts), "items": {"anyOf": types} if types[1:] else types[0]}
-    for item in value.values() if isinstance(value, dict) else value if isinstance(value, list) else ():
-        _complete_tuples(item)
+    if isinstance(value, dict):
+        for item in value.values():
+            _complete_tuples(item)
+    elif isinstance(value, list):
+        for item in value:
+            _complete_tuples(item)
 
 
 def build_stream_schema() -> dict[str, Any]:

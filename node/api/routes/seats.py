@@ -81,7 +81,8 @@ def arrived(local: NodeDependency, council: FromPath[str], child: FromPath[str])
 
     child: the id of the council that applies.
     """
-    waiting, id = local.service.seat_applications.list_waiting(local.get_council(council)), parse_operation_id(child)
+    waiting = local.service.seat_applications.list_waiting(local.get_council(council))
+    id = parse_operation_id(child)
     application = next((item for item in waiting if item.link.council == id), None)
     if application is None:
         raise Refused(

@@ -62,11 +62,14 @@ def comment_files(
     if id not in target.dag.rows:
         raise Refused("unknown-operation", f"There is no operation {operation} in this council's log on this computer.")
     subject = find_discussion(target, id)
-    return {
-        format_operation_id(comment): files
-        for comment in ([] if is_withdrawn_question(target, subject) else list_contributions(target, subject))
-        if (files := list_operation_files(local.service, target, comment)) and not is_hidden(target, comment)
-    }
+    if is_withdrawn_question(target, subject):
+        return {}
+    files_by_comment: dict[str, list[FileAnswer]] = {}
+    for comment in list_contributions(target, subject):
+        files = list_operation_files(local.service, target, comment)
+        if files and not is_hidden(target, comment):
+            files_by_comment[format_operation_id(comment)] = files
+    return files_by_comment
 
 
 ROUTES = [comment_files, comments_on, one_talk, talks]

@@ -176,7 +176,8 @@ class GatewayClient:
             if existing.lease.is_meeting:
                 self._names[lease.host] = self._names.pop(lease.host)  # The current name comes last.
             existing.renewal_scope.cancel()
-            existing.lease, existing.renewal_scope = lease, trio.CancelScope()
+            existing.lease = lease
+            existing.renewal_scope = trio.CancelScope()
             self._save_names(self._names)
             await self._connect(existing)
         if not meeting:
@@ -294,14 +295,13 @@ class GatewayClient:
         )
 
     async def _check_gateway(self, leased: LeasedName) -> HostNameStatus:
-        lease, connected = leased.lease, self._host.list_connected_peers()
-        is_connected, state, responder, problem, points_here = (
-            lease.peer in connected,
-            "",
-            "",
-            leased.certificate_error,
-            await leased.is_pointing_here(),
-        )
+        lease = leased.lease
+        connected = self._host.list_connected_peers()
+        is_connected = lease.peer in connected
+        state = ""
+        responder = ""
+        problem = leased.certificate_error
+        points_here = await leased.is_pointing_here()
         if is_connected:
             state = await self._fetch_state(lease)
             is_connected = state != ""  # A broken connection is noticed only after a while.
@@ -533,7 +533,9 @@ class GatewayClient:
                 stream = await self._open_stream(lease, lease.gateway_address.host)
                 enable_keepalive(stream, 20)
                 await stream.send_all(CALL_PREFIX + ticket)
-                token, parser, hello = b"", ClientHelloParser(), None
+                token = b""
+                parser = ClientHelloParser()
+                hello = None
                 while hello is None:
                     if not (data := await stream.receive_some(MAX_HELLO_BYTES)):
                         return

@@ -38,21 +38,20 @@ def describe_wrong_records(
     from node.runtime.gateway.acme_client import AcmeClient
 
     caa_record = AcmeClient(account.directory, account.derive_key()).caa_record
-    return "\n".join(
-        [
-            f"{lease.host} does not lead to the gate yet. Set these DNS records where you registered the name, and no others of type A, AAAA or CNAME for it:",
-            *([f"{lease.host}. CAA {caa_record}"] if caa_record else []),
-            *(_format_record(lease.host, ip) for ip in gateway_ips),
-            # Authorities and phones choose any of the records, and most prefer AAAA.
-            *(
-                ["Delete these, which lead elsewhere:", *(_format_record(lease.host, ip) for ip in wrong_ips)]
-                if wrong_ips
-                else []
-            ),
-            "If the DNS service offers to proxy connections (Proxied), switch that off (DNS only).",
-            "Then type the line from the gate's administrator again: moot gate use INVITATION",
-        ]
-    )
+    lines = [
+        f"{lease.host} does not lead to the gate yet. Set these DNS records where you registered the name, and no others of type A, AAAA or CNAME for it:"
+    ]
+    if caa_record:
+        lines.append(f"{lease.host}. CAA {caa_record}")
+    lines += [_format_record(lease.host, ip) for ip in gateway_ips]
+    if wrong_ips:  # Authorities and phones choose any of the records, and most prefer AAAA.
+        lines.append("Delete these, which lead elsewhere:")
+        lines += [_format_record(lease.host, ip) for ip in wrong_ips]
+    lines += [
+        "If the DNS service offers to proxy connections (Proxied), switch that off (DNS only).",
+        "Then type the line from the gate's administrator again: moot gate use INVITATION",
+    ]
+    return "\n".join(lines)
 
 
 def is_pointing_here(lease: NameLease, resolve: Callable[[str], list[str]] = resolve_name) -> bool:

@@ -110,7 +110,8 @@ class LeasedName:
         while True:
             if self.lease.peer in self._host.list_connected_peers():
                 await _run_in_thread(self._update_renewal_time)
-            ensured, seconds = self._certificate_ensured, await _run_in_thread(self._get_wait_seconds)
+            ensured = self._certificate_ensured
+            seconds = await _run_in_thread(self._get_wait_seconds)
             if seconds > 0:
                 with trio.move_on_after(min(seconds, _CHECK_SECONDS)):
                     await ensured.wait()

@@ -244,22 +244,26 @@ class GatewayServer:
         Its state is `invited` (not claimed yet), `here` (the web server is connected), `away` (it is not) or `ended`.
         """
         connected = self._host.list_direct_peers()
-        return [
-            Lease(
-                self._get_full_name(label),
-                "ended"
-                if record.ended
-                else "invited"
-                if not record.hall
-                else "here"
-                if record.hall in connected
-                else "away",
-                self._visits[label],
-                self._relayed_bytes[label],
-                len(self._names.list_keepers(label)),
+        leases: list[Lease] = []
+        for label, record in self._names.by_label.items():
+            if record.ended:
+                state = "ended"
+            elif not record.hall:
+                state = "invited"
+            elif record.hall in connected:
+                state = "here"
+            else:
+                state = "away"
+            leases.append(
+                Lease(
+                    name=self._get_full_name(label),
+                    state=state,
+                    connections=self._visits[label],
+                    bytes=self._relayed_bytes[label],
+                    keepers=len(self._names.list_keepers(label)),
+                )
             )
-            for label, record in self._names.by_label.items()
-        ]
+        return leases
 
     @property
     def host(self) -> HostInterface | None:

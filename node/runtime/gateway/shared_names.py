@@ -217,11 +217,12 @@ class SharedNames:
         """List the circles to open at this node's names. One that it has left stays, to vote for the new keepers."""
         node = self._host.peer
         joined = {offer.circle for offer in self._shares}
-        circles = [
-            circle
-            for circle, roll in sorted(self._rolls.items(), key=lambda item: not item[1].is_common)
-            if circle in joined or (node in roll.owners and roll.keepers != [node])
-        ]
+        common_first = sorted(self._rolls.items(), key=lambda item: not item[1].is_common)
+        circles = []
+        for circle, roll in common_first:
+            can_share = node in roll.owners and roll.keepers != [node]
+            if circle in joined or can_share:
+                circles.append(circle)
         return [
             Offer(circle, NameLease(lease.peer, lease.port, lease.name, domain=lease.domain, is_meeting=True))
             for lease in self._list_own()
@@ -230,13 +231,18 @@ class SharedNames:
 
     def _list_received_offers(self) -> list[tuple[Offer, bytes]]:
         """List the offers for councils of which this node is a keeper, each with the member who made it."""
-        return [
-            (offer, roll.owners[peer])
-            for peer, offers in self._exchange.received.items()
-            for offer in offers
-            if self._keeps and offer.lease.peer != self._host.peer and offer.lease.host not in self._declined
-            if (roll := self._rolls.get(offer.circle)) and peer in roll.owners and self._host.peer in roll.keepers
-        ]
+        if not self._keeps:
+            return []
+        node = self._host.peer
+        received: list[tuple[Offer, bytes]] = []
+        for peer, offers in self._exchange.received.items():
+            for offer in offers:
+                if offer.lease.peer == node or offer.lease.host in self._declined:
+                    continue
+                roll = self._rolls.get(offer.circle)
+                if roll and peer in roll.owners and node in roll.keepers:
+                    received.append((offer, roll.owners[peer]))
+        return received
 
     def _choose_names(self) -> None:
         own = self._list_own_offers()
@@ -302,7 +308,8 @@ class SharedNames:
         """Renew this node's place in a circle daily, when its keepers change, and after each new connection."""
         delay = _FIRST_RETRY
         while self._shares.get(offer) is share:
-            share.woken, roll = trio.Event(), self._rolls[offer.circle]
+            share.woken = trio.Event()
+            roll = self._rolls[offer.circle]
             outcome = await self._renew(offer, share, roll.keepers)
             share.works = outcome == "works"
             if outcome == "refused" or self._host.peer not in roll.keepers:

@@ -4,7 +4,7 @@ The administrator can close councils, replace the link for starting new ones, an
 that the clock is right, and that the old server is off after a backup was restored.
 """
 
-from typing import Final
+from typing import Final, Literal
 
 import trio
 
@@ -45,11 +45,17 @@ def list_expired_rooms(registry: RoomRegistry, clock: Clock) -> list[str]:
     Only time that has certainly passed counts, so that a wrong clock deletes nothing.
     """
     now = clock.get_certain_time() / 1000
-    return [
-        label
-        for label, room in registry.by_label.items()
-        if (room.blocked or room.moved) and (room.moved + _MOVED_SECONDS if room.moved else room.closed_until) < now
-    ]
+    labels: list[str] = []
+    for label, room in registry.by_label.items():
+        if room.moved:
+            keep_until = room.moved + _MOVED_SECONDS
+        elif room.blocked:
+            keep_until = room.closed_until
+        else:
+            continue
+        if keep_until < now:
+            labels.append(label)
+    return labels
 
 
 class HostAdministration:
@@ -121,15 +127,16 @@ class HostAdministration:
         now = self._node.clock() / 1000
         late = len(self._rooms.list_overdue())
         doubt = self._node.clock.find_doubt()
-        problems = [
+        problems: list[str | None] = [
             self._rooms.paused,
             registry.error,
             find_certificate_problem(config.home / CERTIFICATE_FOLDER, now),
-            "" if doubt is None else f"No votes are counted: {doubt}.",
-            f"{late} {'council' if late == 1 else 'councils'} did not start in time to count a vote." if late else "",
-            find_disk_problem(config.home),
-            find_backup_problem(config, registry, now),
         ]
+        if doubt is not None:
+            problems.append(f"No votes are counted: {doubt}.")
+        if late:
+            problems.append(f"{late} {'council' if late == 1 else 'councils'} did not start in time to count a vote.")
+        problems += [find_disk_problem(config.home), find_backup_problem(config, registry, now)]
         return [problem for problem in problems if problem]
 
     def list_councils(self) -> list[HostedCouncilStatus]:
@@ -218,15 +225,24 @@ class HostAdministration:
 
     def _build_status(self, label: str) -> HostedCouncilStatus:
         room = self._rooms.registry.by_label[label]
+        state: Literal["open", "closed", "blocked", "moved"]
+        if room.blocked:
+            state = "blocked"
+        elif room.closed:
+            state = "closed"
+        elif room.moved:
+            state = "moved"
+        else:
+            state = "open"
         return HostedCouncilStatus(
-            self._rooms.get_address(label),
-            1000 * room.since,
-            1000 * room.used,
-            room.people,
-            label in self._rooms.awake,
-            "blocked" if room.blocked else "closed" if room.closed else "moved" if room.moved else "open",
-            room.blocked or room.closed,
-            1000 * room.closed_until or None,
+            address=self._rooms.get_address(label),
+            since=1000 * room.since,
+            used=1000 * room.used,
+            people=room.people,
+            awake=label in self._rooms.awake,
+            state=state,
+            reason=room.blocked or room.closed,
+            until=1000 * room.closed_until or None,
         )
 
 

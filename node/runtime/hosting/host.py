@@ -41,10 +41,8 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
     def open_rooms(node: Node) -> Rooms:
         settings = config.settings
         faults = node.arrival_counts.faults
-        notice, domain = (
-            HostNotice(settings.host_name, settings.host_address, settings.host_mail),
-            settings.gate.lower(),
-        )
+        notice = HostNotice(settings.host_name, settings.host_address, settings.host_mail)
+        domain = settings.gate.lower()
 
         entrance = parse_address(settings.gate_listen[0])
 

@@ -166,7 +166,10 @@ class OutgoingConnections:
 
     def _find_entrance(self) -> tuple[str, int]:
         ip = ip_address(self._entrance.ip)
-        return ("127.0.0.1" if ip.version == 4 else "::1") if ip.is_unspecified else str(ip), self._entrance.port
+        if ip.is_unspecified:
+            loopback = "127.0.0.1" if ip.version == 4 else "::1"
+            return loopback, self._entrance.port
+        return str(ip), self._entrance.port
 
 
 def _format_address(ip: str, port: int) -> str:

@@ -336,7 +336,9 @@ async def _wait_until_unneeded(
     has_asked = False
     while not phones.is_ended:
         tasks.used = max(tasks.used, pages.used)
-        people, day, moved = tasks.count_people(), tasks.used // DAY_SECONDS, await duty.has_moved()
+        people = tasks.count_people()
+        day = tasks.used // DAY_SECONDS
+        moved = await duty.has_moved()
         if (people, day, moved) != state:
             state = people, day, moved
             await phones.report(RoomState(people, tasks.used, moved, tasks.name_council()))

@@ -132,9 +132,9 @@ class RoomRegistry:
 
     def is_refused(self, council: str) -> bool:
         """Return whether the council with this hash is closed or blocked here, or was so when it was deleted."""
-        return council in (self._refused.value or ()) or any(
-            room.council == council and (room.closed or room.blocked) for room in self.by_label.values()
-        )
+        if council in (self._refused.value or ()):
+            return True
+        return any(room.closed or room.blocked for room in self.by_label.values() if room.council == council)
 
     def close_room(self, label: str, reason: str, until: int) -> None:
         """Mark a hosted council as closed, so that its members can only read `reason` and download their data.

@@ -116,7 +116,8 @@ class RoomTasks:
 
         exchange: when to sync with other computers (ms since 1970), or None if there are none.
         """
-        now, counts = self._node.service.clock(), self._list_count_times()
+        now = self._node.service.clock()
+        counts = self._list_count_times()
         others = [*self._list_errands(), *self._list_missed_ends(now), self.find_removal_time()]
         if exchange is not None:
             others.append(exchange)

@@ -5,7 +5,8 @@ The file is a plain tar archive that any computer can open:
     backup.json     {"format": "folkmoot backup", "version": 1, "made": ms, "files": {name: SHA-256 in hex}}
     folkmoot.db     a copy of the database as it was at one moment
     node.key, settings.toml, people/NAME.key
-    gate/names.json, hall/gate.json     which names this gate lends, and the gate through which phones come; then it is version 2
+    gate/names.json, hall/gate.json     which names this gate lends, and the gate through which phones come;
+                                        then it is version 2
     receipts/COUNCIL/NAME               copies of receipts, after all others; then it is version 3
 
 A gate is a public server through which phones reach the web servers of groups.
@@ -136,10 +137,11 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
     key_problem = check_node_keys(config)
     keystore = Keystore(config.keys_dir)
     damaged = [problem for problem in (key_problem, *keystore.list_problems()) if problem is not None]
-    if (
-        refusal := check_database_present(config) or (damaged[0] if damaged and os.path.exists(file) else None)
-    ) is not None:
-        raise refusal  # An existing backup is worth more than a new one that lacks the lost data.
+    # An existing backup is worth more than a new one that lacks the lost data.
+    if (refusal := check_database_present(config)) is not None:
+        raise refusal
+    if damaged and os.path.exists(file):
+        raise damaged[0]
     paths = [path for path in (config.node_key_path, config.settings_path) if path.exists()]
     if key_problem is not None:
         paths = [path for path in paths if path != config.node_key_path]
@@ -236,7 +238,8 @@ def _check_destination(config: Config, file: Path, key_digest: str | None, passp
     try:
         with open_archive(file, passphrase) as tar:
             manifest = read_manifest(tar.next(), tar, file)
-        made, is_own_backup = manifest.made, manifest.files.get(NODE_KEY_FILE) in (None, key_digest)
+        made = manifest.made
+        is_own_backup = manifest.files.get(NODE_KEY_FILE) in (None, key_digest)
     except Refused as refused:
         if refused.rule == "backup-passphrase":
             message = f"{file} is encrypted with another passphrase, so it was not replaced. Enter that one, or choose another name."

@@ -190,7 +190,11 @@ def choose_format_version(files: object) -> int:
     """
     if not isinstance(files, dict):
         return 1
-    return 3 if any(map(is_receipt, files)) else 2 if any(name in files for name in GATE_FILES) else 1
+    if any(map(is_receipt, files)):
+        return 3
+    if any(name in files for name in GATE_FILES):
+        return 2
+    return 1
 
 
 def _make_not_backup_refusal(file: Path) -> Refused:

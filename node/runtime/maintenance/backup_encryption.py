@@ -120,7 +120,8 @@ class DecryptingReader(io.RawIOBase):
         self._start = header.end()
         self._position = 0
         self._last = max(0, source.seek(0, os.SEEK_END) - self._start - 1) // _SEALED_BYTES
-        self._index, self._chunk = self._last, self._read_chunk(self._last)
+        self._index = self._last
+        self._chunk = self._read_chunk(self._last)
         self._size = self._last * _CHUNK_BYTES + len(self._chunk)
 
     def readable(self) -> bool:
@@ -142,7 +143,8 @@ class DecryptingReader(io.RawIOBase):
             return 0
         index, offset = divmod(self._position, _CHUNK_BYTES)
         if index != self._index:
-            self._index, self._chunk = index, self._read_chunk(index)
+            self._chunk = self._read_chunk(index)
+            self._index = index
         view = memoryview(buffer)
         data = self._chunk[offset : offset + len(view)]
         view[: len(data)] = data

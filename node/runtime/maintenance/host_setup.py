@@ -110,15 +110,10 @@ def build_host_setup(
     unit = find_shared_unit()
     domain = gate_setup.parse_gate_domain(config, domain)
     mail = settings.host_mail if mail is None else encode_host(mail.strip())
-    certificate = LegoCertificate(
-        domain,
-        config.home,
-        "folkmoot" if unit is None or unit.user is None else unit.user,
-        service or settings.host_dns or "desec",
-        mail,
-        wildcard=True,
-        authority="" if settings.hall_authority == Settings().hall_authority else settings.hall_authority,
-    )
+    user = "folkmoot" if unit is None or unit.user is None else unit.user
+    dns_provider = service or settings.host_dns or "desec"
+    authority = "" if settings.hall_authority == Settings().hall_authority else settings.hall_authority
+    certificate = LegoCertificate(domain, config.home, user, dns_provider, mail, wildcard=True, authority=authority)
     return HostSetup(
         config,
         certificate,

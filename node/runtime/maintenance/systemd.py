@@ -95,35 +95,31 @@ class Unit:
     def text(self) -> str:
         """Return the text of the systemd unit file that starts the node, and restarts it after a failure."""
         is_system = self.user is not None
-        lines = [
-            "[Unit]",
-            "Description=Folkmoot node",
-            *(
-                (
-                    "Wants=network-online.target time-sync.target folkmoot.socket",
-                    "After=network-online.target time-sync.target folkmoot.socket",
-                    # If the data folder's disk is not mounted, a new node would start in the empty mount point.
-                    f"RequiresMountsFor={_quote_word(str(self.home))}",
-                )
-                if is_system
-                else ()
-            ),
-            "",
-            "[Service]",
-            "Type=notify",
-            *((f"User={self.user}",) if is_system else ()),
+        lines = ["[Unit]", "Description=Folkmoot node"]
+        if is_system:
+            lines += [
+                "Wants=network-online.target time-sync.target folkmoot.socket",
+                "After=network-online.target time-sync.target folkmoot.socket",
+                # If the data folder's disk is not mounted, a new node would start in the empty mount point.
+                f"RequiresMountsFor={_quote_word(str(self.home))}",
+            ]
+
+        lines += ["", "[Service]", "Type=notify"]
+        if is_system:
+            lines.append(f"User={self.user}")
+        lines += [
             _format_environment(self.home),
             f"ExecStart={' '.join(_quote_word(word).replace('$', '$$') for word in self.command)}",
             "Restart=on-failure",
             "RestartSec=10",
             "TimeoutStartSec=10min",
             _COMMON_RESTRICTIONS.rstrip(),
-            *((_SYSTEM_RESTRICTIONS.rstrip(), f"ReadWritePaths={_quote_word(str(self.home))}") if is_system else ()),
-            "",
-            "[Install]",
-            f"WantedBy={'multi-user.target' if is_system else 'default.target'}",
-            "",
         ]
+        if is_system:
+            lines += [_SYSTEM_RESTRICTIONS.rstrip(), f"ReadWritePaths={_quote_word(str(self.home))}"]
+
+        target = "multi-user.target" if is_system else "default.target"
+        lines += ["", "[Install]", f"WantedBy={target}", ""]
         return "\n".join(lines)
 
     def check_available(self) -> Refused | None:

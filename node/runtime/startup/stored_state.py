@@ -88,7 +88,8 @@ def open_stored_state(
             raise
         try:
             keys = load_node_keys(config, store)
-            node_key, teller_key = derive_public_key(keys.host_seed), derive_public_key(keys.teller_seed)
+            node_key = derive_public_key(keys.host_seed)
+            teller_key = derive_public_key(keys.teller_seed)
             # A clock that the caller passed counts as steady.
             node_clock = Clock(
                 store, clock, read_steady_clock if clock is read_wall_clock else clock, saves=not passive

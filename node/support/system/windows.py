@@ -153,7 +153,8 @@ def _wait_for_end_of_session() -> None:
     """Run a hidden window, since only windows are told that the session ends."""
     user = ctypes.WinDLL("user32")
     arguments = (wintypes.HWND, wintypes.UINT, wintypes.WPARAM, wintypes.LPARAM)
-    user.DefWindowProcW.argtypes, user.DefWindowProcW.restype = arguments, wintypes.LPARAM
+    user.DefWindowProcW.argtypes = arguments
+    user.DefWindowProcW.restype = wintypes.LPARAM
     user.CreateWindowExW.restype = wintypes.HWND
 
     def handle_message(window: int, message: int, first: int, second: int) -> int:
