@@ -107,10 +107,10 @@ def find_movement(body: Entry) -> FundMovement | None:
     kind = _MOVEMENT_KINDS.get((credit_kind, debit_kind), "other")
     if kind == "bought" and body.heading == PAY_HEADING:
         kind = "earned"
-    member = credit_name if credit_kind == MEMBER_ACCOUNT else debit_name if debit_kind == MEMBER_ACCOUNT else None
-    pot = (
-        credit_name if credit_kind == COMMON_ACCOUNT else debit_name if debit_kind == COMMON_ACCOUNT else b""
-    ).decode()
+    # If both accounts are of the same kind, the credited one is used.
+    names_by_kind = {debit_kind: debit_name, credit_kind: credit_name}
+    member = names_by_kind.get(MEMBER_ACCOUNT)
+    pot = names_by_kind.get(COMMON_ACCOUNT, b"").decode()
     if body.heading == COUNT_HEADING and kind in ("in", "out"):
         return FundMovement("counted", None, amount if kind == "in" else -amount, place=place)
     return FundMovement(kind, member, amount, pot, place)

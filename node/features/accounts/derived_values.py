@@ -111,13 +111,16 @@ class _EntryValues(Generic[T]):
         limit: the maximum number of entries to process, or None for all.
         """
         if self._number is None:
-            self._number, self._unprocessed = book.begin(), iter(list(book.entries()))
+            number = book.begin()
+            self._unprocessed = iter(list(book.entries()))
+            self._number = number
         count = 0
         for entry in islice(self._unprocessed, limit):
             count += 1
             value = compute(book, entry)
             if value is not None:
-                self._known[entry.id], self._last = value, get_log_position(entry)
+                self._last = get_log_position(entry)
+                self._known[entry.id] = value
         return count == limit
 
     def _update(self, book: Book, compute: _EntryFunction[T]) -> list[T]:

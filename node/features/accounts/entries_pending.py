@@ -143,7 +143,12 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
         amount = format_duration(total, language) if body.unit == MINUTES else language.money(total, body.unit)
         asked_names = language.format_list(sorted(snapshot.names.person(Membership(who)).name for who in pending.asked))
         is_between_members = all(kind == MEMBER_ACCOUNT for kind, *_ in body.lines)
-        page = "hours" if body.unit == MINUTES else "money" if is_between_members else "till"
+        if body.unit == MINUTES:
+            page = "hours"
+        elif is_between_members:
+            page = "money"
+        else:
+            page = "till"
         author_text = gettext_noop("You recorded this, and it still has to be confirmed: %(words)s")
         yield Responsibility(
             pending.entry.author, author_text, page, f"{amount} ({asked_names})" if asked_names else amount

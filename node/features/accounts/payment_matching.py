@@ -147,22 +147,20 @@ def _match_entries(payments: Sequence[Payment], bank_entries: Sequence[BankEntry
 
     The most similar pairs are matched first, so that of two similar payments the right one counts as new.
     """
-    pairs = sorted(
-        (_measure_difference(payment, entry), index, entry.day, entry.entry)
-        for index, payment in enumerate(payments)
-        for entry in bank_entries
-        if payment[1:3] == (entry.unit, entry.amount)
-        and (
-            payment.day == entry.day
-            or (not entry.who and _count_days_between(payment.day, entry.day) <= _MAX_DAYS_APART)
-        )
-    )
+    pairs: list[tuple[tuple[bool, int], int, str, str]] = []
+    for index, payment in enumerate(payments):
+        for entry in bank_entries:
+            if payment.unit != entry.unit or payment.amount != entry.amount:
+                continue
+            is_same_day = payment.day == entry.day
+            if is_same_day or (not entry.who and _count_days_between(payment.day, entry.day) <= _MAX_DAYS_APART):
+                pairs.append((_measure_difference(payment, entry), index, entry.day, entry.entry))
     entry_ids = dict[int, str]()
     used = set[str]()
-    for _, index, _, entry in pairs:
-        if index not in entry_ids and entry not in used:
-            entry_ids[index] = entry
-            used.add(entry)
+    for _, index, _, entry_id in sorted(pairs):
+        if index not in entry_ids and entry_id not in used:
+            entry_ids[index] = entry_id
+            used.add(entry_id)
     return entry_ids
 
 
@@ -197,7 +195,8 @@ def _is_clear(name: str, payment: Payment) -> bool:
 
     name: as `normalize_words` returns it.
     """
-    parts, text = name.split(), normalize_words(payment.text)
+    parts = name.split()
+    text = normalize_words(payment.text)
     has_word = any(sum(map(str.isalpha, part)) > 1 for part in parts)
     if name == text or (has_word and (len(parts) > 1 or name in normalize_words(payment.who).split())):
         return True

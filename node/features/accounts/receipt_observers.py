@@ -97,18 +97,19 @@ class ReceiptCopier(OperationObserver):
         Such an import also confirms the accounting entry.
         """
         council = self._service.councils[operation.council]
-        return any(
-            signed.author in council.book.keepers()
-            and (
-                isinstance(signed.body, Mark)
-                or (
-                    isinstance(signed.body, Entry)
-                    and signed.body.mark is not None
-                    and any(line[0] == PLACE_ACCOUNT for line in signed.body.lines)
-                )
-            )
-            for signed in council.fold.intake.among([operation.id])
-        )
+        for signed in council.fold.intake.among([operation.id]):
+            if signed.author not in council.book.keepers():
+                continue
+            body = signed.body
+            if isinstance(body, Mark):
+                return True
+            if (
+                isinstance(body, Entry)
+                and body.mark is not None
+                and any(line[0] == PLACE_ACCOUNT for line in body.lines)
+            ):
+                return True
+        return False
 
     def _copy_if_confirmed(self, council_id: bytes, operation: bytes) -> None:
         council = self._service.councils[council_id]

@@ -157,7 +157,8 @@ class TallyCache:
         while unchanged < cached_blocks and transfers[_get_block(unchanged)] == self._seen[_get_block(unchanged)]:
             unchanged += 1
         del self._sums[unchanged + 1 :]
-        self._seen, tally = transfers, self._sums[-1].copy()
+        self._seen = transfers
+        tally = self._sums[-1].copy()
         for block in range(unchanged, len(transfers) // _BLOCK_SIZE):
             tally.add(transfers[_get_block(block)])
             self._sums.append(tally.copy())

@@ -75,10 +75,8 @@ def _compare_with_seat(
     council: Council, parent: Council, names: PeopleNames, seat: bytes, other: bytes
 ) -> BesideAnswer:
     account = Account(COUNCIL_ACCOUNT, other)
-    in_child, in_parent = (
-        list(_list_given_hours(council, account)),
-        list(_list_given_hours(parent, Account(MEMBER_ACCOUNT, other), Account(MEMBER_ACCOUNT, seat))),
-    )
+    in_child = list(_list_given_hours(council, account))
+    in_parent = list(_list_given_hours(parent, Account(MEMBER_ACCOUNT, other), Account(MEMBER_ACCOUNT, seat)))
     only_child, only_parent = list_unmatched(in_child, in_parent)
     asked = {entry.id for entry in parent.book.asked(Membership(seat))}
     return BesideAnswer(

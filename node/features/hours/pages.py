@@ -56,13 +56,12 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     language = get_reader(visit).language
     minutes = queries.compute_balances(visit.council)[visit.me]
     duration = format_duration(abs(minutes), language)
-    note = (
-        language.gettext("Given: %(long)s", long=duration)
-        if minutes > 0
-        else language.gettext("Received: %(long)s", long=duration)
-        if minutes
-        else language.gettext("As much given as received")
-    )
+    if minutes > 0:
+        note = language.gettext("Given: %(long)s", long=duration)
+    elif minutes < 0:
+        note = language.gettext("Received: %(long)s", long=duration)
+    else:
+        note = language.gettext("As much given as received")
     purpose = language.gettext("Record the hours that we help each other")
     yield SharedItem(4, "hours", language.gettext("Time bank"), note, bool(queries.list_years(visit.council)), purpose)
 

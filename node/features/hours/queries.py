@@ -42,11 +42,9 @@ def build_hours(
     limit: the maximum number of latest entries.
     year, member: only list latest entries of that year, and with that member.
     """
-    book, unconfirmed, own_entries = (
-        council.book,
-        list_entries_to_confirm(council, me),
-        list_hours_entries(council, member=me),
-    )
+    book = council.book
+    unconfirmed = list_entries_to_confirm(council, me)
+    own_entries = list_hours_entries(council, member=me)
     duplicates = _find_possible_duplicates(council, names, me, unconfirmed[-MAX_ASKED:], own_entries)
     undone = _list_undone_entries(council)
     denied = (entry for entry in own_entries if _split_entry(entry)[1] == me and book.counts(entry.id))
@@ -219,16 +217,19 @@ def _group_by_author(names: PeopleNames, unconfirmed: Iterable[SignedEntry[Entry
     by_author = defaultdict[Membership, list[SignedEntry[Entry]]](list)
     for entry in unconfirmed:
         by_author[entry.author].append(entry)
-    return [
-        SeveralAnswer(
+    groups: list[SeveralAnswer] = []
+    for author, entries in sorted(by_author.items(), key=lambda item: (-len(item[1]), item[0])):
+        if len(entries) < 2:
+            continue
+        givers = dict.fromkeys(_split_entry(entry)[0] for entry in entries)
+        group = SeveralAnswer(
             author=names.person(author),
             entries=[format_operation_id(entry.id) for entry in reversed(entries)],
             minutes=sum(_split_entry(entry)[2] for entry in entries),
-            gave=[names.person(giver) for giver in dict.fromkeys(_split_entry(entry)[0] for entry in entries)],
+            gave=[names.person(giver) for giver in givers],
         )
-        for author, entries in sorted(by_author.items(), key=lambda item: (-len(item[1]), item[0]))
-        if len(entries) > 1
-    ]
+        groups.append(group)
+    return groups
 
 
 def _count_comments(council: Council, id: bytes) -> int:

@@ -258,12 +258,16 @@ def list_household_debts(council: Council, names: PeopleNames, me: Membership, t
         result is empty.
     """
     households = parse_households(council, text)
-    return [
-        HomeAnswer(who=_build_people(names, debtors), whom=_build_people(names, creditors), unit=unit, amount=amount)
-        for unit, debts in (group_debts_by_currency(council).items() if households else ())
-        for (debtors, creditors), amount in merge_household_debts(debts.owed, households).items()
-        if me in debtors or me in creditors
-    ]
+    if not households:
+        return []
+    answers: list[HomeAnswer] = []
+    for unit, debts in group_debts_by_currency(council).items():
+        for (debtors, creditors), amount in merge_household_debts(debts.owed, households).items():
+            if me in debtors or me in creditors:
+                who = _build_people(names, debtors)
+                whom = _build_people(names, creditors)
+                answers.append(HomeAnswer(who=who, whom=whom, unit=unit, amount=amount))
+    return answers
 
 
 def _build_people(names: PeopleNames, members: Iterable[bytes]) -> list[PersonAnswer]:

@@ -40,7 +40,8 @@ def _describe_balance(visit: Visit) -> str:
         if debt.who == me:
             return language.gettext("You owe %(name)s %(amount)s", name=name, amount=amount)
         return language.gettext("You get %(amount)s from %(name)s", name=name, amount=amount)
-    owes, gets = Counter[str](), Counter[str]()
+    owes = Counter[str]()
+    gets = Counter[str]()
     for debt in debts:
         (owes if debt.who == me else gets)[debt.unit] += debt.amount
     totals = [

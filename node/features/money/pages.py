@@ -186,10 +186,10 @@ def _list_answerable_entries(visit: Visit, parts: Sequence[PartAnswer]) -> tuple
     The first has those that the reader can undo. The second has those that the reader denied, and can still confirm.
     """
     by_entry = {part.entry: visit.get_actions(part.entry) for part in parts if part.state != "counts"}
-    return (
-        [entry for entry, actions in by_entry.items() if "book.entry" in actions.undoable],
-        [part.entry for part in parts if part.state == "no" and "book.sign" in by_entry[part.entry].allowed],
-    )
+    undoable = [entry for entry, actions in by_entry.items() if "book.entry" in actions.undoable]
+    denied = [part.entry for part in parts if part.state == "no"]
+    confirmable = [entry for entry in denied if "book.sign" in by_entry[entry].allowed]
+    return undoable, confirmable
 
 
 def _join_refutable_entries(visit: Visit, parts: Sequence[PartAnswer], reader: Reader) -> str:
@@ -229,18 +229,18 @@ def _build_settlements(visit: Visit, reader: Reader) -> list[_SettlementView]:
 
     Of a long plan, only the first payments are listed, starting with the reader's own.
     """
-    return [
-        _SettlementView(
-            unit,
-            "" if len(payments) > _MAX_PAYMENTS else _encode_payments(payments),
-            [
-                _describe_payment(visit, payment, unit, reader)
-                for payment in sorted(payments, key=lambda payment: visit.me not in payment[:2])[:_MAX_PAYMENTS]
-            ],
-            len(payments[_MAX_PAYMENTS:]),
+    settlements: list[_SettlementView] = []
+    for unit, payments in list_payments_to_record(visit.council).items():
+        listed = sorted(payments, key=lambda payment: visit.me not in payment[:2])[:_MAX_PAYMENTS]
+        omitted = len(payments) - len(listed)
+        settlement = _SettlementView(
+            unit=unit,
+            gives="" if omitted else _encode_payments(payments),
+            words=[_describe_payment(visit, payment, unit, reader) for payment in listed],
+            more=omitted,
         )
-        for unit, payments in list_payments_to_record(visit.council).items()
-    ]
+        settlements.append(settlement)
+    return settlements
 
 
 def _encode_payments(payments: Iterable[Transfer]) -> str:
@@ -263,12 +263,14 @@ def set_household(visit: VisitDependency, data: JSONBody[HouseholdRequest]) -> R
     """
     selected = frozenset(member for member in visit.council.head.members if format_operation_id(member) in data.people)
     cookie = visit.hall.cookies.get_households(visit.browser)
-    remaining = [household - selected for household in parse_households(visit.council, cookie)]
+    households = [household - selected for household in parse_households(visit.council, cookie)]
+    if not data.apart:
+        households.append(selected)
     # Keep the households of other councils, since a membership belongs to only one.
     others = [item for item in cookie.split("-") if item and not parse_households(visit.council, item)]
     encoded = [
         ".".join(sorted(format_operation_id(member)[-MEMBER_SUFFIX_LENGTH:] for member in members))
-        for members in (*remaining, *([] if data.apart else [selected]))
+        for members in households
         if len(members) > 1
     ]
     response = Response(Accepted())
@@ -302,11 +304,9 @@ def split_typed_amount(visit: VisitDependency, data: JSONBody[SplitRequest]) -> 
     total, unit = amount
     members = {format_operation_id(member) for member in visit.council.head.members}
     people = members & set(data.people)
-    parts = (
-        {member: part for member, part in split_bill(total, me, people).items() if part and member != me}
-        if people
-        else {}
-    )
+    parts: dict[str, int] = {}
+    if people:
+        parts = {member: part for member, part in split_bill(total, me, people).items() if part and member != me}
     if not parts:
         message = language.gettext("Choose who shares the cost, and enter the amount.")
         return Response({"rule": "people", "message": message}, status_code=400)

@@ -33,7 +33,8 @@ async def show_month(visit: VisitDependency, of: FromQuery[str] = "", again: Fro
     again: whether the page offers to ask everyone once more how many hours they can give.
     """
     reader = get_reader(visit)
-    language, current_day = reader.language, today(reader.now, reader.language.zone)
+    language = reader.language
+    current_day = today(reader.now, reader.language.zone)
     try:
         plan = await given.build_month_plan(
             visit.service, visit.council, visit.names, visit.me, reader, given.parse_month(of), language.zone

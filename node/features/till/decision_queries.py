@@ -95,7 +95,8 @@ def build_decision_money(
     service: CouncilSource, council: Council, names: PeopleNames, decision: bytes, most: int | None = None
 ) -> DecisionMoney:
     """Return the sums of a decision, as `find_decision` names it, and its latest `most` entries, or all."""
-    spending, ballot = get_spending(council), council.box.ballots.get(decision)
+    spending = get_spending(council)
+    ballot = council.box.ballots.get(decision)
     charges = [] if ballot is None else group_charges(council).get(decision, [])
     credits = [
         (Part(*one), charge.household) for charge in charges for one in charge.credits if moves_money(one.entry.body)
@@ -154,11 +155,12 @@ def build_spending(service: CouncilSource, council: Council, names: PeopleNames)
 
 def sum_payments(council: Council, is_included: Callable[[SignedEntry[Entry]], bool]) -> dict[bytes | None, int]:
     """Map each decision to what some entries, all in one currency, paid under it."""
-    return {
-        id: total
-        for id, parts in get_spending(council).paid.items()
-        if (total := sum(amount for entry, amount in parts if is_included(entry)))
-    }
+    totals: dict[bytes | None, int] = {}
+    for decision, parts in get_spending(council).paid.items():
+        total = sum(amount for entry, amount in parts if is_included(entry))
+        if total:
+            totals[decision] = total
+    return totals
 
 
 def name_payments(

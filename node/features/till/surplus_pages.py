@@ -16,7 +16,7 @@ from node.features.accounts.amounts_messages import describe_amount_error, forma
 from node.features.accounts.currency_queries import find_usual_currency
 from node.features.till import surplus_messages as words
 from node.features.till import surplus_queries as views
-from node.features.till.surplus_schemas import AgreedAnswer, EffortAnswer, HeavyAnswer
+from node.features.till.surplus_schemas import AgreedAnswer, EffortAnswer, HeavyAnswer, PaidAnswer
 from node.formats.parsing.dates import today
 from node.web import hooks
 from node.web.error_messages import describe_refusal as refusal
@@ -130,14 +130,16 @@ def _build_agreed_view(visit: Visit, agreed: AgreedAnswer, *, is_treasurer: bool
     """
     me = format_operation_id(visit.me)
     language = get_reader(visit).language
+    to_pay: list[PaidAnswer] = []
+    if is_treasurer:
+        for part in agreed.parts:
+            is_owed_to_another = part.state == "owed" and part.who.membership != me
+            if part.state == "open" or is_owed_to_another:
+                to_pay.append(part)
     return {
         "it": agreed,
         "parts": [words.describe_payment(part, agreed, language) for part in agreed.parts],
-        "to_pay": [
-            part
-            for part in agreed.parts
-            if is_treasurer and (part.state == "open" or (part.state == "owed" and part.who.membership != me))
-        ],
+        "to_pay": to_pay,
     }
 
 

@@ -130,15 +130,18 @@ def draft_assignment(
 
     on, household: those of an open contribution, for money that came in. For money that went out, only the decision.
     """
-    entry, names = council.book.entry(parse_operation_id(id)), PeopleNames(service, council)
+    entry = council.book.entry(parse_operation_id(id))
+    names = PeopleNames(service, council)
     if entry is None or not can_assign(council, entry, "out" if household is None else "in"):
         raise _build_refusal("year-assigned")
     body = entry.body
     place = next(line for line in body.lines if line[0] == PLACE_ACCOUNT)
+    mark: bytes | None = body.mark
+    if not mark:
+        mark = next((imported for imported, ids in council.book.marks().items() if entry.id in ids), None)
     # Without a mark, a bank payment that was typed in can still be matched with its line in a later statement.
-    mark = body.mark or next(
-        (mark for mark, ids in council.book.marks().items() if entry.id in ids), entry.id if place[1] == TILL else None
-    )
+    if mark is None and place[1] == TILL:
+        mark = entry.id
     text = attachment_text(service, council, entry.id, body.text)
     copy = EntryDraft(
         body.day, body.unit, _format_lines(body.lines), on, body.heading, text, mark.hex() if mark else None

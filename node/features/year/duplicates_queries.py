@@ -25,7 +25,8 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
     contribution, or reverse the same entry. Only entries that are included in the balances and were not undone are
     considered.
     """
-    book, corrected = council.book, list_corrected_entries(council)
+    book = council.book
+    corrected = list_corrected_entries(council)
 
     def is_in_force(entry: SignedEntry[Entry]) -> bool:
         return entry.id not in corrected and book.counts(entry.id)

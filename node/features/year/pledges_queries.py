@@ -161,13 +161,11 @@ def list_anonymous_accounts(council: Council) -> frozenset[str]:
     Payments for them are recorded without names.
     """
     secret = {ballot.id for ballot in council.box.ballots.values() if ballot.secret}
-    return frozenset(
-        name.decode()
-        for entry in council.book.entries()
-        if entry.body.heading == CONTRIBUTIONS_HEADING and entry.body.on in secret
-        for kind, name, _ in entry.body.lines
-        if kind == HOUSEHOLD_ACCOUNT
-    )
+    accounts: set[str] = set()
+    for entry in council.book.entries():
+        if entry.body.heading == CONTRIBUTIONS_HEADING and entry.body.on in secret:
+            accounts.update(name.decode() for kind, name, _ in entry.body.lines if kind == HOUSEHOLD_ACCOUNT)
+    return frozenset(accounts)
 
 
 def list_anonymous_payers(
