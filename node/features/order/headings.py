@@ -185,7 +185,13 @@ def guess_column_kind(heading: str) -> str | None:
     packs = words & _PACK_WORDS
     pieces = words & _PIECE_WORDS
     if words & _PRICE_WORDS:
-        return None if words & _RETAIL_WORDS else "pack price" if packs else "piece price" if pieces else "price"
+        if words & _RETAIL_WORDS:
+            return None
+        if packs:
+            return "pack price"
+        if pieces:
+            return "piece price"
+        return "price"
     if words & HEADINGS["discount"]:
         return "discount"
     if words & HEADINGS["surcharge"]:

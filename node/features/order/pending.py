@@ -38,12 +38,11 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         participants = list_participants(order)
         item = PendingItem(format_operation_id(order.id), title=title)
         organizer = snapshot.members & {order.by}
-        missed = [
-            ActionRequest("missed", [member], time, order.by, fresh=True)
-            for member, request in order.late.items()
-            if member != order.by
-            and not snapshot.has_passed((time := max(request.time, order.sent.time if order.sent else 0)) + _WEEK)
-        ]
+        missed: list[ActionRequest] = []
+        for member, request in order.late.items():
+            time = max(request.time, order.sent.time if order.sent else 0)
+            if member != order.by and not snapshot.has_passed(time + _WEEK):
+                missed.append(ActionRequest("missed", [member], time, order.by, fresh=True))
         if order.sent is not None:
             unbilled = (
                 organizer
@@ -67,14 +66,17 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             if not participants and snapshot.has_passed(order.until + _SHOWN_AFTER_END):
                 yield item._replace(is_optional=True)
                 continue
-            requests = [ActionRequest("order", organizer, order.until, order.by)] if is_over and participants else []
+            until: int | None
             if not is_over:
-                requests = [
-                    ActionRequest(
-                        "offered", snapshot.members - organizer - participants, order.time, order.by, fresh=True
-                    )
-                ]
-            until = None if is_over and participants else order.until if not is_over else order.until + _SHOWN_AFTER_END
+                undecided = snapshot.members - organizer - participants
+                requests = [ActionRequest("offered", undecided, order.time, order.by, fresh=True)]
+                until = order.until
+            elif participants:
+                requests = [ActionRequest("order", organizer, order.until, order.by)]
+                until = None
+            else:
+                requests = []
+                until = order.until + _SHOWN_AFTER_END
             yield item._replace(requests=(*requests, *missed), until=until)
         elif not snapshot.has_passed(order.until + _SHOWN_AFTER_END):
             notice = ActionRequest("unordered", participants, order.until, order.by)

@@ -7,6 +7,7 @@ Otherwise the user chooses an interpretation, after seeing the first rows as sen
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fractions import Fraction
+from itertools import product
 from typing import Final, NamedTuple
 
 from node.features.order.discounts import (
@@ -136,7 +137,8 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListInterpreta
     body = [_map_cells(line, row, columns) for line, row in rows[header_index + 1 :]]
     amounts = AmountReader(row[kind] for _, row in body for kind in prices)
     has_stock = any(_parse_stock(row["state"]) for _, row in body)
-    articles, skipped = list[tuple[int, Mapping[str, str], PackSize]](), list[int]()
+    articles = list[tuple[int, Mapping[str, str], PackSize]]()
+    skipped = list[int]()
     for line, row in body:
         size = get_pack_size(row)
         words = f" {normalize_words(' '.join(row.values()))} "
@@ -161,30 +163,23 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListInterpreta
     if prices == ["price"] and not any(row["unit"] or row["many"] for _, row, _ in articles):
         readings = readings[:1]  # Each row describes a pack, so its price is that of a pack.
     header = rows[header_index][1]
-    discounts = list_discount_kinds(
-        header[columns["discount"]] if "discount" in columns else "",
-        [(row["discount"], max(_parse_price(amounts, row[kind]) for kind in prices)) for _, row, _ in articles],
-        [header[columns[kind]] for kind in prices],
-        header,
-    )
+    discount_heading = header[columns["discount"]] if "discount" in columns else ""
+    price_headings = [header[columns[kind]] for kind in prices]
+    discounts_and_prices = [
+        (row["discount"], max(_parse_price(amounts, row[kind]) for kind in prices)) for _, row, _ in articles
+    ]
+    discounts = list_discount_kinds(discount_heading, discounts_and_prices, price_headings, header)
     surcharges = list_surcharge_kinds(
         header[columns["surcharge"]] if "surcharge" in columns else "", [row["surcharge"] for _, row, _ in articles]
     )
-    return len(readings) == len(discounts) == len(surcharges) == 1 and not is_net, [
-        ListInterpretation(
-            [
-                _build_priced_article(amounts, *article, price, basis, taxed, discount, surcharge)
-                for article in articles
-            ],
-            basis,
-            taxed,
-            skipped,
-        )
-        for discount in discounts
-        for surcharge in surcharges
-        for taxed in ((True, False) if is_net else (False,))
-        for price, basis in readings
-    ]
+    tax_choices = [True, False] if is_net else [False]
+    interpretations: list[ListInterpretation] = []
+    for discount, surcharge, taxed, (price, basis) in product(discounts, surcharges, tax_choices, readings):
+        priced = [
+            _build_priced_article(amounts, *article, price, basis, taxed, discount, surcharge) for article in articles
+        ]
+        interpretations.append(ListInterpretation(priced, basis, taxed, skipped))
+    return len(interpretations) == 1, interpretations
 
 
 def _build_priced_article(
@@ -375,11 +370,12 @@ def _find_ordered_columns(header: Sequence[str], rows: Sequence[Row]) -> set[int
     if not totals:
         return set()
     sizes = [index for index, words in enumerate(headings) if words in HEADINGS["pack"] | HEADINGS["many"]]
-    prices = {
-        index
-        for index, words in enumerate(headings)
-        if index not in totals and (guess_column_kind(words) or any(words in HEADINGS[kind] for kind in _PRICE_KINDS))
-    }
+    prices: set[int] = set()
+    for index, words in enumerate(headings):
+        if index in totals:
+            continue
+        if guess_column_kind(words) or any(words in HEADINGS[kind] for kind in _PRICE_KINDS):
+            prices.add(index)
     columns = [_parse_column(rows, index) for index in range(len(header))]
 
     def is_count(column: int) -> bool:

@@ -86,7 +86,8 @@ def index_plans(council: Council) -> PlanIndex:
     for again in postings.list(PlanAgain):
         thread = by_id.get(again.body.plan)
         if thread and thread.opening and thread.opening.author == again.author and again.body.round > thread.round:
-            thread.round, thread.asked_at = again.body.round, again.time
+            thread.round = again.body.round
+            thread.asked_at = again.time
             thread.until = max(thread.until, again.body.until)
     for end in postings.list(PlanEnd):
         if (thread := by_id.get(end.body.plan)) and thread.opening and thread.opening.author == end.author:
@@ -120,10 +121,11 @@ def load_words(
 
 def list_last_figures(council: Council, thread: PlanThread, member: Membership, items: int) -> list[Posting[PlanSay]]:
     """List a member's valid answers that no other replaces. The first one counts."""
-    valid = {
-        one.id: one
-        for one in thread.answers.get(member, ())
-        if len(one.body.figures) == items
-        and (member in council.head.seats or max(max(pair) for pair in one.body.figures) <= MAX_AMOUNT)
-    }
+    valid: dict[bytes, Posting[PlanSay]] = {}
+    for answer in thread.answers.get(member, ()):
+        figures = answer.body.figures
+        if len(figures) != items:
+            continue
+        if member in council.head.seats or max(max(pair) for pair in figures) <= MAX_AMOUNT:
+            valid[answer.id] = answer
     return sorted((valid[id] for id in list_last_answers(council, valid)), key=lambda one: (-one.body.at, one.id))

@@ -24,7 +24,9 @@ from protocol.ids import format_operation_id
 
 
 def _map_proposals(council: Council) -> dict[bytes, list[bytes]]:
-    dag, plans, by_plan = council.dag, index_plans(council).by_id, dict[bytes, list[bytes]]()
+    dag = council.dag
+    plans = index_plans(council).by_id
+    by_plan = dict[bytes, list[bytes]]()
     for id in sorted(council.talk.proposals) if plans else ():
         deps = {dag.ids[row] for row in dag.deps(dag.rows[id])}
         for plan in deps & plans.keys():

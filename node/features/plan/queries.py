@@ -170,7 +170,9 @@ class Plan:
     @cached_property
     def allowed(self) -> dict[PlanStep, frozenset[Membership]]:
         """Each step that is possible now -> who can take it. Pages, the inbox and programs all ask this."""
-        own, progress, members = self.own, self.highest.progress, frozenset(self.council.head.members)
+        own = self.own
+        progress = self.highest.progress
+        members = frozenset(self.council.head.members)
         if own is None:
             return {"pass": members} if self.is_open else {}
         steps = dict[PlanStep, frozenset[Membership]]()
@@ -191,7 +193,8 @@ class Plan:
 
 def _load_record(service: CouncilSource, council: Council, thread: PlanThread) -> LoggedPlan | None:
     """Read a thread. Of its passes, the last one by a present delegate counts, or else the last one."""
-    delegates, now = {mandate.delegates[0][0] for mandate in council.head.mandates.values()}, service.clock()
+    delegates = {mandate.delegates[0][0] for mandate in council.head.mandates.values()}
+    now = service.clock()
     passes = sorted(thread.passes, key=lambda one: find_acting_person(council, one.author, now) in delegates)
     sources: list[Posting[PlanOpen] | Posting[PlanPass]] = [thread.opening] if thread.opening else [*reversed(passes)]
     for source in sources:
@@ -261,9 +264,12 @@ def get_plan(service: CouncilSource, council: Council, id: str) -> Plan:
 
 def _build_parent(own: LoggedPlan | None, parent: LoggedPlan, seat: Membership, names: PeopleNames) -> PlanParent:
     """Describe what our delegate sent, and what has happened since that explains a difference from our totals."""
-    sent, departed, has_later_answer = parent.answers.get(seat), list[PlanReply](), False
+    sent = parent.answers.get(seat)
+    departed = list[PlanReply]()
+    has_later_answer = False
     if own and sent and sent.totals != own.totals:
-        present, former = list(own.answers.values()), own.list_former_answers()
+        present = list(own.answers.values())
+        former = own.list_former_answers()
         has_later_answer = any(one.time > sent.time for one in [*present, *former])
         groups = (former[:count] for count in range(1, len(former) + 1))
         departed = next((group for group in groups if own.add_up([*present, *group]) == sent.totals), [])

@@ -55,16 +55,19 @@ def _list_own_shifts(visit: Visit, first_day: str) -> list[_OwnShift]:
     first_day: today, as an ISO date.
     """
     reader = get_reader(visit)
-    shifts = [
-        _OwnShift(
-            f"{format_operation_id(answer.body['list'])},{answer.body['shift']}",  # type: ignore[arg-type]  # the id of a list
-            duty.day or "",
-            duty.words,
-            reader.language.format_weekday_date(duty.day or first_day, reader.now),
-        )
-        for duty in list_responsibilities(visit.service, visit.council, reader.language.zone)
-        if duty.who == visit.me
-        for answer in duty.answers
-        if answer.kind == "rota.swap"
-    ]
+    shifts: list[_OwnShift] = []
+    for duty in list_responsibilities(visit.service, visit.council, reader.language.zone):
+        if duty.who != visit.me:
+            continue
+        for answer in duty.answers:
+            if answer.kind != "rota.swap":
+                continue
+            list_id = format_operation_id(answer.body["list"])  # type: ignore[arg-type]  # the id of a list
+            shift = _OwnShift(
+                value=f"{list_id},{answer.body['shift']}",
+                day=duty.day or "",
+                task=duty.words,
+                words=reader.language.format_weekday_date(duty.day or first_day, reader.now),
+            )
+            shifts.append(shift)
     return sorted(shifts, key=lambda shift: shift.day)

@@ -140,13 +140,11 @@ def task_(caller: CommandContext, task: str, days: Sequence[str], people: int, w
         operation: The id under which this action was recorded.
     """
     weekdays = _parse_days(days)
-    start_day = (
-        None
-        if weeks == 1 and since is None
-        else today(now_ms()).isoformat()
-        if since is None
-        else parse_future_day(since, now_ms())
-    )
+    start_day: str | None = None
+    if since is not None:
+        start_day = parse_future_day(since, now_ms())
+    elif weeks != 1:
+        start_day = today(now_ms()).isoformat()
     signer = unlock_signer(caller, members_only=True)
     _print_recorded(
         caller,

@@ -18,7 +18,8 @@ from protocol.ids import format_operation_id, parse_operation_id
 @hooks.list_day_entries.implement
 def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]:
     """Yield who does which task on each of a number of `days`, from the day `first` on."""
-    council, reader = visit.council, get_reader(visit)
+    council = visit.council
+    reader = get_reader(visit)
     if not council.rota.said:
         return
     current_day = today(reader.now, reader.language.zone)
@@ -120,12 +121,13 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
     current_day = today(reader.now, reader.language.zone)
     requested = queries.list_requested_shifts(council, visit.me, current_day)
     shifts = [shift for shift in requested if (shift.offer is None) == (shift.of == operation_id)]
-    taken = [
-        shift
-        for shift in queries.list_own_shifts(council, visit.me, current_day)
-        if shift.taken is not None
-        and (shift.taken[0].id == operation_id or (shift.of == operation_id and shift.taken[0].author == visit.me))
-    ]
+    taken: list[Shift] = []
+    for shift in queries.list_own_shifts(council, visit.me, current_day):
+        if shift.taken is None:
+            continue
+        offer = shift.taken[0]
+        if offer.id == operation_id or (shift.of == operation_id and offer.author == visit.me):
+            taken.append(shift)
     last = max(taken, key=lambda shift: shift.taken[1].time, default=None)  # type: ignore[index]  # `taken` is set for all of these.
     context = {
         "shifts": shifts,

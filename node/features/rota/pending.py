@@ -103,31 +103,25 @@ def _list_member_items(snapshot: CouncilSnapshot, upcoming: list[Shift], member:
         ("swap", [shift for shift in needed if shift.offer]),
         ("free", [shift for shift in needed if not shift.offer]),
     ):
-        if shifts:
-            last_offer = max(
-                (shift.offer for shift in shifts if shift.offer), key=lambda offer: (offer.time, offer.id), default=None
-            )
-            has_one_author = (
-                last_offer is not None and len({shift.offer.author for shift in shifts if shift.offer}) == 1
-            )
-            words = snapshot.names.language.format_list(
-                [_format_shift(snapshot, shift) for shift in shifts[:_MAX_NAMED]]
-            )
-            request = ActionRequest(
-                kind,
-                [member],
-                last_offer.time if last_offer else 0,
-                last_offer.author if last_offer and has_one_author else None,
-                words,
-            )
-            template = _SEVERAL_OFFERS_TEXT if last_offer is not None and not has_one_author else None
-            id = shifts[0].of if last_offer is None else last_offer.id
-            undoable = {} if last_offer is None else {"rota.swap": snapshot.members & {last_offer.author}}
-            until = day_start((shifts[0].day + timedelta(days=1)).isoformat(), snapshot.zone)
-            can = {"rota.take": frozenset({member})}
-            yield PendingItem(
-                format_operation_id(id), (request._replace(says=template),), until=until, can=can, undoable=undoable
-            )
+        if not shifts:
+            continue
+        words = snapshot.names.language.format_list([_format_shift(snapshot, shift) for shift in shifts[:_MAX_NAMED]])
+        offers = [shift.offer for shift in shifts if shift.offer]
+        if offers:
+            last_offer = max(offers, key=lambda offer: (offer.time, offer.id))
+            id = last_offer.id
+            undoable = {"rota.swap": snapshot.members & {last_offer.author}}
+            if all(offer.author == last_offer.author for offer in offers):
+                request = ActionRequest(kind, [member], last_offer.time, by=last_offer.author, words=words)
+            else:
+                request = ActionRequest(kind, [member], last_offer.time, words=words, says=_SEVERAL_OFFERS_TEXT)
+        else:
+            id = shifts[0].of
+            undoable = {}
+            request = ActionRequest(kind, [member], words=words)
+        until = day_start((shifts[0].day + timedelta(days=1)).isoformat(), snapshot.zone)
+        can = {"rota.take": frozenset({member})}
+        yield PendingItem(format_operation_id(id), (request,), until=until, can=can, undoable=undoable)
 
 
 def _list_outdated_proposals(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:

@@ -1,7 +1,6 @@
 """Plan the texts and ballots of a service, for pages and programs alike."""
 
 from datetime import date
-from itertools import count
 from typing import Any
 
 import msgspec
@@ -129,7 +128,12 @@ def _name_committee(service: CouncilSource, council: Council, title: str, langua
     word = load_language(language).gettext("Assessors")
     title = to_line(title)
     name = f"{word} · {title}"[: MAX_NAME - 5].strip() if title and reveal_controls(title) == title else word
-    return next(one for number in count(1) if (one := name if number == 1 else f"{name} {number}") not in taken)
+    if name not in taken:
+        return name
+    number = 2
+    while f"{name} {number}" in taken:
+        number += 1
+    return f"{name} {number}"
 
 
 def draft_vote(

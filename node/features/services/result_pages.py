@@ -27,7 +27,9 @@ class ServiceResult(NamedTuple):
 
 
 def _build_result(visit: Visit, id: bytes) -> ServiceResult | None:
-    council, names, language = visit.council, visit.names, get_reader(visit).language
+    council = visit.council
+    names = visit.names
+    language = get_reader(visit).language
     ballot = council.box.ballots.get(id)
     if ballot is None or (found := find_pinned_terms(visit.service, council, ballot)) is None:
         return None

@@ -47,12 +47,14 @@ def build_offer(service: CouncilSource, council: Council, source: SignupList) ->
     count = len(source.places)
     lines = (attachment_text(service, council, source.id, source.offer.names) or "").splitlines()
     slot_names = [" ".join(line.split()) for line in (lines + [""] * count)[:count]]
+    if count > 1:
+        slot_names = [name or str(number) for number, name in enumerate(slot_names, 1)]
     return LoadedSignupList(
-        format_operation_id(source.id),
-        source,
-        title_text(service, council, source.id, source.offer.title),
-        source.offer.day,
-        "cancelled" if source.is_cancelled(members) else source.state,
-        source.list_slots(members),
-        [name or (str(number) if count > 1 else "") for number, name in enumerate(slot_names, 1)],
+        id=format_operation_id(source.id),
+        source=source,
+        title=title_text(service, council, source.id, source.offer.title),
+        day=source.offer.day,
+        state="cancelled" if source.is_cancelled(members) else source.state,
+        slots=source.list_slots(members),
+        names=slot_names,
     )
