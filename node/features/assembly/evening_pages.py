@@ -233,11 +233,11 @@ def draft_proxy_vote(visit: VisitDependency, ballot: FromPath[str], owner: FromP
     replaced = proxies.find_replaced_proxy_vote(item_ballot, member, visit.me)
     needs = list_settling_needs(visit.council, item_ballot, list_proxy_votes(item_ballot, member, visit.me))
     return ProxyDraft(
-        0 if replaced is None else replaced.revision + 1,
-        None if replaced is None else format_operation_id(replaced.id),
-        format_operation_id(appointment.id),
-        draft.secret,
-        [format_operation_id(id) for id in needs],
+        revision=0 if replaced is None else replaced.revision + 1,
+        replaces=None if replaced is None else format_operation_id(replaced.id),
+        given=format_operation_id(appointment.id),
+        secret=draft.secret,
+        needs=[format_operation_id(id) for id in needs],
     )
 
 

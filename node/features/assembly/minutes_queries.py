@@ -80,16 +80,16 @@ def build_minutes(
     )
     warning = _describe_obstacle(source, assembly, is_noticed=notice.at is not None)
     return AssemblyMinutes(
-        format_time(assembly.body.begins, reader),
-        queries.load_place(source.service, council, assembly),
-        warning,
-        "" if notice.at is None else describe_notice(assembly.body.begins, notice.at, rules, reader),
-        _describe_chairs(source, assembly, is_held=not warning),
-        _describe_attendance(items, reader.language),
-        _describe_span(source, assembly),
-        items,
-        seals or [compute_council_seal(council)],
-        seal_note if len(seals) > 1 else "",
+        when=format_time(assembly.body.begins, reader),
+        where=queries.load_place(source.service, council, assembly),
+        warning=warning,
+        notice="" if notice.at is None else describe_notice(assembly.body.begins, notice.at, rules, reader),
+        chairs=_describe_chairs(source, assembly, is_held=not warning),
+        attendance=_describe_attendance(items, reader.language),
+        span=_describe_span(source, assembly),
+        items=items,
+        seals=seals or [compute_council_seal(council)],
+        seal_note=seal_note if len(seals) > 1 else "",
     )
 
 
@@ -185,22 +185,21 @@ def _build_item(
     terms = describe_terms(status.item, source.names, language)
     if status.item.barred and not all(vote.secret for vote in status.votes):
         terms += " " + language.gettext("They could only choose “Abstention”.")
+    named_people = [(format_operation_id(member), source.names.person(member).name) for member in people]
+    named_people.sort(key=lambda person: (person[1].casefold(), person[0]))
     return ItemMinutes(
-        status.place + 1,
-        status.title,
-        _describe_needs(status, rules, language),
-        terms,
-        status.item.office is not None,
-        rounds,
-        _describe_outcome_of_election(source, assembly, status),
-        [source.names.person(winner).name for winner in _list_elected(source, status)],
-        _list_texts(source, status),
-        _describe_result_without(source, rules, status, votes, without) if without and votes else None,
-        sorted(
-            ((format_operation_id(member), source.names.person(member).name) for member in people),
-            key=lambda person: (person[1].casefold(), person[0]),
-        ),
-        [*_list_changes(source, status)],
+        number=status.place + 1,
+        title=status.title,
+        needs=_describe_needs(status, rules, language),
+        terms=terms,
+        is_election=status.item.office is not None,
+        rounds=rounds,
+        elected=_describe_outcome_of_election(source, assembly, status),
+        winners=[source.names.person(winner).name for winner in _list_elected(source, status)],
+        texts=_list_texts(source, status),
+        without=_describe_result_without(source, rules, status, votes, without) if without and votes else None,
+        people=named_people,
+        changes=[*_list_changes(source, status)],
     )
 
 

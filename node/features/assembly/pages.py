@@ -63,7 +63,8 @@ def show_assemblies(visit: VisitDependency) -> Redirect:
 @get("/c/{council:str}/assembly/{assembly:str}")
 async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
     """Show an assembly's page: the invitation before it begins, the votes while it is in session, then the minutes."""
-    called, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
+    called = queries.get_assembly(visit.council, parse_operation_id(assembly))
+    reader = get_reader(visit)
     stage = queries.get_stage(called, reader.now)
     if stage == "held":
         return render_minutes(visit, called)

@@ -29,7 +29,8 @@ def download_proof(visit: VisitDependency, assembly: FromPath[str]) -> Response[
 
     Raise `Refused` if the assembly has no result yet.
     """
-    council, called = visit.council, queries.get_assembly(visit.council, parse_operation_id(assembly))
+    council = visit.council
+    called = queries.get_assembly(visit.council, parse_operation_id(assembly))
 
     def load(operation: bytes) -> Envelope:
         envelope = visit.service.find_envelope(council.id, operation)

@@ -86,7 +86,8 @@ def show_slip_form(visit: VisitDependency, assembly: FromPath[str]) -> Response[
     """Show the form with which an assembly's chair records, from a signed letter, who votes on a member's behalf."""
     called = queries.get_assembly(visit.council, parse_operation_id(assembly))
     reader = get_reader(visit)
-    pairs, rules = list(proxies.list_proxies(visit.council, called)), queries.get_rules(visit.council, called)
+    pairs = list(proxies.list_proxies(visit.council, called))
+    rules = queries.get_rules(visit.council, called)
     entered = [(visit.names.person(owner).name, visit.names.person(proxy).name) for owner, proxy in pairs]
     full = [proxy for proxy, count in Counter(proxy for _, proxy in pairs).items() if count >= rules.proxies]
     # A new appointment has to name the one that it replaces, so the page needs each member's latest.

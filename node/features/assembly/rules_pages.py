@@ -52,7 +52,8 @@ def show_assembly_rules(visit: VisitDependency) -> Response[str]:
 
 
 def _list_controls(language: Language) -> list[Control]:
-    _, usual = language.gettext, Option("", language.gettext("as suggested"))
+    _ = language.gettext
+    usual = Option("", language.gettext("as suggested"))
     kinds = [Option(name, _(one.name)) for name, one in SUGGESTED_RULES.items()]
     counts = [Option(name, _(label)) for name, label in COUNTED.items()]
     quorums = [usual, *(Option(name, _(one[0])) for name, one in QUORUMS.items())]

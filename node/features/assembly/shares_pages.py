@@ -4,6 +4,7 @@ from litestar import Response, get
 
 from node.views.messages.ballots.assembly_rules import describe_share_risk
 from node.views.queries.councils import count_voters
+from node.views.schemas import PersonAnswer
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import VisitDependency
@@ -16,11 +17,13 @@ def show_shares(visit: VisitDependency) -> Response[str]:
     head = visit.council.head
     charter = visit.council.charter
     members = head.members
-    people = [
-        (person, members[id].shares, charter.shares == 0 and id not in head.shares)
-        for person in visit.people
-        if person.membership is not None and (id := Membership(parse_operation_id(person.membership)))
-    ]
+    people: list[tuple[PersonAnswer, int, bool]] = []
+    for person in visit.people:
+        if person.membership is None:
+            continue
+        member = Membership(parse_operation_id(person.membership))
+        is_unset = charter.shares == 0 and member not in head.shares
+        people.append((person, members[member].shares, is_unset))
     return render_page(
         visit,
         "assembly_shares.html",

@@ -40,15 +40,16 @@ def list_follow_ups(service: CouncilSource, council: Council, ask: bytes) -> lis
     derived = [
         id for id in _index_by_dependency(council).get(question, ()) if not ideas.isdisjoint(dag.deps(dag.rows[id]))
     ]
-    return [
-        FollowUp(format_operation_id(id), find_title(service, council, id), id in ballots)
-        for id in sorted(derived, key=lambda id: (council.time_of(id), id))
-        if (
-            find_standing(service, council, ballots[id]).phase != "failed"
-            if id in ballots
-            else not council.withdrawn(id)
-        )
-    ]
+    derived.sort(key=lambda id: (council.time_of(id), id))
+    follow_ups: list[FollowUp] = []
+    for id in derived:
+        if id in ballots:
+            is_listed = find_standing(service, council, ballots[id]).phase != "failed"
+        else:
+            is_listed = not council.withdrawn(id)
+        if is_listed:
+            follow_ups.append(FollowUp(format_operation_id(id), find_title(service, council, id), id in ballots))
+    return follow_ups
 
 
 @cached_by_proposals_and_ballots

@@ -181,10 +181,10 @@ def get_marks_state(visit: VisitDependency, ask: FromPath[str]) -> _MarksState:
     question = queries.build_question(visit.service, visit.council, id, visit.me, now)
     times = queries.get_question(visit.council, id).times.get(visit.me, {})
     return _MarksState(
-        now,
-        0 if question.back else now + 1,
-        {format_operation_id(idea): time for idea, time in times.items()},
-        [idea.title for idea in question.ideas if idea.title],
+        now=now,
+        until=0 if question.back else now + 1,
+        said={format_operation_id(idea): time for idea, time in times.items()},
+        titles=[idea.title for idea in question.ideas if idea.title],
     )
 
 

@@ -80,13 +80,10 @@ class QuestionState(NamedTuple):
         one can crowd out other ideas by adding many. Within that, ideas with the fewest ratings come first. The
         member's own ideas are left out.
         """
-        return [
-            *(idea for idea in self.order.shown if member not in self.marks[idea]),
-            *sorted(
-                (idea for idea in self.order.more if member not in self.marks[idea]),
-                key=lambda idea: (self.places[idea], len(self.marks[idea]), idea),
-            ),
-        ]
+        displayed = [idea for idea in self.order.shown if member not in self.marks[idea]]
+        others = [idea for idea in self.order.more if member not in self.marks[idea]]
+        others.sort(key=lambda idea: (self.places[idea], len(self.marks[idea]), idea))
+        return displayed + others
 
     def list_waiting(self, *, is_last_part: bool) -> frozenset[Membership]:
         """Return the members who are still asked to answer the question.
@@ -209,8 +206,10 @@ def build_question(service: CouncilSource, council: Council, id: bytes, me: Memb
 def _build_question(
     service: CouncilSource, council: Council, question: IdeaQuestion, me: Membership, now: int
 ) -> IdeaQuestionAnswer:
-    state, names = read_state(service, council, question), PeopleNames(service, council)
-    exclusive_likes, withdrawn = count_exclusive_likes(state.marks, state.order.shown), is_withdrawn(council, question)
+    state = read_state(service, council, question)
+    names = PeopleNames(service, council)
+    exclusive_likes = count_exclusive_likes(state.marks, state.order.shown)
+    withdrawn = is_withdrawn(council, question)
 
     def build_marks(idea: bytes) -> IdeaMarks:
         ratings = state.marks.get(idea, {})

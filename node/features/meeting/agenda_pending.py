@@ -64,9 +64,8 @@ def build_agenda(
             and not (kind == "text" and (item.needed is None or _is_inactive(item, at)))
         ):
             points.append(_build_point(service, council, names, item, kind, reader))
-    texts = sorted(
-        (point for point in points if point.sort == "text"), key=lambda point: (point.needed or 0) - (point.agree or 0)
-    )
+    texts = [point for point in points if point.sort == "text"]
+    texts.sort(key=lambda point: (point.needed or 0) - (point.agree or 0))  # The closest to adoption come first.
     points = (
         [point for point in points if point.sort != "text"]
         + texts[:_MAX_PROPOSALS]

@@ -74,12 +74,10 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             time = meeting.at + MAX_DELAY if base_kind == "unheld" else meeting.said.time
             fresh = base_kind in ("uncalled", "unheld")
             request = ActionRequest(kind, recipients, time, meeting.said.author, when, fresh=fresh)
-            yield PendingItem(
-                format_operation_id(meeting.said.id),
-                (request._replace(urgency=2 if meeting.off and _is_today(snapshot, meeting.before) else None),),
-                _build_title(snapshot, meeting, line) if base_kind == "meeting" else None,
-                is_optional=True,
-            )
+            if meeting.off and _is_today(snapshot, meeting.before):
+                request = request._replace(urgency=2)
+            title = _build_title(snapshot, meeting, line) if base_kind == "meeting" else None
+            yield PendingItem(format_operation_id(meeting.said.id), (request,), title, is_optional=True)
 
 
 def _build_invitation(snapshot: CouncilSnapshot, meeting: Meeting, when: str, replies: Replies) -> PendingItem:

@@ -163,7 +163,8 @@ def collect_replies(council: Council, meeting: Meeting, zone: tzinfo | None = No
 
     zone: the time zone in which days begin, by default that of this computer.
     """
-    members, day = frozenset(council.head.members), today(meeting.at, zone)
+    members = frozenset(council.head.members)
+    day = today(meeting.at, zone)
     answers = {meeting.said.author: "yes"} | {reply.author: cast("Reply", reply.body).says for reply in meeting.replies}
     away = list_absent_members(council) | {
         member for member, wishes in council.rota.wishes().items() if wishes.is_away(day)

@@ -195,11 +195,9 @@ class MeetingRoom:
             case "come":
                 self.places[member] = "home" if gesture.what == "home" else "room"
             case "lead":
-                self._last_leader, self._leader_seen_at, self._is_leader_away = (
-                    author,
-                    max(at, self._leader_seen_at),
-                    False,
-                )
+                self._last_leader = author
+                self._leader_seen_at = max(at, self._leader_seen_at)
+                self._is_leader_away = False
             case "next":
                 self._give_floor(None if gesture.who is None else member, at)
             case "screen":

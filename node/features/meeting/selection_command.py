@@ -35,12 +35,12 @@ def find_meeting(client: Client, council: str, query: str) -> MeetingLine | None
 
     None if there is none. If there are several meetings on that day, return the one that took place.
     """
-    matches = [
-        meeting
-        for meeting in list_meetings(client, council)
-        if query in (short_id(meeting.meeting), today(meeting.begun or meeting.at).isoformat())
-        or (len(query) >= _MIN_ID_LENGTH and meeting.meeting.startswith(query))
-    ]
+    matches: list[MeetingLine] = []
+    for meeting in list_meetings(client, council):
+        day = today(meeting.begun or meeting.at).isoformat()
+        is_id_prefix = len(query) >= _MIN_ID_LENGTH and meeting.meeting.startswith(query)
+        if query in (short_id(meeting.meeting), day) or is_id_prefix:
+            matches.append(meeting)
     held = [meeting for meeting in matches if meeting.stage in ("on", "held")] or matches
     return held[0] if held else None
 

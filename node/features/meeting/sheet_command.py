@@ -87,21 +87,16 @@ def _build_minutes_sheet(
         else describe_attendance(minutes.held, minutes.roll, reader.language)
     )
     called = f"{meeting.line.by.name} called the meeting on {when(meeting.line.called)}."
-    decisions = tuple(
-        Entry(
-            _join_lines(
-                status.format_decision_title(decision) if is_piped else format_decided_title(decision, reader.language)
-            ),
-            (
-                status.describe_decision(decision, reader).words,
-                *([describe_assignment(decision.deed, reader)] if decision.deed else []),
-                *list_decided_lines(decision, reader.language),
-            ),
-        )
-        for decision in minutes.decided
-    )
+    decisions: list[Entry] = []
+    for decision in minutes.decided:
+        title = status.format_decision_title(decision) if is_piped else format_decided_title(decision, reader.language)
+        details = [status.describe_decision(decision, reader).words]
+        if decision.deed:
+            details.append(describe_assignment(decision.deed, reader))
+        details += list_decided_lines(decision, reader.language)
+        decisions.append(Entry(_join_lines(title), tuple(details)))
     parts = [
-        Part("What we decided", decisions or (Entry("", ("Nothing was decided during the meeting.",)),)),
+        Part("What we decided", tuple(decisions) or (Entry("", ("Nothing was decided during the meeting.",)),)),
         Part(
             "What was said", tuple(map(_build_topic_entry, minutes.topics)) or (Entry("", ("No notes were taken.",)),)
         ),
@@ -122,11 +117,13 @@ def _build_minutes_sheet(
 def _build_topic_entry(topic: TopicAnswer) -> "SheetEntry":
     from node.formats.documents.meeting_sheet import SheetEntry as Entry
 
-    hidden_note = "Hidden, as most of us agreed. It can still be read in the log."
-    notes = [
-        f"{hidden_note if note.folding and note.folding.folded else note.text or 'This was deleted.'} ({note.by.name})"
-        for note in topic.notes
-    ]
+    notes: list[str] = []
+    for note in topic.notes:
+        if note.folding and note.folding.folded:
+            text = "Hidden, as most of us agreed. It can still be read in the log."
+        else:
+            text = note.text or "This was deleted."
+        notes.append(f"{text} ({note.by.name})")
     return Entry(_join_lines(topic.title or "") if topic.about else "", tuple(notes) or ("We talked about it.",))
 
 

@@ -32,6 +32,16 @@ def show_meeting_sheet(visit: VisitDependency, meeting: FromPath[str]) -> Respon
     line = queries.build_meeting_line(visit.service, visit.council, stored, viewer.now)
     reader = build_paper_reader(line.at, viewer.language)
     minutes = build_minutes(visit.service, visit.council, stored, viewer.now) if line.stage == "held" else None
+    attendance: str | None = None
+    decided: list[tuple[str, str, str | None, list[str]]] = []
+    if minutes is not None:
+        if minutes.held is not None:
+            attendance = describe_attendance(minutes.held, minutes.roll, reader.language)
+        for decision in minutes.decided:
+            title = format_decided_title(decision, reader.language)
+            outcome = status.describe_decision(decision, reader).words
+            assignment = describe_assignment(decision.deed, reader) if decision.deed else None
+            decided.append((title, outcome, assignment, list_decided_lines(decision, reader.language)))
     return render_page(
         visit,
         "paper_meeting.html",
@@ -41,18 +51,8 @@ def show_meeting_sheet(visit: VisitDependency, meeting: FromPath[str]) -> Respon
         when=format_meeting_time(line.at, reader.now, reader.language),
         dated=lambda at: reader.language.date(at, reader.now),
         points=build_agenda(visit.service, visit.council, line.at, reader, stored.id) if minutes is None else [],
-        there=None
-        if minutes is None or minutes.held is None
-        else describe_attendance(minutes.held, minutes.roll, reader.language),
-        decided=[
-            (
-                format_decided_title(decision, reader.language),
-                status.describe_decision(decision, reader).words,
-                decision.deed and describe_assignment(decision.deed, reader),
-                list_decided_lines(decision, reader.language),
-            )
-            for decision in (minutes.decided if minutes else ())
-        ],
+        there=attendance,
+        decided=decided,
         confirmed=[] if minutes is None else list_confirming_members(minutes, reader),
     )
 

@@ -111,12 +111,11 @@ def list_end_times(now: int, zone: tzinfo | None) -> tuple[list[int], int]:
     """
     local_now = datetime.fromtimestamp(now / 1000, UTC).astimezone(zone)
     soon = (local_now + timedelta(hours=1)).replace(minute=0 if local_now.minute < 30 else 30, second=0, microsecond=0)
-    candidates = [
-        datetime(day.year, day.month, day.day, hour, tzinfo=zone)
-        for number in range(8)
-        for day in [local_now + timedelta(days=number)]
-        for hour in (_END_HOURS if number < 2 else (20,))
-    ]
+    candidates: list[datetime] = []
+    for days_ahead in range(8):
+        day = local_now + timedelta(days=days_ahead)
+        hours = _END_HOURS if days_ahead < 2 else (20,)
+        candidates += [datetime(day.year, day.month, day.day, hour, tzinfo=zone) for hour in hours]
     later = [round(moment.timestamp() * 1000) for moment in candidates if moment.timestamp() > soon.timestamp()]
     default_time = next(time for time in later if time >= now + _MIN_HOURS * _HOUR)
     return [round(soon.timestamp() * 1000), *later], default_time

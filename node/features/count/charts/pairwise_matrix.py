@@ -33,8 +33,15 @@ def draw_matrix(counted: CountedElection) -> Drawing:
     order = [candidate for tier in counted.result.ranking for candidate in tier]
     ranks = [(order.index(tier[0]) + 1, candidate) for tier in counted.result.ranking for candidate in tier]
     count = len(order)
-    cell = 66.0 if count <= 8 else 54.0 if count <= 14 else 42.0
-    size = 15.0 if count <= 8 else 13.0 if count <= 14 else 10.5
+    if count <= 8:
+        cell = 66.0
+        font_size = 15.0
+    elif count <= 14:
+        cell = 54.0
+        font_size = 13.0
+    else:
+        cell = 42.0
+        font_size = 10.5
     longest = max(estimate_width(counted.names[c], _NAME_SIZE) for c in order)
     left_margin = max(130.0, min(longest, 280.0)) + 94
     header_height = max(60.0, min(longest, 190.0) * 0.72 + 30)
@@ -68,7 +75,7 @@ def draw_matrix(counted: CountedElection) -> Drawing:
             if other == candidate:
                 drawing.rect(x + 1, y + 1, cell - 2, cell - 2, mix_colour(LINE_COLOUR, 0.45), round=3)
                 continue
-            _draw_cell(drawing, x, y, cell, size, pairs[candidate][other], pairs[other][candidate])
+            _draw_cell(drawing, x, y, cell, font_size, pairs[candidate][other], pairs[other][candidate])
     _draw_legend(drawing, left_margin, top + cell * count + 40)
     return drawing
 
@@ -80,7 +87,8 @@ def _draw_cell(drawing: Drawing, x: float, y: float, cell: float, size: float, v
         ink = TEXT_COLOUR
     elif votes > against:
         strength = 0.24 + 0.76 * margin
-        fill, ink = mix_colour(GOOD_COLOUR, strength), "#ffffff" if strength > 0.62 else TEXT_COLOUR
+        fill = mix_colour(GOOD_COLOUR, strength)
+        ink = "#ffffff" if strength > 0.62 else TEXT_COLOUR
     else:
         fill = mix_colour(BAD_COLOUR, 0.06 + 0.22 * margin)
         ink = HINT_COLOUR

@@ -71,7 +71,12 @@ def _draw_stages(counted: CountedElection, width: int) -> str:
             if stage.votes[candidate] <= 0 and candidate != stage.source:
                 continue
             gain = dict(stage.moves).get(candidate, 0.0)
-            suffix = "  elected" if candidate in stage.elected else f"  +{_format_votes(gain)}" if gain > 0 else ""
+            if candidate in stage.elected:
+                suffix = "  elected"
+            elif gain > 0:
+                suffix = f"  +{_format_votes(gain)}"
+            else:
+                suffix = ""
             name = pad_text(cut_text(counted.get_label(candidate), name_width), name_width)
             bar = _draw_bar(stage.votes[candidate], maximum, bar_width)
             lines.append(f"  {name} {bar}{' ' if bar else ''}{_format_votes(stage.votes[candidate])}{suffix}")
@@ -96,8 +101,13 @@ def _draw_matrix(counted: CountedElection, round: SchulzeRound, width: int) -> s
     for row, a in enumerate(order):
         text = f"{row + 1:>3}. {pad_text(cut_text(counted.get_label(a), name_width), name_width)}"
         for column, b in enumerate(order):
-            won = round.pairwise[a][b] > round.pairwise[b][a]
-            text += f"{'· ' if a == b else cells[row][column] + ('*' if won else ' '):>{cell}}"
+            if a == b:
+                content = "· "
+            elif round.pairwise[a][b] > round.pairwise[b][a]:
+                content = cells[row][column] + "*"
+            else:
+                content = cells[row][column] + " "
+            text += content.rjust(cell)
         lines.append(text.rstrip())
     lines += ["", "A row says how many ballots rank its candidate above that of each column; * where they are more."]
     return "\n".join(lines)
@@ -111,8 +121,11 @@ def _draw_budget(counted: CountedElection, width: int) -> str:
         lines.append(cut_text(f"{'✓' if line.bought else ' '} {counted.get_label(line.project)}", width))
         cost = format_money(line.cost)
         bar_width = max(width - len(cost) - 6, 8)
-        full = round(float(line.cost) / max_cost * bar_width) if max_cost else 0
-        covered = full if line.bought else round(float(line.covered) / max_cost * bar_width) if max_cost else 0
+        full = 0
+        covered = 0
+        if max_cost:
+            full = round(float(line.cost) / max_cost * bar_width)
+            covered = full if line.bought else round(float(line.covered) / max_cost * bar_width)
         lines.append(f"    {'█' * covered}{'░' * (full - covered)} {cost}")
         lines.append(cut_text(f"    {line.said}", width))
     return "\n".join(lines)
