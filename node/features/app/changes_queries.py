@@ -162,10 +162,13 @@ def _is_complete(council: Council, answer: AppEntryAnswer, annotation: Annotatio
     annotation, body: the signed operation that contains it.
     """
     erased = council.erased(annotation.id)
-    missing = [
-        answer.title is None and body.title not in erased,
-        answer.text is None and body.text is not None and body.text not in erased,
-        len(answer.files) < sum(index not in erased for index in body.files or ()),
-        any(comment.text is None and not council.erased(parse_operation_id(comment.id)) for comment in answer.comments),
-    ]
-    return not any(missing)
+    if answer.title is None and body.title not in erased:
+        return False
+    if answer.text is None and body.text is not None and body.text not in erased:
+        return False
+    expected_files = sum(index not in erased for index in body.files or ())
+    if len(answer.files) < expected_files:
+        return False
+    return all(
+        comment.text is not None or council.erased(parse_operation_id(comment.id)) for comment in answer.comments
+    )

@@ -59,7 +59,12 @@ def list_(caller: CommandContext, app: str) -> None:
     if caller.as_json:
         return print_json({"entries": entries})
     for entry in entries:
-        title = "(deleted)" if entry.erased else "(not received yet)" if entry.title is None else one_line(entry.title)
+        if entry.erased:
+            title = "(deleted)"
+        elif entry.title is None:
+            title = "(not received yet)"
+        else:
+            title = one_line(entry.title)
         print_lines(f"{title}, {one_line(entry.author)} ({one_line(entry.word)})")
     if not entries:
         print_advice('There are no entries yet. To add one: moot app say APP WORD "What you say"')

@@ -54,11 +54,13 @@ def _describe_archived(
     address = f"/c/{format_operation_id(council.id)}/archive/{format_operation_id(added.on)}/{entry}"
     # Old minutes can be from before 1970, which other times in the log never are.
     day = (datetime(1970, 1, 1, tzinfo=UTC) + timedelta(milliseconds=time)).date().isoformat()
+    title = parse_page(text).title if text else ""
+    archive_title = " ".join((archive or "").split())
     return TextSource(
-        (parse_page(text).title if text else "") or reader.language.gettext("Untitled"),
-        f"{address}?page={page}" if page else address,
-        reader.language.gettext("In the archive “%(title)s”", title=" ".join((archive or "").split())),
-        reader.language.format_calendar_day(day, reader.now),
+        title=title or reader.language.gettext("Untitled"),
+        address=f"{address}?page={page}" if page else address,
+        author=reader.language.gettext("In the archive “%(title)s”", title=archive_title),
+        day=reader.language.format_calendar_day(day, reader.now),
     )
 
 

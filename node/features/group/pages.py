@@ -227,7 +227,8 @@ def _list_candidates(visit: Visit) -> list[_Candidate]:
 
     These are the members of the reader's councils on this node who are neither in the group nor invited yet.
     """
-    group, by_person = visit.council, dict[bytes, str]()
+    group = visit.council
+    by_person = dict[bytes, str]()
     excluded = {*group.head.persons(), *(choice.person for choice in queries.list_choices(visit.service, group))}
     for council, _ in visit.hall.list_device_memberships(visit.device):
         names = PeopleNames(visit.service, council)

@@ -62,7 +62,9 @@ def find_device_grant(
         if operation.kind == "council.found":
             return DeviceGrant(fields["nonce"], fields["grant"])
         body = parse_body(operation)
-        context = body.context if isinstance(body, Accept) else operation.deps[0] if id == member else member
+        if isinstance(body, Accept):
+            return DeviceGrant(body.context, fields["grant"])
+        context = operation.deps[0] if id == member else member
         return DeviceGrant(context, fields["grant"])
     return None
 
@@ -85,9 +87,13 @@ def list_choices(service: CouncilSource, group: Council, *, with_dormant: bool =
         if choice.person in members and not (with_dormant and invitation.decided):
             continue
         refused = service.load_fact(get_refusal_fact(id)) is not None
-        state: Literal["asked", "refused", "waiting"] = (
-            "waiting" if id in accepted else "refused" if refused else "asked"
-        )
+        state: Literal["asked", "refused", "waiting"]
+        if id in accepted:
+            state = "waiting"
+        elif refused:
+            state = "refused"
+        else:
+            state = "asked"
         yield Invitee(group, id, choice.person, invitation.inviter, state)
 
 

@@ -122,9 +122,11 @@ class CouncilView:
     @cached_property
     def _records(self) -> list[_Record]:
         """The plug-in's operations in log order. Only the rows that were added since the last time are read."""
-        dag, index = self._council.dag, _INDEXES.setdefault(self._council, {}).setdefault(self._plugin, _Index())
+        dag = self._council.dag
+        index = _INDEXES.setdefault(self._council, {}).setdefault(self._plugin, _Index())
         kinds = {kind.name: kind for kind in self._plugin.declarations.kinds.values()}
-        prefix, known = f"{self._plugin.domain}.".encode(), len(index.records)
+        prefix = f"{self._plugin.domain}.".encode()
+        known = len(index.records)
         while kinds and index.scanned < len(dag.ids):
             rows = range(index.scanned, min(index.scanned + _ROWS_AT_ONCE, len(dag.ids)))
             ids = [dag.ids[row] for row in rows if dag.rows.get(dag.ids[row]) == row]

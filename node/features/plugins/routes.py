@@ -27,7 +27,8 @@ def call_plugin(
     routes = loaded.plugin.declarations.routes
     if (function := routes.get(f"/{rest}")) is None:
         raise Refused("unknown-route", f"{domain} has no route /{rest}. Its routes are: {', '.join(routes) or 'none'}.")
-    view, query = CouncilView(local.service, state, loaded.plugin), dict(request.query_params.items())
+    view = CouncilView(local.service, state, loaded.plugin)
+    query = dict(request.query_params.items())
 
     def encode_answer() -> bytes:
         return msgspec.json.encode(function(view, query))

@@ -109,12 +109,12 @@ class TemplateFunctions:
         shared = Markup('id="{}" name="{}"{}').format(id, name, required)
         shown = _format_value(value)
         if has_options:
-            rows = (
-                Markup('<option value="{}"{}>{}</option>').format(
-                    _format_value(key), " selected" if _format_value(key) == shown else "", words
-                )
-                for key, words in [*([] if value in options else [("", "")]), *options.items()]
-            )
+            rows: list[Markup] = []
+            blank_option = [] if value in options else [("", "")]
+            for key, words in [*blank_option, *options.items()]:
+                option_value = _format_value(key)
+                selected = " selected" if option_value == shown else ""
+                rows.append(Markup('<option value="{}"{}>{}</option>').format(option_value, selected, words))
             control = Markup("<select {}>{}</select>").format(shared, Markup().join(rows))
         elif field.type != "text":
             control = Markup('<input type="{}" {} value="{}">').format(field.type, shared, shown)
@@ -166,7 +166,11 @@ def _render_checkbox(name: str, value: object, label: str, *, is_checked: bool) 
 
 
 def _format_value(value: object) -> str:
-    return "" if value is None else str(value).lower() if isinstance(value, bool) else str(value)
+    if value is None:
+        return ""
+    if isinstance(value, bool):
+        return str(value).lower()
+    return str(value)
 
 
 def _encode_markup(value: object) -> str:
