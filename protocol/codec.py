@@ -171,7 +171,12 @@ def measure_canonical_size(value: Any, room: int = MAX_DEPTH) -> int:
         kind = type(item)
         if kind is bytes or kind is str:
             length = len(item) if kind is bytes or item.isascii() else len(item.encode())
-            size += length + (1 if length < 24 else 2 if length < 256 else measure_head(length))
+            if length < 24:
+                size += 1 + length
+            elif length < 256:
+                size += 2 + length
+            else:
+                size += measure_head(length) + length
         elif kind is int and item >= 0:
             size += 1 if item < 24 else measure_head(item)
         elif item is None or kind is bool:
@@ -202,9 +207,15 @@ def _measure_map_keys(names: tuple[Any, ...]) -> int:
 
 def measure_head(argument: int) -> int:
     """Return the size in bytes of the CBOR head that encodes `argument`, which is an integer's value or a length."""
-    return (
-        1 if argument < 24 else 2 if argument < 1 << 8 else 3 if argument < 1 << 16 else 5 if argument < 1 << 32 else 9
-    )
+    if argument < 24:
+        return 1
+    if argument < 1 << 8:
+        return 2
+    if argument < 1 << 16:
+        return 3
+    if argument < 1 << 32:
+        return 5
+    return 9
 
 
 def encode_bytes_head(size: int) -> bytes:

@@ -19,8 +19,10 @@ _WHITE_SPACE: Final = (
     "\u2028\u2029\u202f\u205f\u3000"
 )
 _FIRST_SYLLABLE: Final = 0xAC00
-_LEADING, _VOWELS, _TRAILING = range(0x1100, 0x1113), range(0x1161, 0x1176), range(0x11A8, 0x11C3)
-"""The Korean letters that compose into syllables by a formula (section 3.12 of the Unicode Standard)."""
+# The Korean letters that compose into syllables by a formula (section 3.12 of the Unicode Standard).
+_LEADING: Final = range(0x1100, 0x1113)
+_VOWELS: Final = range(0x1161, 0x1176)
+_TRAILING: Final = range(0x11A8, 0x11C3)
 _SYLLABLES_PER_VOWEL: Final = len(_TRAILING) + 1
 _OPEN_SYLLABLES: Final = range(
     _FIRST_SYLLABLE, _FIRST_SYLLABLE + len(_LEADING) * len(_VOWELS) * _SYLLABLES_PER_VOWEL, _SYLLABLES_PER_VOWEL

@@ -33,4 +33,8 @@ def get_decimal_places(unit: str) -> int | None:
     """
     if not is_money(unit):
         return None
-    return 0 if unit in _WITHOUT_DECIMALS else 3 if unit in _WITH_THREE_DECIMALS else 2
+    if unit in _WITHOUT_DECIMALS:
+        return 0
+    if unit in _WITH_THREE_DECIMALS:
+        return 3
+    return 2

@@ -131,10 +131,12 @@ def _count_schulze(
     ranking = _rank_in_tiers(paths, kept)
     if dropped:
         ranking += _rank_in_tiers(_find_strongest_paths(wins, dropped, strength), dropped)
-    electable = kept if status_quo is None else tuple(c for c in kept if c != status_quo) or (status_quo,)
-    eligible: Ranking = tuple(
-        tier for tier in (tuple(c for c in full_tier if c in electable) for full_tier in ranking) if tier
-    )
+    electable = kept
+    if status_quo is not None:
+        alternatives = tuple(c for c in kept if c != status_quo)
+        electable = alternatives or (status_quo,)
+    tiers = [tuple(c for c in tier if c in electable) for tier in ranking]
+    eligible: Ranking = tuple(tier for tier in tiers if tier)
     elected, ties = fill_seats(eligible, election.seats, round=0, decider=decider, all_ties=all_ties)
     round = SchulzeRound(tuple(map(tuple, wins)), tuple(map(tuple, paths)), status_quo, threshold, dropped)
     return Result(rule, elected, ranking, (round,), ties)

@@ -30,7 +30,9 @@ class AncestorSearch:
         last = self._last
         found = self._found
         frontier = self._frontier
-        self._last, self._found, self._frontier = row, {row}, [(-self._depth[row], row)]
+        self._last = row
+        self._found = {row}
+        self._frontier = [(-self._depth[row], row)]
         # An older result has nothing that is wanted. Dropping it also keeps the memory small.
         if last is not None and self._depth[last] >= floor:
             self._descend_to(self._depth[last])

@@ -96,7 +96,13 @@ def _are_canonical(envelopes: Iterable[Envelope], lengths: Iterable[int]) -> boo
         depth = operation.depth
         references = operation.contents
         header_length = len(operation.header)
-        in_header = (85 if depth >= 256 else 84 if depth >= 24 else 83) + len(operation.kind)
+        # The depth takes three, two or one of these bytes.
+        if depth >= 256:
+            in_header = 85 + len(operation.kind)
+        elif depth >= 24:
+            in_header = 84 + len(operation.kind)
+        else:
+            in_header = 83 + len(operation.kind)
         in_envelope = header_length + (70 if header_length < 256 else 71)
         previous = b""
         for dep in operation.deps:
@@ -126,7 +132,12 @@ def _measure_contents(references: Sequence[ContentRef], contents: _Contents) -> 
         size = len(text.data)
         if reference.sort or size != reference.size or sha256(text.salt + text.data).digest() != reference.hash:
             return _UNUSUAL
-        head = 1 if size < 24 else 2 if size < 256 else measure_head(size)
+        if size < 24:
+            head = 1
+        elif size < 256:
+            head = 2
+        else:
+            head = measure_head(size)
         return _UNUSUAL if size > MAX_INLINE else (36 + head, 2 + SALT_SIZE + head + size)
     if len(references) != len(contents) or len(contents) > 23:
         return _UNUSUAL
@@ -134,7 +145,12 @@ def _measure_contents(references: Sequence[ContentRef], contents: _Contents) -> 
     # The lengths were compared above, and `strict` would take extra time.
     for reference, content in zip(references, contents):  # noqa: B905
         size = reference.size
-        head = 1 if size < 24 else 2 if size < 256 else measure_head(size)
+        if size < 24:
+            head = 1
+        elif size < 256:
+            head = 2
+        else:
+            head = measure_head(size)
         in_header += 36 + head
         if content is None:
             if reference.sort:

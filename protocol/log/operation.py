@@ -145,11 +145,11 @@ class Envelope(msgspec.Struct, frozen=True, gc=False, array_like=True):
 
         keep: the positions of attachments to keep anyway. None is ignored.
         """
-        contents = tuple(
-            None if content is None or (content.salt and index not in keep) else content
-            for index, content in enumerate(self.contents)
-        )
-        return Envelope(self.operation, contents)
+        contents = list(self.contents)
+        for index, content in enumerate(self.contents):
+            if content is not None and content.salt and index not in keep:  # Only attachments have a salt.
+                contents[index] = None
+        return Envelope(self.operation, tuple(contents))
 
     def find_content(self, field: str) -> bytes | None:
         """Return the bytes of the content to which a field of the body refers, such as an epoch's `record`.

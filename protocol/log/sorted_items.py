@@ -190,8 +190,11 @@ class SortedItems:
         self._update_sums()
         copy = SortedItems()
         copy._count = self._count
-        copy._blocks, copy._firsts, copy._sums = self._blocks.copy(), self._firsts.copy(), self._sums.copy()
-        copy._starts, copy._totals = self._starts.copy(), self._totals.copy()
+        copy._blocks = self._blocks.copy()
+        copy._firsts = self._firsts.copy()
+        copy._sums = self._sums.copy()
+        copy._starts = self._starts.copy()
+        copy._totals = self._totals.copy()
         return copy
 
     def lower_bound(self, bound: bytes, start: int = 0) -> int:
@@ -357,7 +360,9 @@ class SortedItems:
         del self._starts[index + 1 :], self._totals[index + 1 :]
         self._last_query = 0, 0
         if _MIN_BLOCK * KEY_SIZE <= len(packed) <= _MAX_BLOCK * KEY_SIZE and index < len(self._blocks):
-            self._blocks[index], self._firsts[index], self._sums[index] = packed, packed[:KEY_SIZE], -1
+            self._blocks[index] = packed
+            self._firsts[index] = packed[:KEY_SIZE]
+            self._sums[index] = -1
             return
         span = 1
         if len(packed) < _MIN_BLOCK * KEY_SIZE and index + 1 < len(self._blocks):

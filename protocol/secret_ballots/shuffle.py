@@ -159,7 +159,8 @@ def shuffle_rows(
     ]
     e = _compute_final_challenge(context, key, inputs, outputs, b"".join(c), b"".join(links), commitments)
 
-    tail, product = 0, 1  # the chain's randomness: each link's is multiplied by all later weights
+    tail = 0  # the chain's randomness: each link's is multiplied by all later weights
+    product = 1
     for x, weight in zip(reversed(rs), reversed(permuted), strict=True):
         tail = (tail + x * product) % GROUP_ORDER
         product = product * weight % GROUP_ORDER

@@ -79,7 +79,8 @@ def verify_ballot_key(published: bytes, context: bytes) -> bytes:
     """
     if len(published) != 96:
         raise Malformed("secret-length", "the key has the wrong size")
-    (key,), (e, s) = read_points(published[:32]), read_scalars(published[32:])
+    (key,) = read_points(published[:32])
+    e, s = read_scalars(published[32:])
     if e != compute_challenge(
         b"folkmoot ballot key 1\n", context, key, add_points([multiply_base(s), multiply_point(-e, key)])
     ):

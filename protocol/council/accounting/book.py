@@ -291,20 +291,17 @@ class Book:
         Examples are the member's own account or, for a treasurer, the council's. Accounts that need no further
         confirmation are left out.
         """
-        body, is_treasurer = self._entries[id].body, who in self.keepers()
-        return frozenset(
-            account
-            for account in self.missing(id)
-            if (
-                can_confirm(who, account, body)
-                and (account.sort == MEMBER_ACCOUNT or body.unit == MINUTES or is_treasurer)
-            )
-            or (
-                is_treasurer
-                and not is_recipient(who, body)
-                and can_treasurer_confirm(account, body, self._rights, None)
-            )
-        )
+        body = self._entries[id].body
+        is_treasurer = who in self.keepers()
+        accounts = set()
+        for account in self.missing(id):
+            needs_treasurer = account.sort != MEMBER_ACCOUNT and body.unit != MINUTES
+            may_confirm = can_confirm(who, account, body) and (is_treasurer or not needs_treasurer)
+            if not may_confirm and is_treasurer and not is_recipient(who, body):
+                may_confirm = can_treasurer_confirm(account, body, self._rights, None)
+            if may_confirm:
+                accounts.add(account)
+        return frozenset(accounts)
 
     def asked(self, who: Membership) -> list[SignedEntry[Entry]]:
         """Return the records of hours or money (entries) that a member is asked to confirm, the oldest first.

@@ -42,7 +42,9 @@ class ChangedEntries:
         words: the ids of all existing accounting operations.
         """
         if self._changed is None:
-            self._changed, self._epoch, self._unabsorbed = [], self._rights.epoch, self._rights.loose(words)
+            self._unabsorbed = self._rights.loose(words)
+            self._epoch = self._rights.epoch
+            self._changed = []
         return len(self._changed)
 
     def since(self, number: int) -> tuple[int, list[bytes]]:

@@ -54,16 +54,18 @@ class Accounting(BulkSubject):
 
     def summarize(self, operations: Sequence[bytes]) -> Sequence[bytes]:
         own = [(self._dag.rows[entry.id], entry) for entry in self._intake.among(operations)]
-        by_kind = [
-            (kind, [row for row, _ in of_kind], [op.time for _, op in of_kind], [op.body for _, op in of_kind])
-            for kind, body_class in ACCOUNTING_KINDS.items()
-            if (of_kind := [(row, op) for row, op in own if type(op.body) is body_class])
-        ]
-        return (
-            array("I", [row for row, entry in own if isinstance(entry.body, Entry)]).tobytes(),
-            array("I", [row for row, entry in own if not isinstance(entry.body, Entry)]).tobytes(),
-            msgspec.msgpack.encode(by_kind) if own else b"",
-        )
+        by_kind = []
+        for kind, body_class in ACCOUNTING_KINDS.items():
+            of_kind = [(row, op) for row, op in own if type(op.body) is body_class]
+            if of_kind:
+                rows = [row for row, _ in of_kind]
+                times = [op.time for _, op in of_kind]
+                bodies = [op.body for _, op in of_kind]
+                by_kind.append((kind, rows, times, bodies))
+        entry_rows = array("I", [row for row, op in own if isinstance(op.body, Entry)])
+        other_rows = array("I", [row for row, op in own if not isinstance(op.body, Entry)])
+        columns = msgspec.msgpack.encode(by_kind) if own else b""
+        return entry_rows.tobytes(), other_rows.tobytes(), columns
 
     def restore(self, values: Sequence[bytes]) -> None:
         *rows, book = values

@@ -86,7 +86,8 @@ class Passes:
         self, fact: GoverningOperation, depth: int, deps: Sequence[bytes], contents: Sequence[ContentRef]
     ) -> Refusal | None:
         """Add a pass, or return why it has no effect."""
-        body, refusal = fact.body, self.judge(fact, deps, contents)
+        body = fact.body
+        refusal = self.judge(fact, deps, contents)
         assert isinstance(body, Pass)
         self._attachments[fact.id] = frozenset(range(len(contents)))
         if refusal is None:

@@ -236,7 +236,8 @@ class DecisionSequence:
                     self._retry_own_acts()
                     self._motions.apply_all_due(fact.id)
             except UnknownRules as error:
-                self.unknown, self._waiting = error, self._list_postponed(operations[index:])
+                self._waiting = self._list_postponed(operations[index:])
+                self.unknown = error
                 return
 
     def _list_postponed(self, facts: list[GoverningOperation]) -> list[GoverningOperation]:

@@ -171,13 +171,17 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
         at = 0
         before = 0
         where = None
-        notes, holds, start_times = list[MeetingOperation](), list[MeetingOperation](), list[int]()
+        notes: list[MeetingOperation] = []
+        holds: list[MeetingOperation] = []
+        start_times: list[int] = []
         attestations = dict[Membership, MeetingOperation]()
         replies = dict[tuple[Membership, int], MeetingOperation]()
         for operation in words:
             match operation.body:
                 case Call():
-                    call, at, before = operation, at if operation.body.at is None else operation.body.at, at
+                    call = operation
+                    before = at
+                    at = at if operation.body.at is None else operation.body.at
                     start_times.append(at)
                     where = where if operation.body.title is None else (operation.id, operation.body.title)
                 case Reply(at=reply_time):

@@ -317,19 +317,15 @@ class _Crew:
         for day, _, group in shifts:
             days[group].add(day)
             counts[group] += 1
-        groups = [
-            ShiftGroup(
-                TASK_TYPES.index(self._tasks[task][1]),
-                counts[number],
-                len(days[number]),
-                able,
-                frozenset(person for person in able if self.wish(person, task) == "rather not"),
-                SHIFT_UNIT
-                if self._promised is None
-                else self._promised.long.get(self._tasks[task][0], DEFAULT_TASK_MINUTES),
-            )
-            for (task, able), number in numbers.items()
-        ]
+        groups = []
+        for (task, able), number in numbers.items():
+            task_type = TASK_TYPES.index(self._tasks[task][1])
+            reluctant_people = frozenset(person for person in able if self.wish(person, task) == "rather not")
+            if self._promised is None:
+                length = SHIFT_UNIT
+            else:
+                length = self._promised.long.get(self._tasks[task][0], DEFAULT_TASK_MINUTES)
+            groups.append(ShiftGroup(task_type, counts[number], len(days[number]), able, reluctant_people, length))
         return shifts, groups
 
 

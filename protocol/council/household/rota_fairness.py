@@ -223,7 +223,8 @@ class ShiftDivision:
 
         first, second: `(type of task, length)` of each of the two shifts.
         """
-        first_holders, second_holders = self._list_holders(*first), self._list_holders(*second)
+        first_holders = self._list_holders(*first)
+        second_holders = self._list_holders(*second)
         first_costs = sorted((self._compute_exchange_cost(person, first, second), person) for person in first_holders)
         second_costs = sorted((self._compute_exchange_cost(person, second, first), person) for person in second_holders)
         for cost, person in first_costs:
@@ -257,7 +258,8 @@ class ShiftDivision:
         person: the person's index.
         gives, gets: `(type of task, length)` of each shift.
         """
-        (old_type, old_length), (new_type, new_length) = gives, gets
+        old_type, old_length = gives
+        new_type, new_length = gets
         total = self._compute_cost_change(person, ALL_KINDS_INDEX, new_length - old_length)
         if old_type == new_type:
             return total + self._compute_cost_change(person, old_type, new_length - old_length)

@@ -41,10 +41,12 @@ def assign_shifts(places: Sequence[OpenShift], given: Sequence[Mapping[int, int]
     for counts in given:
         totals.update(counts)
     days_left = Counter(shift.work for shift in set(places))  # The number of remaining days for each group.
-    done, busy = Counter[int](), defaultdict[int, Counter[int]](Counter)
+    done = Counter[int]()
+    busy = defaultdict[int, Counter[int]](Counter)
     assignees: list[int | None] = []
     for (day, _, group), same in groupby(places):
-        counts, count = remaining[group], len(list(same))
+        counts = remaining[group]
+        count = len(list(same))
         free = sorted(
             # People who need a shift on each remaining day come first. Otherwise no one would be left for the last one.
             (

@@ -525,16 +525,18 @@ _PART_FIELDS: Final = (
     "rows",
     "proof",
 )
-CONTENT_FIELDS: Final[dict[type[Body], dict[str, int]]] = {
+
+
+def _find_content_fields(body_class: type[Body]) -> dict[str, int]:
     # An erasure names contents of another operation, and a key's proof is in the body itself.
-    body_class: {}
-    if body_class in (Erasure, BallotKey)
-    else {
-        n: PART if n in _PART_FIELDS else ATTACHMENT
-        for n in (*_ATTACHMENT_FIELDS, *_PART_FIELDS)
-        if n in body_class.__struct_fields__
-    }
-    for body_class in OPERATION_KINDS.values()
+    if body_class in (Erasure, BallotKey):
+        return {}
+    names = [name for name in (*_ATTACHMENT_FIELDS, *_PART_FIELDS) if name in body_class.__struct_fields__]
+    return {name: PART if name in _PART_FIELDS else ATTACHMENT for name in names}
+
+
+CONTENT_FIELDS: Final[dict[type[Body], dict[str, int]]] = {
+    body_class: _find_content_fields(body_class) for body_class in OPERATION_KINDS.values()
 }
 """The class of each operation's body -> those of its fields that refer to the operation's contents by their index, each
 with the type of that content (`PART` or `ATTACHMENT`).

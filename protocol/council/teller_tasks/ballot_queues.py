@@ -110,7 +110,10 @@ class BallotQueues:
         if head.number != self._epoch or now < self._now:
             changed |= self._suspended.keys()
         changed.update(id for _, id in self._alarms[: self._alarms.bisect_left((now + 1, b""))])
-        self._read, self._replaced, self._epoch, self._now = len(box.changed), head.replaced, head.number, now
+        self._read = len(box.changed)
+        self._replaced = head.replaced
+        self._epoch = head.number
+        self._now = now
         for id in changed:
             if id in self._places:
                 self._remove(id)
@@ -134,7 +137,9 @@ class BallotQueues:
             return
         if ballot.secret and ballot.epoch < self._replaced:
             return  # The votes of a void ballot are not decrypted.
-        holder, urgency = self._places[ballot.id] = self._get_holder(ballot), self._get_urgency(ballot)
+        holder = self._get_holder(ballot)
+        urgency = self._get_urgency(ballot)
+        self._places[ballot.id] = holder, urgency
         self._offered.add(urgency)
         if ballot.accepts:
             self._accepted[holder].add(ballot.id)

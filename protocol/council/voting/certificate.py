@@ -120,30 +120,34 @@ def build_certificate(
         counted = [load(cast).bare().encode() for cast in listed if cast not in proxies]
         devices = _list_later_devices(ballot, terms, listed, load)
         returned = ballot.returned(listed) or None
+    opening = load(ballot.id).bare().encode()
+    shares: list[tuple[bytes, int]] | None = None
+    if ballot.charter.shares is not None:
+        shares = [(membership, member.shares) for membership, member in sorted(ballot.whole.items())]
+    evidence = None
+    if isinstance(ballot, ItemBallot):
+        listed_proxies = proxies & set(listed) if casts else None
+        evidence = build_evidence(ballot, load, listed_proxies)
     return Certificate(
-        1,
-        CERTIFICATE_FORMAT,
-        certified.record,
-        certified.round,
-        list(certified.signatures),
-        list(ballot.tellers),
-        load(ballot.id).bare().encode(),
-        ballot.charter.data(),
-        roll,
-        closes,
-        counted,
-        devices,
-        sorted(terms.roll) if terms.named else None,
-        votes,
-        keys,
-        turns,
-        returned,
-        None
-        if ballot.charter.shares is None
-        else [(who, member.shares) for who, member in sorted(ballot.whole.items())],
-        build_evidence(ballot, load, proxies & set(listed) if casts else None)
-        if isinstance(ballot, ItemBallot)
-        else None,
+        version=1,
+        sort=CERTIFICATE_FORMAT,
+        record=certified.record,
+        round=certified.round,
+        signatures=list(certified.signatures),
+        tellers=list(ballot.tellers),
+        opening=opening,
+        charter=ballot.charter.data(),
+        roll=roll,
+        closes=closes,
+        casts=counted,
+        devices=devices,
+        voters=sorted(terms.roll) if terms.named else None,
+        votes=votes,
+        keys=keys,
+        turns=turns,
+        back=returned,
+        shares=shares,
+        assembly=evidence,
     )
 
 

@@ -28,14 +28,16 @@ def lacks_keys(ballot: Ballot) -> bool:
 
 def has_usable_turn(ballot: Ballot, teller: bytes) -> bool:
     """Return whether a teller has had its turn in a quorum in which no one has reported a loss."""
-    votes, keyless = ballot.votes, list_keyless_tellers(ballot)
+    votes = ballot.votes
+    keyless = list_keyless_tellers(ballot)
     assert votes is not None
     return any(one.teller == teller and keyless.isdisjoint(votes.quorums[one.quorum]) for one in votes.turns.values())
 
 
 def list_awaited_key_holders(ballot: Ballot) -> list[bytes]:
     """List the tellers that a closed ballot waits for because others have lost their keys. Empty if none has."""
-    votes, keyless = ballot.votes, list_keyless_tellers(ballot)
+    votes = ballot.votes
+    keyless = list_keyless_tellers(ballot)
     if votes is None or not keyless or lacks_keys(ballot):
         return []
     holders = set(votes.tellers) - keyless

@@ -61,6 +61,7 @@ USUAL = [
     encode_operation("comment.write", Content(bytes(16), b"So."), text=0),
     *(encode_operation("album.show", Content(bytes(16), bytes(size))) for size in (23, 24, 255, 256, MAX_INLINE)),
     encode_operation("album.show", *(Content(bytes(16), bytes(size)) for size in (23, 24, 255, 256))),
+    *(encode_with_field(3, depth) for depth in (23, 24, 255, 256)),
 ]
 
 
