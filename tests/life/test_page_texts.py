@@ -31,10 +31,10 @@ pytestmark = pytest.mark.trio
         ("Ada propose; Ada erase_words 1", "p", "This was deleted.", "This has not arrived yet."),
     ],
     ids=[
-        "a no to a text is over",
-        "so is one to what we decide about each other",
-        "a text is taken back",
-        "words are erased",
+        "an objection to a text is outdated",
+        "an objection to a motion is outdated",
+        "a change is withdrawn",
+        "a text is deleted",
     ],
 )
 async def test_pages_omit_outdated_statements(steps: str, place: str, there: str, gone: str, tmp_path: Path) -> None:

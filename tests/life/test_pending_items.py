@@ -22,7 +22,7 @@ from tests.life.life_events import leave
 from tests.life.stories import commune_after
 
 TOLD = {
-    "a list has tasks for who has left, and whoever proposed it makes another": (
+    "the proposer of a rota with shifts for a former member is asked for a new one": (
         "Ada task; Ada list_; Dov leave",
         {"Ada": "relist"},
     ),
@@ -30,65 +30,62 @@ TOLD = {
         "Ada task; Ada list_; Ben agree 2; Cyd agree 2; Dov leave; Ada a_day - 1",
         {"Ada": "free"},
     ),
-    "the founder looked after the money, has left, and the others are told that nobody does": (
+    "the others are told that there is no treasurer after the founder leaves": (
         "Ben buy; Ada leave",
         {"Cyd": "keeper", "Dov": "keeper"},
     ),
-    "somebody orders, and the others can join": ("Ada offer", {"Ben": "offered", "Dov": "offered"}),
-    "somebody says no to what they pay of an order, and whoever ordered it is told": (
+    "the others are invited to join a new order": ("Ada offer", {"Ben": "offered", "Dov": "offered"}),
+    "the organiser of an order is told when a member disputes his share": (
         "Ada offer; Ben join 1; Ada send 1; Ada bill 1; Ben no 4",
         {"Ada": "gone"},
     ),
-    "who takes that back writes down anew who pays what": (
+    "the organiser of an order is asked for a new bill after withdrawing the first": (
         "Ada offer; Ben join 1; Ada send 1; Ada bill 1; Ben no 4; Ada bill_back 1",
         {"Ada": "bill"},
     ),
-    "somebody says no to hours, and whoever wrote them is told": ("Ada help_ Ben; Ben no 1", {"Ada": "unsaid"}),
-    "a treasurer says no to what was bought": (
+    "the member who recorded hours is told when they are disputed": ("Ada help_ Ben; Ben no 1", {"Ada": "unsaid"}),
+    "the buyer is told when the treasurer disputes a purchase": (
         "Ada office Ben; Cyd agree 1; Dov agree 1; Ada buy; Ben no 4",
         {"Ada": "untold"},
     ),
-    "who spoke for us above has left, and everybody is asked who would": (
+    "everyone is asked for a new delegate after the delegate leaves": (
         "Ben leave",
         {"Ada": "speaker", "Cyd": "speaker", "Dov": "speaker"},
     ),
-    "the phone of whoever speaks for us above is lost, and could go on speaking there": (
-        "Ben new_phone",
-        {"Ben": "speaker"},
-    ),
-    "who would say something else above has the others asked": (
+    "a delegate is told that his lost phone could still act in the federation": ("Ben new_phone", {"Ben": "speaker"}),
+    "the others are asked when a member proposes a different answer to the federation": (
         "Ada asks; Ada tell 1; Ben tell 1; Cyd tell 1; Dov tell 1 1",
         {"Ada": "instruct", "Cyd": "instruct"},
     ),
-    "who called a meeting has left, and the others still meet": (
+    "a meeting stays scheduled after its organiser leaves": (
         "Ada call_us - 2; Ada leave",
         {"Ben": "called", "Cyd": "called", "Dov": "called"},
     ),
-    "somebody sat there alone who had no line when the meeting was put off, and the others still meet": (
+    "a postponed meeting stays scheduled although an offline member held it alone": (
         "Ada call_us; Dov part; Ada put_off 1 2; Dov a_day; Dov begin 1; Dov end 1; Dov meet",
         {"Ben": "called", "Cyd": "called", "Dov": "called"},
     ),
-    "the hall's computer was off on the evening of a meeting, and people are asked whether they met": (
+    "members are asked whether they met while the server was off": (
         "Ada call_us; Ben off; Ben a_day - 1; Ben on",
         {"Ada": "unheld", "Ben": "unheld", "Dov": "unheld"},
     ),
-    "who leads a meeting has lost the phone, and comes in with the new one": (
+    "the chair loses his phone, and returns to the meeting with a new one": (
         "Ada call_us; Ben a_day; Ben begin 1; Ben new_phone",
         {"Ada": "meeting", "Ben": "meeting", "Dov": "meeting"},
     ),
-    "we do not belong to the valley any more, and are asked nothing there": (
+    "no one is asked the questions of a federation that the commune has left": (
         "Ada asks; Ada leave_valley; Ben agree 2; Cyd agree 2",
         {"Ada": "", "Ben": "", "Cyd": "", "Dov": ""},
     ),
-    "nor who would speak for us there": (
+    "no one is asked to choose a delegate to a federation that the commune has left": (
         "Dov speak_in_valley; Ada leave_valley; Ben agree 2; Cyd agree 2",
         {"Ada": "", "Ben": "", "Cyd": ""},
     ),
-    "there is nothing to do any more, and nobody makes another list": (
+    "no one is asked for a new rota after the last task is removed": (
         "Ada task; Ada list_; Dov leave; Ben drop_task",
         {"Ada": ""},
     ),
-    "nor one out of the hours that everybody gives": (
+    "no one is asked to make a rota from the offered hours after the last task is removed": (
         "Ada task; Ada ask_hours; Ada vote 2; Ben vote 2; Cyd vote 2; Dov vote 2; Ben drop_task; Ada a_day - 2",
         {"Ada": ""},
     ),
@@ -117,9 +114,9 @@ def test_only_the_right_members_are_asked(steps: str, told: dict[str, str]) -> N
         "Cyd speak_in_valley; Ada leave_valley; Ben agree 2; Cyd agree 2; Dov agree 2",
     ],
     ids=[
-        "whether somebody speaks for us no more, who has left",
-        "whether somebody would, who has left",
-        "who would, where we belong no more",
+        "the recall of a delegate who has left",
+        "the candidacy of a member who has left",
+        "a candidacy for a federation that the commune has left",
     ],
 )
 def test_outdated_questions_about_a_parent_council_disappear(steps: str) -> None:
