@@ -75,7 +75,7 @@ def close_year(c: Commune, who: str, _: bytes, how: int) -> bytes:
 
 
 class BankFeature(Feature):
-    """The simulated bank statements and yearly reports: members import payments, correct them, and close the accounts."""
+    """The simulated bank statements and yearly reports: members import and correct payments, and close the accounts."""
 
     of = ("node.features.year.pending",)
     usual = (

@@ -171,7 +171,7 @@ def _find_latest_device(c: Commune, name: str) -> int:
 
 
 class TellerEvents(Feature):
-    """Simulated events of the counting computer: it breaks, is replaced, is rarely on, cut off, or has a wrong clock."""
+    """Events of the counting computer: it breaks, is replaced, is rarely on, cut off, or has a wrong clock."""
 
     outside = (burn, cut_off, hour_a_day, evening_a_week, sleep_in_room, wrong_start, sign_for_other, sign_last, rescue)
     usual = ("Ada let_count; Ben agree 1; Cyd agree 1; Ada propose; Ben agree 4; Cyd agree 4",)

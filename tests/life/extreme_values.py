@@ -36,7 +36,7 @@ TRIES: Final = 40
 
 
 class Author:
-    """Signs operations for tests, whose fields have the most extreme values that `protocol/council/operations/` allows."""
+    """Signs operations whose fields have the most extreme values that `protocol/council/operations/` allows."""
 
     def __init__(self, c: Commune, chance: Random) -> None:
         self.c, self.chance = c, chance
@@ -59,7 +59,7 @@ class Author:
         return False
 
     def say_at(self, time: int, who: str, kind: str) -> bool:
-        """Sign an operation as `say` does, with a clock that shows `time` (ms); return whether the council accepted it."""
+        """Sign an operation as `say` does, with a clock that shows `time` (ms); return whether it was accepted."""
         world = self.c.world
         before, world.clock = world.clock, time
         try:
@@ -68,7 +68,9 @@ class Author:
             world.clock = before + 1000
 
     def sign(self, seed: bytes, kind: str, *needs: bytes, alone: bool = False, **exact: Any) -> bytes:
-        """Sign one operation with the seed of a key, and return its id; raise `ImpossibleAction` if it is refused or has no effect.
+        """Sign one operation with the seed of a key, and return its id.
+
+        Raise `ImpossibleAction` if it is refused or has no effect.
 
         needs: the operations on which it builds.
         alone: whether it builds on no other operations.

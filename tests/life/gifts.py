@@ -1,4 +1,4 @@
-"""Transfers in simulated communes from one person to another without a bill: money, help received, and hours as a gift."""
+"""Simulated transfers from one person to another without a bill: money, help received, and hours as a gift."""
 
 from collections.abc import Iterator, Mapping
 from typing import ClassVar

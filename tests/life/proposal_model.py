@@ -166,7 +166,10 @@ def list_blockers(c, version):
 
 
 def list_authors(c, id):
-    """List those whose change a version may be called: its author, and those of overtaken ones with all its new lines."""
+    """List the members to whom a version may be attributed.
+
+    They are its author, and the authors of overtaken versions that have all its new lines.
+    """
 
     def list_new(version):
         new, old = (read_words(c, one) for one in (version.id, version.replaces or version.id))

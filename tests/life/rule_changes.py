@@ -32,7 +32,7 @@ def _flatten(data: Mapping[str, Any], prefix: str = "") -> dict[str, Any]:
 
 
 def find_vanished_changes(c: Commune) -> Iterator[str]:
-    """Find supporters of a recent, overtaken rule change who hear nothing of it. The product is only asked for *Now*."""
+    """Find supporters of a recent, overtaken rule change who hear nothing of it. Only *Now* is read."""
     council = c.council
     effects = {id: one.body.effect for id, one in council.motions.items() if isinstance(one.body.effect, CharterChange)}
     for id in effects.keys() & council.pending().motions.keys():

@@ -37,7 +37,7 @@ def propose_fees(c: Commune, who: str, _: bytes, how: int) -> bytes:
 
 
 def _reword(c: Commune, version: bytes, how: int) -> Words:
-    """Return the words of a version with one paragraph reworded or added. Every fourth variant changes the title too."""
+    """Return a version's words with one paragraph reworded or added. Every fourth variant changes the title too."""
     title, text = read_words(c, version)
     if text is None:
         raise ImpossibleAction("it was deleted")

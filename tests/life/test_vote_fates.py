@@ -1,4 +1,4 @@
-"""The fates that the law's stories do not reach: those that involve liars, limits, recalls and ballots without a count."""
+"""The fates that the law's stories do not reach: those with liars, limits, recalls and ballots without a count."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""People who answer on two devices, which go offline, get lost and have wrong clocks, and the diary of their presses."""
+"""People who answer on two devices, which go offline, get lost and have wrong clocks, and a diary of their presses."""
 
 from typing import NamedTuple
 

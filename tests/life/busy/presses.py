@@ -67,7 +67,10 @@ def _hold_vote(
 
 
 async def change_rules(phones: Phones, commune: BusyCommune) -> int | None:
-    """Collect signatures for a new rule, one by one. Return how many who remain were not needed, or None if it fails."""
+    """Collect signatures for a new rule, one by one.
+
+    Return how many of the remaining members were not needed, or None if it fails.
+    """
     first, before = commune.remaining[0], commune.council.charter
     page = await phones.read(commune, first, "/rules/change?rule=durations.notice&value=5&unit=86400")
     for effect in filter(None, (one.attributes.get("data-effect") for one in page.select("div"))):
@@ -220,7 +223,10 @@ async def _put_to_vote(phones: Phones, commune: BusyCommune, people: Sequence[Pe
 
 
 async def repair_seats(phones: Phones, valley: BusyFederation) -> int:
-    """Let everyone try to accept new tellers, and to suspend communes that cannot answer. Return how many tries failed."""
+    """Let everyone try to accept new tellers, and to suspend communes that cannot answer.
+
+    Return how many tries failed.
+    """
     failures = 0
     for kind, path, is_needed, event in (
         ("believe", "/unheard", valley.is_unheard, "is believed"),

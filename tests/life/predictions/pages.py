@@ -63,7 +63,7 @@ def build_claims(parts: list[Element], address: str, presses: int = 0) -> list[C
 
 
 def read_text(element: Element) -> str:
-    """Return the words on the screen on one line, without menus, dialogues and the names of stages such as "In force"."""
+    """Return the words on the screen on one line, without menus, dialogues and stage names such as "In force"."""
     is_menu = element.tag == "details" and element.closest("#bar") is not None
     if (
         is_menu

@@ -165,7 +165,7 @@ def _list_district_ballots(story: Story) -> list[Ballot]:
 
 
 async def _read_after_end(story: _WatchedStory, claims: list[Claim]) -> list[Claim]:
-    """Return what the reader is told just after the first offer among these claims has ended. Empty without an offer."""
+    """Return what the reader is told just after the first offer among these claims has ended, if there is one."""
     region = story.region
     ends = [end for one in claims if one.offers for end in one.ends if end > region.now]
     if not ends:

@@ -33,7 +33,10 @@ class _Screen(io.BytesIO):
 
 
 def build_listing(member: bytes, node: str) -> dict[str, Any]:
-    """Return the body with which a member lists the node of this name. `moot` leaves out councils that do not list it."""
+    """Return the body with which a member lists the node of this name.
+
+    `moot` leaves out councils that do not list it.
+    """
     owner = Person(node)
     return {"node": owner.node, "addresses": [], "possession": owner.listing(member)["node_possession"]}
 

@@ -46,7 +46,7 @@ class _Future:
                 self.last_open = v.now
 
     def find_early_end(self, counted_at: int) -> int:
-        """Return when the votes were counted, or when voting stopped if earlier closes had put the count out of reach."""
+        """Return when the votes were counted, or when voting stopped if earlier closes put the count out of reach."""
         v = self.village
         if self.early_closes <= v.profile.n - v.profile.q:
             return counted_at

@@ -3,15 +3,15 @@
 Published: Haenni, Locher, Koenig, Dubuis 2017 (as in CHVote), which sends all t and compares them; with lists of
 ciphertexts that move together as Haines 2019 (arXiv 1901.08371) proves it. Here is where the prototype differs:
 
-| published                             | prototype                                | effect                              |
-|---------------------------------------|------------------------------------------|-------------------------------------|
-| the prover sends t, e is recomputed   | she sends e, t is recomputed             | the same, 32 * (N + 3 + 2w) bytes less |
-| u from inputs, outputs, c             | and the context and the key              | stronger                            |
-| e from these, c^, the key, t          | and the context                          | stronger: no proof serves elsewhere |
-| u and e of 112 to 128 bits            | of 252 bits                              | stronger                            |
-| one ciphertext a vote                 | w, each with its own s4                  | Haines 2019                         |
-| h, h_1 ... by hashing into the group  | the same, by the points that carry votes | none: no vote enters a commitment   |
-| layers: a t for each, one hash        | one t for a sum with hashed weights      | a false one passes once in 2^252    |
+| published                            | prototype                              | effect                              |
+|--------------------------------------|----------------------------------------|-------------------------------------|
+| the prover sends t, e is recomputed  | she sends e, t is recomputed           | the same, 32(N + 3 + 2w) bytes less |
+| u from inputs, outputs, c            | and the context and the key            | stronger                            |
+| e from these, c^, the key, t         | and the context                        | stronger: no proof serves elsewhere |
+| u and e of 112 to 128 bits           | of 252 bits                            | stronger                            |
+| one ciphertext a vote                | w, each with its own s4                | Haines 2019                         |
+| h, h_1 ... by hashing into the group | the same, by the points carrying votes | none: no vote enters a commitment   |
+| layers: a t for each, one hash       | one t for a sum with hashed weights    | a false one passes once in 2^252    |
 """
 
 from secrets import randbelow
