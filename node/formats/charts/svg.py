@@ -98,7 +98,8 @@ class Drawing:
         left, right: the ``(x, y)`` of the band's upper edge at each end.
         width: its vertical thickness.
         """
-        (x1, y1), (x2, y2) = left, right
+        x1, y1 = left
+        x2, y2 = right
         middle = (x1 + x2) / 2
         d = (
             f"M{format_coordinate(x1)} {format_coordinate(y1)}C{format_coordinate(middle)} {format_coordinate(y1)} {format_coordinate(middle)} {format_coordinate(y2)} {format_coordinate(x2)} {format_coordinate(y2)}"
@@ -183,9 +184,11 @@ def estimate_width(text: str, size: float) -> float:
 def _estimate_letter_width(letter: str) -> float:
     if unicodedata.east_asian_width(letter) in "WF":
         return 1.0
-    return (
-        0.33 if letter in _NARROW_LETTERS else 0.97 if letter in _WIDE_LETTERS else 0.72 if letter.isupper() else 0.61
-    )
+    if letter in _NARROW_LETTERS:
+        return 0.33
+    if letter in _WIDE_LETTERS:
+        return 0.97
+    return 0.72 if letter.isupper() else 0.61
 
 
 def shorten_to_width(text: str, size: float, max_width: float) -> str:

@@ -44,7 +44,8 @@ def count_needed_turnout(certificate: Certificate, votes: Sequence[AssemblyVote]
 
     votes: those in the assembly's file. A further round also needs a share of the turnout of its earlier results.
     """
-    (body, rules), record = _read_terms(certificate), certificate.fields()
+    body, rules = _read_terms(certificate)
+    record = certificate.fields()
     call = rules.second if body.again is not None and rules.second is not None else rules
     people = max(1 if call.of == "shares" else call.quorum.needed(record["people"]), MIN_VOTES if body.secret else 0)
     shares = call.quorum.needed(_sum_shares(certificate)) if call.of in ("shares", "both") else 0

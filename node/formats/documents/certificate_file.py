@@ -141,7 +141,8 @@ def get_title_and_text(certificate: Certificate) -> tuple[str | None, str | None
 
     Both are as their author signed them. For an agenda item of an assembly, the title is read from the invitation.
     """
-    envelope, body = decode_envelope(certificate.opening), _read_opening(certificate)
+    envelope = decode_envelope(certificate.opening)
+    body = _read_opening(certificate)
     title_index: int | None = body.title
     if isinstance(body, OpenItem) and certificate.assembly is not None:
         envelope = decode_envelope(certificate.assembly.call)

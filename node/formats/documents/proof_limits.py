@@ -146,17 +146,13 @@ def complete_findings(
         EFFECT_LIMIT: True,
     }
     texts = " and the ".join(name for name, one in (("title", title), ("text of the question", text)) if one)
-    return replace(
-        findings,
-        proved=(
-            *findings.proved,
-            *_identify_winners(body, result.get("elected", ())),
-            *([] if item is None else _describe_item(item)),
-            *([f"What was put to the vote had the {texts} shown here."] if texts else []),
-            *([SEAL_MATCHES] if seals else []),
-        ),
-        unproved=(
-            *(claim for claim in findings.unproved if not (seals and claim == WHOSE_TELLERS)),
-            *(claim for claim, applies in limits.items() if applies),
-        ),
-    )
+    proved = [*findings.proved, *_identify_winners(body, result.get("elected", ()))]
+    if item is not None:
+        proved.extend(_describe_item(item))
+    if texts:
+        proved.append(f"What was put to the vote had the {texts} shown here.")
+    if seals:
+        proved.append(SEAL_MATCHES)
+    unproved = [claim for claim in findings.unproved if not (seals and claim == WHOSE_TELLERS)]
+    unproved += [claim for claim, applies in limits.items() if applies]
+    return replace(findings, proved=tuple(proved), unproved=tuple(unproved))

@@ -81,7 +81,8 @@ def format_result(question: BallotQuestion, result: Data) -> str:
         if "yes" in answers:
             return f"{answers['yes']}-{answers['no']}"
         blocks = answers["block"]
-        suffix = f", {blocks} block{'' if blocks == 1 else 's'}" if blocks else ""
+        noun = "block" if blocks == 1 else "blocks"
+        suffix = f", {blocks} {noun}" if blocks else ""
         return f"{answers['agree']}-{answers['disagree']}{suffix}"
     if totals := sum_pledges(question, result):
         return ", ".join(f"{total.counted_sum} of {total.need}" for total in totals)

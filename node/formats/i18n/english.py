@@ -350,7 +350,9 @@ class Language:
         if (at.hour, at.minute) in ((0, 0), (_NOON, 0)):
             return "noon" if at.hour else "midnight"
         hour = f"{at.hour % _NOON or _NOON}" + (f":{at.minute:02}" if at.minute else "")
-        return hour if of_day else f"{hour} {'am' if at.hour < _NOON else 'pm'}"
+        if of_day:
+            return hour
+        return f"{hour} am" if at.hour < _NOON else f"{hour} pm"
 
     def _format_date(self, at: datetime, today: datetime) -> str:
         year = "" if at.year == today.year else f" {at.year}"

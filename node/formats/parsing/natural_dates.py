@@ -206,7 +206,8 @@ def _take_hour(unread: _UnreadText) -> tuple[int, int] | None:
         return (EVENING, 0) if evening and unread.take("@pm") else None
     hour = int(match[1])
     minute = int(match[2] or 0)
-    pm, am = unread.take("@pm"), unread.take("@am")  # "20:00 tomorrow in the evening"
+    pm = unread.take("@pm")  # "20:00 tomorrow in the evening"
+    am = unread.take("@am")
     unread.typed_hour = f"{match[1]}:{match[2]}" if match[2] else match[1]
     unread.has_day_part = bool(pm or am or match[3] in ("@am", "@pm"))
     if (match[3] == "@pm" or pm) and hour < _NOON:

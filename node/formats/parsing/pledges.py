@@ -180,11 +180,11 @@ def _build_question(
     shares: the number of shares into which the amount is divided, if some members pay two shares and others one.
     days: the first and the last day on which to work, if it asks for hours.
     """
-    options = [
-        f"{name}{': ' if name else ''}{amount}{'' if worth == 1 else f' (1 = {worth})'}"
-        for name, _, worth in needs
-        for amount in MARK_NAMES
-    ]
+    options = list[str]()
+    for name, _, worth in needs:
+        prefix = f"{name}: " if name else ""
+        scale = "" if worth == 1 else f" (1 = {worth})"
+        options += [f"{prefix}{amount}{scale}" for amount in MARK_NAMES]
     totals = [total for _, total, _ in needs]
     costs = [worth for *_, worth in needs for _ in MARK_NAMES]
     budget = totals if len(totals) > 1 else totals[0]

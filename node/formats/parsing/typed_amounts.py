@@ -119,8 +119,10 @@ def find_decimal_point(texts: Iterable[str]) -> str | None:
         separators = re.findall("[.,]", number)
         if len(separators) == 1 and not is_ambiguous(number):
             points.add(separators[0])
-        elif len(separators) > 1:
-            points.add(separators[-1] if len(set(separators)) > 1 else "," if separators[0] == "." else ".")
+        elif len(set(separators)) > 1:
+            points.add(separators[-1])
+        elif len(separators) > 1:  # A repeated separator groups thousands.
+            points.add("," if separators[0] == "." else ".")
     return points.pop() if len(points) == 1 else None
 
 

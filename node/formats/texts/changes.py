@@ -204,7 +204,12 @@ class _Placer:
 
     def _locate(self, change: Change) -> Change:
         """Add the place, and as much context as tells the changed sentence from an equal one."""
-        place = self._now[change.new.start] if change.new else self._was[change.old.start] if change.old else Place()
+        if change.new:
+            place = self._now[change.new.start]
+        elif change.old:
+            place = self._was[change.old.start]
+        else:
+            place = Place()
         text = self._old[change.old.start] if change.old else ""
         parts = change.parts
         first, *rest = [text[start:end] for start, end in list_sentence_spans(text)]
@@ -239,7 +244,8 @@ def _list_differences(
     The blank lines around added or removed paragraphs are part of that change, and are not listed.
     """
     for left, right, is_pair, follows_pair in _list_stretches(before, after, old, new):
-        (start, end), (new_start, new_end) = _find_span(old, left), _find_span(new, right)
+        start, end = _find_span(old, left)
+        new_start, new_end = _find_span(new, right)
         if is_pair and follows_pair:
             gaps = old[left.start - 1].end if left.start else 0, new[right.start - 1].end if right.start else 0
             if before[gaps[0] : start] != after[gaps[1] : new_start]:
@@ -260,7 +266,10 @@ def _list_stretches(
         yield range(0), range(0), True, True
         return
     # Skip the paragraphs at both ends that are equal and at the same distance from that end.
-    most, first, last, shift = min(len(old), len(new)) - 1, 0, 0, len(after) - len(before)
+    most = min(len(old), len(new)) - 1
+    first = 0
+    last = 0
+    shift = len(after) - len(before)
     while first < most and old[first] == new[first]:
         first += 1
     while first + last < most and old[~last].text == new[~last].text and old[~last].end + shift == new[~last].end:
@@ -317,19 +326,20 @@ def _keep_changed(parts: list[DiffPart]) -> list[DiffPart]:
     def find_sentences(index: int) -> tuple[int, int]:
         """Return the offsets of the sentences that a changed part touches. White space touches both neighbours."""
         text = parts[index][1]
-        start = offsets[index]
-        end = offsets[index + 1]
         if text.isspace():
-            start = max(start - 1, 0)
-            end = min(end + 1, len(whole))
+            start = max(offsets[index] - 1, 0)
+            end = min(offsets[index + 1] + 1, len(whole))
         else:
-            start, end = end - len(text.lstrip()), start + len(text.rstrip())
+            start = offsets[index + 1] - len(text.lstrip())
+            end = offsets[index] + len(text.rstrip())
         return starts[bisect_right(starts, start) - 1], ends[bisect_left(ends, end)]
 
     kept = list[DiffPart]()
     for index, (kind, text) in enumerate(parts):
         if kind == "same":
-            start, end, is_last = offsets[index], offsets[index + 1], index == len(parts) - 1
+            start = offsets[index]
+            end = offsets[index + 1]
+            is_last = index == len(parts) - 1
             head = max(find_sentences(index - 1)[1], start) if index else start
             tail = end if is_last else min(find_sentences(index + 1)[0], end)
             if not index or is_last:

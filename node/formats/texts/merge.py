@@ -136,7 +136,8 @@ def _is_too_long(text: str) -> bool:
 
 def _changes_numbers(base: str, changed: str) -> bool:
     """Return whether the numbers of a list differ, or an item has another number than before."""
-    old, new = _NUMBERED_LINE.findall(base), _NUMBERED_LINE.findall(changed)
+    old = _NUMBERED_LINE.findall(base)
+    new = _NUMBERED_LINE.findall(changed)
     if [number for number, _ in old] != [number for number, _ in new]:
         return True
     items = {item for _, item in old}

@@ -61,7 +61,11 @@ def list_places(paragraphs: Sequence[Paragraph]) -> list[Place]:
     """Return the place of each paragraph of a text."""
     parsed = [(_parse_cached if len(one.text) <= _MAX_CACHED else _parse)(one.text) for one in paragraphs]
     counts = Counter(name for *_, name in parsed)
-    places, headings, intros, after, unique = list[Place](), list[_Parent](), list[_Parent](), "", ""
+    places = list[Place]()
+    headings = list[_Parent]()
+    intros = list[_Parent]()
+    after = ""
+    unique = ""
     for paragraph, (style, level, label, words, name) in zip(paragraphs, parsed, strict=True):
         if style == "heading":
             level = level or "####"

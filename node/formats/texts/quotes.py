@@ -50,7 +50,8 @@ class QuotedText:
     def find_same(self, other: "QuotedText", index: int) -> int | None:
         """Return where this text has a paragraph of `other`. None if it is gone, or cannot be told from its twins."""
         quote = other._quotes[index]
-        theirs, ours = other._twins[quote], self._twins.get(quote, [])
+        theirs = other._twins[quote]
+        ours = self._twins.get(quote, [])
         if len(theirs) == 1 and len(ours) <= 1:
             return self._index.find(quote.removeprefix("> "))
         wanted = other.places[index].label, other.paragraphs[index].text

@@ -45,11 +45,15 @@ def diff_texts(before: str, after: str) -> list[DiffPart]:
     new = _WORD_PATTERN.findall(after)
     if len(old) + len(new) > _MAX_WORDS:
         return _diff_ends(old, new)
-    parts, same, gone, added = list[DiffPart](), list[str](), list[str](), list[str]()
+    parts = list[DiffPart]()
+    same = list[str]()
+    gone = list[str]()
+    added = list[str]()
 
     def flush() -> None:
         """Finish the unchanged words and the change after them. A space that ends both wordings is unchanged."""
-        removed, inserted = "".join(gone), "".join(added)
+        removed = "".join(gone)
+        inserted = "".join(added)
         space = _find_common_start(*(text[len(text.rstrip()) :][::-1] for text in (removed, inserted)))[::-1]
         texts = "".join(same), removed.removesuffix(space), inserted.removesuffix(space)
         parts.extend((kind, text) for kind, text in zip(_KINDS, texts, strict=True) if text)
@@ -111,7 +115,8 @@ def _align_words(old: Sequence[str], new: Sequence[str]) -> Iterator[tuple[int |
     for old_line, new_line in align_sequences(*texts) if len(texts[0]) * len(texts[1]) <= _MAX_PAIRS else ():
         if old_line is None or new_line is None:
             continue
-        (start, end), (new_start, _) = lines[0][old_line], lines[1][new_line]
+        start, end = lines[0][old_line]
+        new_start, _ = lines[1][new_line]
         yield from _align_in_parts(old, new, (left, start), (right, new_start))
         yield from ((index, new_start + index - start) for index in range(start, end))
         left = end
@@ -148,7 +153,8 @@ def _align_in_parts(
 
     old_range, new_range: the `(start, end)` ranges of `old` and of `new` to compare.
     """
-    (left, old_end), (right, new_end) = old_range, new_range
+    left, old_end = old_range
+    right, new_end = new_range
     while left < old_end or right < new_end:
         ends = min(left + _PART_LENGTH, old_end), min(right + _PART_LENGTH, new_end)
         pairs = list(align_sequences(old[left : ends[0]], new[right : ends[1]]))
@@ -156,7 +162,10 @@ def _align_in_parts(
             # Words near the end of a part may belong to what follows it.
             cuts = range(3 * len(pairs) // 4, len(pairs) // 4, -1)
             pairs = pairs[: next((cut for cut in cuts if None not in pairs[cut - 1]), len(pairs))]
-        yield from ((None if a is None else left + a, None if b is None else right + b) for a, b in pairs)
+        for a, b in pairs:
+            old_position = None if a is None else left + a
+            new_position = None if b is None else right + b
+            yield old_position, new_position
         left += sum(1 for a, _ in pairs if a is not None)
         right += sum(1 for _, b in pairs if b is not None)
 
@@ -211,7 +220,8 @@ def _compute_common_rows(old: Sequence[str], new: Sequence[str]) -> list[int]:
 def _trace_alignment(
     old: Sequence[str], new: Sequence[str], rows: list[int]
 ) -> Iterator[tuple[int | None, int | None]]:
-    left, right = len(old), len(new)
+    left = len(old)
+    right = len(new)
     while left and right:
         if rows[right] >> (left - 1) & 1:
             left -= 1

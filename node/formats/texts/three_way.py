@@ -169,7 +169,8 @@ def _merge(
     parts = list[_Part]()
     done = 0
     for number, group in enumerate(groups):
-        start, end = group[0].start, max(edit.end for edit in group)
+        start = group[0].start
+        end = max(edit.end for edit in group)
         parts += kept[done:start]
         done = end
         mine, other = (_apply(kept, start, end, [edit for edit in group if edit.side == side]) for side in (0, 1))

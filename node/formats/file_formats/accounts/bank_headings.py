@@ -250,7 +250,13 @@ def find_side(heading: str) -> str | None:
         return None
     payer = words & _PAYER
     payee = words & _PAYEE
-    return "who" if words & _COUNTERPARTY or (payer and payee) else "payer" if payer else "payee" if payee else None
+    if words & _COUNTERPARTY or (payer and payee):
+        return "who"
+    if payer:
+        return "payer"
+    if payee:
+        return "payee"
+    return None
 
 
 _BALANCE_NOUNS: Final = parse_phrases("""

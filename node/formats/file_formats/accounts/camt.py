@@ -140,7 +140,11 @@ def _build_payment(detail: Element, entry: Element, day: date, unit: str, amount
     if is_return:
         text += " " + " ".join(element.text or "" for element in detail.findall("RtrInf/AddtlInf"))
     text = " ".join(text.split())
-    return Payment(day.isoformat(), unit, amount if is_incoming else -amount, name or text, text if name else "")
+    signed_amount = amount if is_incoming else -amount
+    if not name:
+        name = text
+        text = ""
+    return Payment(day.isoformat(), unit, signed_amount, name, text)
 
 
 def _read_amount(element: Element) -> tuple[int, str]:
@@ -157,7 +161,8 @@ def _read_text(element: Element, path: str) -> str:
 
 def _parse_xml(data: bytes) -> Element:
     """Parse XML without namespaces, since each edition of the format has its own."""
-    builder, parser = TreeBuilder(), expat.ParserCreate(namespace_separator="}")
+    builder = TreeBuilder()
+    parser = expat.ParserCreate(namespace_separator="}")
     parser.buffer_text = True
     parser.StartElementHandler = lambda name, attributes: builder.start(name.rpartition("}")[2], attributes)
     parser.EndElementHandler = lambda name: builder.end(name.rpartition("}")[2])

@@ -51,9 +51,11 @@ def _find_columns(header: Sequence[str], headings: Mapping[str, Collection[str]]
 
     headings: kind of content -> its possible headings.
     """
-    columns, currency_columns = dict[str, int](), list[int]()
+    columns = dict[str, int]()
+    currency_columns = list[int]()
     for column, cell in enumerate(header):
-        words, unit = normalize_words(cell), find_currency(cell)
+        words = normalize_words(cell)
+        unit = find_currency(cell)
         rest = " ".join(
             word for word in words.split() if unit and word not in (unit.casefold(), *_CURRENCY_PREPOSITIONS)
         )

@@ -81,11 +81,11 @@ def _find_columns(rows: Sequence[Row]) -> tuple[int, int]:
         )
         headings = [normalize_words(column_cells[header_index]) for column_cells in cells]
     name_column = next((column for column, heading in enumerate(headings) if heading in _HOUSEHOLD_HEADINGS), 0)
-    numeric = [
-        column
-        for column in range(width)
-        if column != name_column and any(any(map(str.isdecimal, cell)) for cell in cells[column][1:] or cells[column])
-    ]
+    numeric = list[int]()
+    for column in range(width):
+        values = cells[column][1:] or cells[column]
+        if column != name_column and any(char.isdecimal() for cell in values for char in cell):
+            numeric.append(column)
     if not numeric:
         raise Malformed("homes.amounts", "No column has amounts. Write the contribution beside each household.")
     for known in (_MONTHLY_HEADINGS, _AMOUNT_HEADINGS):

@@ -24,13 +24,13 @@ def apply_signs(cells: Sequence[str]) -> Sequence[str]:
     is_unmarked_outgoing = not sides & out_words and all(
         match or not cell.lstrip().startswith(("-", "(")) for match, cell in zip(matches, cells, strict=True)
     )
-    return [
-        _add_minus(
-            cell if match is None else match["amount"],
-            is_unmarked_outgoing if match is None else match["side"].casefold() in out_words,
-        )
-        for match, cell in zip(matches, cells, strict=True)
-    ]
+    signed = list[str]()
+    for match, cell in zip(matches, cells, strict=True):
+        if match is None:
+            signed.append(_add_minus(cell, is_unmarked_outgoing))
+        else:
+            signed.append(_add_minus(match["amount"], match["side"].casefold() in out_words))
+    return signed
 
 
 def _add_minus(amount: str, is_outgoing: bool) -> str:

@@ -113,12 +113,14 @@ def _has_empty_side(grid: PaymentGrid, layout: AmountLayout) -> bool:
     """Return whether incoming and outgoing amounts have separate columns, and one of them is completely empty."""
     is_out, is_in = (grid.has_heading(layout.amount, kind) for kind in ("out", "in"))
     values = [value for value in compute_amounts(grid, layout) if value]
-    return (
-        is_out != is_in
-        and any(grid.has_heading(column, "in" if is_out else "out") for column in grid.blank_columns)
-        and _is_only_amount(grid, layout.amount)
-        and (max(values) < 0 if is_out else min(values) > 0)
-    )
+    if is_out == is_in:
+        return False
+    other_side = "in" if is_out else "out"
+    if not any(grid.has_heading(column, other_side) for column in grid.blank_columns):
+        return False
+    if not _is_only_amount(grid, layout.amount):
+        return False
+    return max(values) < 0 if is_out else min(values) > 0
 
 
 def _is_only_amount(grid: PaymentGrid, column: int, ignored: int | None = None) -> bool:
@@ -128,16 +130,16 @@ def _is_only_amount(grid: PaymentGrid, column: int, ignored: int | None = None) 
     """
     sizes = [abs(value) for value in grid.figures[column]]
     kinds = [kind for kind in ("amount", "in", "out") if grid.has_heading(column, kind)]
-    return not any(
-        other not in (column, ignored)
-        and not grid.has_heading(other, "after")
-        and FOREIGN_AMOUNT_WORDS.isdisjoint(
-            normalize_words(split_joined_words(grid.header[other])).split() if other < len(grid.header) else ()
-        )
-        and (min(values) < 0 or any(grid.has_heading(other, kind) for kind in kinds))
-        and [abs(value) for value in values] != sizes
-        for other, values in grid.figures.items()
-    )
+    for other, values in grid.figures.items():
+        if other in (column, ignored) or grid.has_heading(other, "after"):
+            continue
+        words = normalize_words(split_joined_words(grid.header[other])).split() if other < len(grid.header) else []
+        if not FOREIGN_AMOUNT_WORDS.isdisjoint(words):
+            continue
+        could_be_meant = min(values) < 0 or any(grid.has_heading(other, kind) for kind in kinds)
+        if could_be_meant and [abs(value) for value in values] != sizes:
+            return False
+    return True
 
 
 def _is_only_possible_amount(grid: PaymentGrid, amount: int) -> bool:
@@ -187,19 +189,19 @@ def _is_bank_account_table(grid: PaymentGrid, amount: int) -> bool:
         return has_names and all(
             any(grid.has_heading(column, kind) for kind in _KNOWN_COLUMNS) for column in columns if grid.header[column]
         )
-    return (
-        has_names
-        or any(grid.has_heading(column, "after") for column in columns)
-        or grid.is_account
-        or _mentions_account(grid, is_outgoing)
-        or (len(is_outgoing) > 2 and sum(is_outgoing) * 2 > len(is_outgoing))
-        or any(_IBAN.fullmatch(cell.replace(" ", "")) for _, row in grid.rows for cell in row)
-        or any(
-            {normalize_words(word) for word in words} <= OUTGOING_WORDS | INCOMING_WORDS
-            and [word in OUTGOING_WORDS for word in words] == is_outgoing
-            for words in grid.signs.values()
-        )
-    )
+    if has_names or any(grid.has_heading(column, "after") for column in columns):
+        return True
+    if grid.is_account or _mentions_account(grid, is_outgoing):
+        return True
+    if len(is_outgoing) > 2 and sum(is_outgoing) * 2 > len(is_outgoing):
+        return True
+    if any(_IBAN.fullmatch(cell.replace(" ", "")) for _, row in grid.rows for cell in row):
+        return True
+    for words in grid.signs.values():
+        are_directions = {normalize_words(word) for word in words} <= OUTGOING_WORDS | INCOMING_WORDS
+        if are_directions and [word in OUTGOING_WORDS for word in words] == is_outgoing:
+            return True
+    return False
 
 
 def _mentions_account(grid: PaymentGrid, is_outgoing: Sequence[bool]) -> bool:

@@ -91,19 +91,18 @@ def _complete_days(partial: Sequence[re.Match[str]], known: Sequence[date], read
 
     reader: reads dates with the day or the month first.
     """
-    first, last = min(known, default=date.min), max(known, default=date.min)
+    first = min(known, default=date.min)
+    last = max(known, default=date.min)
     years = range(first.year, last.year + 1) if timedelta() < last - first <= _MAX_PERIOD else ()
-    return [
-        next(
-            (
-                day
-                for year in years
-                if (day := _parse_day(reader, f"{match[1]}{match[2]}{year}")) and first <= day <= last
-            ),
-            None,
-        )
-        for match in partial
-    ]
+
+    def add_year(match: re.Match[str]) -> date | None:
+        for year in years:
+            day = _parse_day(reader, f"{match[1]}{match[2]}{year}")
+            if day and first <= day <= last:
+                return day
+        return None
+
+    return [add_year(match) for match in partial]
 
 
 def _parse_day(reader: DateReader, text: str) -> date | None:

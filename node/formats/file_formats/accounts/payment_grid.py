@@ -286,18 +286,18 @@ class _GridReader:
         body = self._align_rows(_remove_total_rows(self._join_split_rows(rows[start:], day_column)))
         if not body:
             return None
-        texts = {
-            column: [row[column] if column < len(row) else "" for _, row in body]
-            for column in range(max(len(row) for _, row in body))
-            if column not in day_columns
-        }
+        texts = dict[int, list[str]]()
+        for column in range(max(len(row) for _, row in body)):
+            if column not in day_columns:
+                texts[column] = [row[column] if column < len(row) else "" for _, row in body]
         figures = self._find_amount_columns(header, texts)
-        signs = {
-            column: words
-            for column, cells in texts.items()
-            if column not in figures
-            and _is_direction_column(words := [normalize_words(cell) or cell for cell in cells])
-        }
+        signs = dict[int, list[str]]()
+        for column, cells in texts.items():
+            if column in figures:
+                continue
+            words = [normalize_words(cell) or cell for cell in cells]
+            if _is_direction_column(words):
+                signs[column] = words
         other_rows = [*rows[:start], *(row for row in rows[start:] if not self._parse_day(row[1], day_column))]
         surrounding = [
             (normalize_words(" ".join(row)), amounts[0])
@@ -314,28 +314,31 @@ class _GridReader:
             " ".join(chain(headings, *(row for _, row in other_rows[:_SAMPLE_ROWS] if row is not header)))
         )
         all_text = f" {above} {normalize_words(' '.join(chain.from_iterable(row for _, row in body[:_SAMPLE_ROWS])))} "
+        days = [day for _, row in body if (day := self._parse_day(row, day_column))]
+        undated_lines = [
+            line
+            for line, row in rows[start:]
+            if not self._parse_day(row, day_column) and self._has_amount(row, figures)
+        ]
+        blank_columns = frozenset(
+            column
+            for column, cells in texts.items()
+            if all(self._parser.amount(cell, self._point) == 0 for cell in cells)
+        )
         return PaymentGrid(
-            header,
-            body,
-            [day for _, row in body if (day := self._parse_day(row, day_column))],
-            figures,
-            signs,
-            surrounding,
-            [
-                line
-                for line, row in rows[start:]
-                if not self._parse_day(row, day_column) and self._has_amount(row, figures)
-            ],
-            day_columns,
-            self._month_first,
-            self._point,
-            frozenset(
-                column
-                for column, cells in texts.items()
-                if all(self._parser.amount(cell, self._point) == 0 for cell in cells)
-            ),
-            any(f" {word} " in f" {above} " for word in ACCOUNT_WORDS),
-            any(f" {card} " in all_text for card in CARD_WORDS)
+            header=header,
+            rows=body,
+            days=days,
+            figures=figures,
+            signs=signs,
+            surrounding_amounts=surrounding,
+            undated_lines=undated_lines,
+            day_columns=day_columns,
+            month_first=self._month_first,
+            point=self._point,
+            blank_columns=blank_columns,
+            is_account=any(f" {word} " in f" {above} " for word in ACCOUNT_WORDS),
+            is_card=any(f" {card} " in all_text for card in CARD_WORDS)
             or any(normalize_words(heading) in CARD_NUMBER_HEADINGS for heading in headings),
         )
 

@@ -85,10 +85,16 @@ def _read_shares(rows: Sequence[Row], column: int) -> list[Fraction] | None:
     shares = []
     for cell in cells:
         words = normalize_words(cell) or cell
+        if words in _YES_WORDS:
+            shares.append(Fraction(1))
+            continue
+        if words in _NO_WORDS:
+            shares.append(Fraction())
+            continue
         try:
-            part = Fraction(1) if words in _YES_WORDS else Fraction() if words in _NO_WORDS else reader.read(cell, 0)
+            part = reader.read(cell, 0)
         except Malformed:
-            part = None
+            return None
         if part is None:
             return None
         shares.append(part)

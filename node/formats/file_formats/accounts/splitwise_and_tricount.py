@@ -187,7 +187,8 @@ def read_payer_columns(rows: Sequence[Row], balances: RunningBalances) -> bool:
     header_index = next((index for index, columns in enumerate(member_columns) if len(columns) > 1), None)
     if header_index is None:
         return False
-    (_, header), columns = rows[header_index], member_columns[header_index]
+    _, header = rows[header_index]
+    columns = member_columns[header_index]
     for column in columns:
         balances.resolve_name(header[column])  # People share the costs even if their column is empty.
     below = [
@@ -196,12 +197,11 @@ def read_payer_columns(rows: Sequence[Row], balances: RunningBalances) -> bool:
         if not any(normalize_words(cell) in TOTAL_WORDS for cell in row)
     ]
     reader = AmountReader(row[column] for _, row in below for column in columns if column < len(row))
-    amounts = [
-        (line, row, column, amount)
-        for line, row in below
-        for column in columns
-        if column < len(row) and (amount := _read_amount(reader, row[column], line))
-    ]
+    amounts = []
+    for line, row in below:
+        for column in columns:
+            if column < len(row) and (value := _read_amount(reader, row[column], line)):
+                amounts.append((line, row, column, value))
     lists_balances = _are_balances(amounts)
     cost_column = next(
         (column for column, cell in enumerate(header) if normalize_words(cell) in EXPENSE_HEADINGS["amount"]), None

@@ -229,7 +229,8 @@ def find_closing_balance(grid: PaymentGrid, layout: AmountLayout, rows: Sequence
     layout: the columns that have the amounts.
     rows: the indexes of the payments.
     """
-    values, payments = compute_amounts(grid, layout), set(rows)
+    values = compute_amounts(grid, layout)
+    payments = set(rows)
     for balance, fit in sorted(_measure_columns(grid, layout, values).items(), key=lambda column: -column[1]):
         balances = grid.figures[balance]
         stated = [row for row in _list_balance_rows(grid, balance) if row in payments]
@@ -269,7 +270,8 @@ def _prove_by_running_balance(
 
     before: whether the balances are those before each payment, as some Dutch banks state them.
     """
-    values, rows = compute_amounts(grid, layout), _list_balance_rows(grid, balance_column)
+    values = compute_amounts(grid, layout)
+    rows = _list_balance_rows(grid, balance_column)
     balances = _list_closing_balances(grid.figures[balance_column], values, before)
     closing = None
     for parts in ([rows], *_group_by_account(grid, rows)):
@@ -329,7 +331,8 @@ def _find_last_balance(
         return None
     if not begins:
         return balances[max(rows, key=lambda row: grid.days[row])]
-    begin, end = next(iter(begins)), next(iter(ends))
+    begin = next(iter(begins))
+    end = next(iter(ends))
     starts = any(balances[row] - values[row] == begin and grid.days[row] == min(days) for row in rows)
     closes = any(balances[row] == end and grid.days[row] == max(days) for row in rows)
     return end if starts and closes else None
@@ -432,7 +435,8 @@ def _split_edge_rows(grid: PaymentGrid, rows: Sequence[int], values: Sequence[in
     """
     for first in range(2):
         for last in range(2 - first, min(_MAX_EDGE_ROWS, len(rows) - first) + 1):
-            inner, outer = (rows[first : len(rows) - last], [*rows[:first], *rows[len(rows) - last :]])
+            inner = rows[first : len(rows) - last]
+            outer = [*rows[:first], *rows[len(rows) - last :]]
             total = sum(values[row] for row in inner)
             for opening, closing in ((a, b) for a in outer for b in outer if (grid.days[a], a) < (grid.days[b], b)):
                 if values[opening] + total == values[closing] and _has_distinct_column(grid, inner, outer):

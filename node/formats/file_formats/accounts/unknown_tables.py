@@ -312,9 +312,9 @@ def _list_guesses(grids: Sequence[PaymentGrid], unit: str | None) -> Iterator[tu
 
 def _list_possible_layouts(grid: PaymentGrid) -> Iterator[AmountLayout]:
     fees = [None, *(column for column in grid.figures if grid.has_heading(column, "fee"))]
-    has_no_cents = all(not value % PARTS_PER_UNIT for values in grid.figures.values() for value in values) and not any(
-        _CENTS.search(row[column]) for _, row in grid.rows for column in grid.figures if column < len(row)
-    )
+    are_whole = all(not value % PARTS_PER_UNIT for values in grid.figures.values() for value in values)
+    amount_cells = (row[column] for _, row in grid.rows for column in grid.figures if column < len(row))
+    has_no_cents = are_whole and not any(map(_CENTS.search, amount_cells))
     for layout in list_layouts(grid):
         for fee in fees:
             if fee is None or fee not in (layout.amount, layout.outgoing):
@@ -411,11 +411,13 @@ def _list_pending(grid: PaymentGrid) -> list[bool]:
         for column in grid.day_columns
         if column < len(grid.header) and normalize_words(grid.header[column]) in BOOKING_DATE_HEADINGS
     ]
-    return [
-        any(column < len(row) and normalize_words(row[column]) in PENDING_WORDS for column in status_columns)
-        or any(column >= len(row) or not row[column] for column in booking_columns)
-        for _, row in grid.rows
-    ]
+
+    def is_pending(row: Sequence[str]) -> bool:
+        if any(column < len(row) and normalize_words(row[column]) in PENDING_WORDS for column in status_columns):
+            return True
+        return any(column >= len(row) or not row[column] for column in booking_columns)
+
+    return [is_pending(row) for _, row in grid.rows]
 
 
 def _list_payments(
@@ -436,18 +438,19 @@ def _list_payments(
             if column < len(row)
         )
         text = next((cell for cell in texts if cell and cell != name), "")
-        name, text = " ".join(name.split()), " ".join(text.split())
+        name = " ".join(name.split())
+        text = " ".join(text.split())
         amount = to_smallest_unit(Fraction(value, PARTS_PER_UNIT), currency, line)
         yield Payment(grid.days[index].isoformat(), currency, amount, name or text, text if name else "")
 
 
 def _list_currency_columns(grid: PaymentGrid) -> list[int]:
     """Return the columns where every row names its currency, those with a known heading first."""
-    columns = [
-        column
-        for column in range(min(len(row) for _, row in grid.rows))
-        if all(is_money(cells[column].upper()) and find_currency(cells[column].upper()) for _, cells in grid.rows)
-    ]
+    columns = list[int]()
+    for column in range(min(len(row) for _, row in grid.rows)):
+        cells = (row[column].upper() for _, row in grid.rows)
+        if all(is_money(cell) and find_currency(cell) for cell in cells):
+            columns.append(column)
     return sorted(columns, key=lambda column: not grid.has_heading(column, "money"))
 
 

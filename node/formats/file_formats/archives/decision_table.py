@@ -77,11 +77,12 @@ def read_decisions(name: str, rows: Sequence[Row]) -> list[ArchiveEntry]:
         title = row[title_column] or next((cell for i, cell in enumerate(row) if cell and i != date_column), "")
         if not any(map(str.isalnum, title)):  # The row is empty, or only has units.
             continue
-        others = [
-            f"{names[i]}: {cell}" if names[i] else cell
-            for i, cell in enumerate(row)
-            if cell and i != title_column and (i != date_column or day is None) and cell != title
-        ]
+        others = list[str]()
+        for column, cell in enumerate(row):
+            is_title = column == title_column or cell == title
+            is_date = column == date_column and day is not None
+            if cell and not is_title and not is_date:
+                others.append(f"{names[column]}: {cell}" if names[column] else cell)
         short_title = shorten_title(title)
         text = "\n".join([title, *others] if short_title != title else others)
         source = f"{name}: {normalized_name(title)[:200]} {day or ''}"

@@ -71,9 +71,12 @@ def _simplify(line: str) -> str:
 
 
 def _list_dates(line: str) -> list[re.Match[str]]:
-    return [
-        match for match in _DATE.finditer(line) if not (word := match["first"] or match["second"]) or find_month(word)
-    ]
+    dates = list[re.Match[str]]()
+    for match in _DATE.finditer(line):
+        word = match["first"] or match["second"]
+        if not word or find_month(word):
+            dates.append(match)
+    return dates
 
 
 def _has_partial_date(line: str) -> bool:

@@ -52,10 +52,10 @@ def _get_value(properties: _Properties, name: str) -> str:
 def _apply_properties(style: TextStyle, properties: _Properties) -> TextStyle:
     strikes = [properties[name] for name in ("strike", "dstrike") if name in properties]
     return TextStyle(
-        any(map(_is_on, strikes)) if strikes else style.is_struck,
-        _is_on(properties["vanish"]) if "vanish" in properties else style.is_hidden,
-        _get_value(properties, "vertAlign").removesuffix("script") or style.position,
-        properties["rFonts"].get("ascii", style.font) if "rFonts" in properties else style.font,
+        is_struck=any(map(_is_on, strikes)) if strikes else style.is_struck,
+        is_hidden=_is_on(properties["vanish"]) if "vanish" in properties else style.is_hidden,
+        position=_get_value(properties, "vertAlign").removesuffix("script") or style.position,
+        font=properties["rFonts"].get("ascii", style.font) if "rFonts" in properties else style.font,
     )
 
 
@@ -108,7 +108,8 @@ class _Numbering:
         depth = min(properties["ilvl"].get_number("val") if "ilvl" in properties else styled, _LEVELS - 1)
         if depth not in levels:
             return "- "
-        level, counters = levels[depth], self._counters.setdefault(abstract, {})
+        level = levels[depth]
+        counters = self._counters.setdefault(abstract, {})
         counters[depth] = self._restarts.pop((id, depth), counters[depth] + 1 if depth in counters else level.start)
         for other, definition in levels.items():
             if other < depth:

@@ -136,7 +136,8 @@ def _count_json_bytes(text: str) -> int:
 def _split_text(text: str, max_bytes: int) -> Iterator[str]:
     """Yield a text in parts of up to `max_bytes` bytes, divided between paragraphs, lines or words where possible."""
     while _count_json_bytes(text) > max_bytes:
-        low, high = 1, min(len(text), max_bytes)
+        low = 1
+        high = min(len(text), max_bytes)
         while low < high:  # Find the longest prefix that fits by binary search.
             middle = (low + high + 1) // 2
             low, high = (middle, high) if _count_json_bytes(text[:middle]) <= max_bytes else (low, middle - 1)

@@ -204,9 +204,14 @@ class _TextParser(HTMLParser):
         css = attributes.get("style", "").lower().replace(" ", "")
         is_struck = tag in _STRUCK_TAGS or "line-through" in css
         is_struck |= not self._struck_classes.isdisjoint(attributes.get("class", "").split())
-        position = "super" if tag == "sup" or "vertical-align:super" in css else "sub" if tag == "sub" else ""
+        if tag == "sup" or "vertical-align:super" in css:
+            position = "super"
+        elif tag == "sub":
+            position = "sub"
+        else:
+            position = outer.position
         is_hidden = outer.is_hidden or "hidden" in attributes or "display:none" in css
-        return TextStyle(outer.is_struck or is_struck, is_hidden, position or outer.position)
+        return TextStyle(outer.is_struck or is_struck, is_hidden, position)
 
     def _start_cell(self, tag: str, attributes: dict[str, str]) -> None:
         if tag == "tr":

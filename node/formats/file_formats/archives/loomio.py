@@ -257,7 +257,8 @@ class _ThreadBuilder:
             return
         choice, notes = ("", ["none"]) if stance.get("none_of_the_above") else wording.format_vote(choices)
         if shorten_title(choice) != choice:
-            choice, reason = "", f"{choice}\n\n{reason}"
+            reason = f"{choice}\n\n{reason}"
+            choice = ""
         notes += [] if stance.get("latest", True) else ["changed"]
         self._add_post(key, poll, stance, reason, "participant_id", "vote", choice, notes)
 
@@ -395,7 +396,9 @@ class _ThreadBuilder:
         """Return the names of the current members, and those of former members and deactivated users.
         Bots are left out.
         """
-        current, former = dict[str, str](), dict[str, str]()  # By user, since two people can have the same name.
+        # Both are keyed by user, since two people can have the same name.
+        current = dict[str, str]()
+        former = dict[str, str]()
         for membership in self._records.get("memberships", ()):
             user = self._users.get(get_text(membership, "user_id"), {})
             is_gone = membership.get("archived_at") or membership.get("revoked_at") or user.get("deactivated_at")

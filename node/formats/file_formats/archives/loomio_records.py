@@ -20,7 +20,9 @@ def get_text(record: Record, field: str) -> str:
     Numbers are converted, since ids are numbers in some exports and strings in others.
     """
     value = record.get(field)
-    return value if isinstance(value, str) else "" if value is None or isinstance(value, dict | list) else str(value)
+    if value is None or isinstance(value, dict | list):
+        return ""
+    return str(value)
 
 
 def get_number(record: Record, field: str) -> int:

@@ -89,14 +89,14 @@ def find_heading_row(rows: Cells) -> int | None:
     wide = [index for index, width in enumerate(widths) if width * 2 > max(widths)]
     first = rows[wide[0]]
     below = rows[wide[0] + 1 :]
-    if not any(map(_DATA_CHARACTER.search, first)) and any(
-        (is_name_heading(cell) and all(row[column] != cell for row in below))
-        or (
-            cell and len(first) > 1 and sum(bool(_DATA_CHARACTER.search(row[column])) for row in below) * 2 > len(below)
-        )
-        for column, cell in enumerate(first)
-    ):
-        return wide[0]
+    if not any(map(_DATA_CHARACTER.search, first)):
+        for column, cell in enumerate(first):
+            if is_name_heading(cell) and all(row[column] != cell for row in below):
+                return wide[0]
+            if cell and len(first) > 1:
+                data_count = sum(bool(_DATA_CHARACTER.search(row[column])) for row in below)
+                if data_count * 2 > len(below):
+                    return wide[0]
     # Further down, a word such as `Owner` is a cell like any other.
     return next(
         (index for index in wide for cell in rows[index] if is_name_heading(cell) and _classify(cell) != "role"), None
@@ -118,14 +118,16 @@ def find_name_columns(headings: Sequence[str], rows: Cells) -> list[int]:
             )
     missing = [kind for kind in ("first", "last") if kind not in columns]
     if len(missing) == 1 and "either" in columns:
-        either, part = columns["either"], columns.get("first", columns.get("last", 0))
-        if sum(bool(row[part]) and f" {row[part]} " in f" {row[either]} ".replace(",", " ") for row in rows) * 2 <= len(
-            rows
-        ):
+        either = columns["either"]
+        part = columns.get("first", columns.get("last", 0))
+        repeats = sum(bool(row[part]) and f" {row[part]} " in f" {row[either]} ".replace(",", " ") for row in rows)
+        if repeats * 2 <= len(rows):
             columns[missing.pop()] = either
     parts = [columns[kind] for kind in ("first", "middle", "last", "second last") if kind in columns]
     whole = [columns[kind] for kind in ("whole", "either", "role") if kind in columns]
-    return whole[:1] if missing and whole else parts if len(missing) < 2 else []
+    if missing and whole:
+        return whole[:1]
+    return parts if len(missing) < 2 else []
 
 
 def guess_name_columns(headings: Sequence[str], rows: Cells, known: list[int]) -> list[int]:

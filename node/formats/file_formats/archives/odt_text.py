@@ -243,7 +243,12 @@ class _OdtReader:
 def _apply_properties(style: TextStyle, properties: Mapping[str, str]) -> TextStyle:
     position = style.position
     if shift := properties.get("text-position", "").partition(" ")[0]:  # `super`, `sub` or a percentage.
-        position = "" if shift == "0%" else "sub" if shift.startswith(("sub", "-")) else "super"
+        if shift == "0%":
+            position = ""
+        elif shift.startswith(("sub", "-")):
+            position = "sub"
+        else:
+            position = "super"
     font = (properties.get("font-name") or properties.get("font-family") or style.font).strip("'")
     return TextStyle(
         properties["text-line-through-style"] != "none" if "text-line-through-style" in properties else style.is_struck,

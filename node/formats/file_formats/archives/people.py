@@ -175,16 +175,13 @@ def _trim_sheets(sheets: list[tuple[str, list[Row]]]) -> list[tuple[str, list[Ro
     used = [sorted({column for _, row in rows for column, cell in enumerate(row) if cell}) for _, rows in sheets]
     heights = [len(rows) for _, rows in sheets]
     _check_size(sum(heights), sum(height * len(columns) for height, columns in zip(heights, used, strict=True)))
-    trimmed = [
-        (
-            title,
-            [
-                (number, [row[column][:_MAX_CELL] if column < len(row) else "" for column in columns])
-                for number, row in rows
-            ],
-        )
-        for (title, rows), columns in zip(sheets, used, strict=True)
-    ]
+    trimmed = list[tuple[str, list[Row]]]()
+    for (title, rows), columns in zip(sheets, used, strict=True):
+        trimmed_rows = list[Row]()
+        for number, row in rows:
+            cells = [row[column][:_MAX_CELL] if column < len(row) else "" for column in columns]
+            trimmed_rows.append((number, cells))
+        trimmed.append((title, trimmed_rows))
     if not any(char.isalpha() for _, rows in trimmed for _, row in rows for cell in row for char in cell):
         raise Malformed("people.none", "There are no names in this file.")
     return trimmed

@@ -59,7 +59,9 @@ def parse_xml(content: bytes) -> Element:
 
     Raises `Malformed` if the XML is damaged, declares entities, or is too large or too deep.
     """
-    stack, nodes, names = [Element()], 0, dict[str, str]()
+    stack = [Element()]
+    nodes = 0
+    names = dict[str, str]()
 
     def shorten(name: str) -> str:
         return names.get(name) or names.setdefault(name, name.rpartition(":")[2])

@@ -88,8 +88,13 @@ def _remove_remark(number: int, line: str, *, listed: bool) -> str:
     listed: whether the file has listed its candidates.
     """
     vote, _, remark = line.partition("#")
-    no_space, signs = re.match(r"[^\s#]", remark), set(remark) & set(">=")
-    if vote.strip() and ((no_space and signs) if listed else (no_space or signs)):
+    lacks_space = re.match(r"[^\s#]", remark) is not None
+    has_signs = ">" in remark or "=" in remark
+    if listed:
+        may_be_name = lacks_space and has_signs
+    else:
+        may_be_name = lacks_space or has_signs
+    if vote.strip() and may_be_name:
         raise_file_error(
             number,
             "cvotes.remark",

@@ -75,11 +75,9 @@ def read_pabulib(lines: list[str]) -> ElectionFile:
     vote_points = [_read_points(line, row, vote, kind) for (line, row), vote in zip(votes, choices, strict=True)]
     supports = [_build_support(vote, points) for vote, points in zip(choices, vote_points, strict=True)]
     unsupported = _find_unsupported(meta, listed, supports)
-    bids = (
-        [tuple(bid for bid in support if bid[0] not in unsupported) for support in supports]
-        if unsupported
-        else supports
-    )
+    bids = supports
+    if unsupported:
+        bids = [tuple(bid for bid in support if bid[0] not in unsupported) for support in supports]
     elections: list[Election] = [BudgetElection(listed, budget, tuple((1, bid) for bid in bids), title)]
     names = tuple(project.id for project in listed)
     if kind == "ordinal":

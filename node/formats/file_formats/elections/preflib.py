@@ -126,7 +126,11 @@ def _read_new_header(lines: list[str], start: int) -> _Header:
             numbers[key] = amount
         elif key == "TITLE":
             title = value
-    first = 0 if 0 in names or (not names and any(_CANDIDATE_ZERO.search(line) for line in lines[number - 1 :])) else 1
+    if names:
+        starts_at_zero = 0 in names
+    else:
+        starts_at_zero = any(_CANDIDATE_ZERO.search(line) for line in lines[number - 1 :])
+    first = 0 if starts_at_zero else 1
     last = max(names, default=0)
     count = numbers.get("NUMBER ALTERNATIVES", last + 1 - first)
     if not 1 <= count <= MAX_CANDIDATES:

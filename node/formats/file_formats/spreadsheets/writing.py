@@ -81,4 +81,10 @@ def _format_xml_cell(cell: Cell, style: int) -> str:
     if isinstance(cell, date):
         return f'<c s="{_DAY}"><v>{cell.toordinal() - _DAY_ZERO}</v></c>'
     exponent = cell.as_tuple().exponent if isinstance(cell, Decimal) else 0
-    return f'<c s="{_WHOLE if exponent == 0 else _CENTS if exponent == -2 else _PLAIN}"><v>{cell}</v></c>'
+    if exponent == 0:
+        style = _WHOLE
+    elif exponent == -2:
+        style = _CENTS
+    else:
+        style = _PLAIN
+    return f'<c s="{style}"><v>{cell}</v></c>'

@@ -207,7 +207,10 @@ def _read_approvals(
                 )
             if mark is Tick.NO:
                 no_cells.append(cell)
-            ticks.append(mark if isinstance(mark, Tick) else None if mark is None else Tick.YES if mark else Tick.NO)
+            if mark is None or isinstance(mark, Tick):
+                ticks.append(mark)
+            else:
+                ticks.append(Tick.YES if mark else Tick.NO)
         answers.append(ticks)
     if no_cells and not any(mark in (Tick.YES, Tick.MAYBE) for ticks in answers for mark in ticks):
         raise_file_error(

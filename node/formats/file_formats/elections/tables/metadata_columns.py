@@ -196,15 +196,13 @@ def find_completion_kind(heading: str) -> Literal["finished", "progress", "statu
     `finished` stands for yes or no, `progress` for a percentage, and `status` for a word.
     """
     words = _split_heading(heading)[1]
-    return (
-        "finished"
-        if words in _COMPLETION_HEADINGS
-        else "progress"
-        if words in _PROGRESS_HEADINGS
-        else "status"
-        if words in _STATUS_HEADINGS
-        else None
-    )
+    if words in _COMPLETION_HEADINGS:
+        return "finished"
+    if words in _PROGRESS_HEADINGS:
+        return "progress"
+    if words in _STATUS_HEADINGS:
+        return "status"
+    return None
 
 
 def is_part_of_name_heading(heading: str) -> bool:

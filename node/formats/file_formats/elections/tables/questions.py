@@ -88,13 +88,7 @@ def list_questions(heading: Row, rows: list[Row], ballots: BallotKind | None) ->
         in_group += _find_candidate_columns(line, group._replace(columns=rest), cells, rows, ballots)
         unused = _remove_used_columns(rest, in_group)
         if not group.question:
-            unused = tuple(
-                entry
-                for entry in unused
-                if not may_be_about_the_voter(entry[1])
-                or _is_true_for_most(cells[entry[0]], lambda cell: ">" in cell)
-                or (cells[entry[0]] and _is_true_for_most(cells[entry[0]], is_grade))
-            )
+            unused = tuple((column, name) for column, name in unused if _may_have_votes(name, cells[column]))
         in_group += _read_worded_answers(line, headings, group._replace(columns=unused), cells)
         if not group.question or len(unused) == 1:
             has_shared_answers = any(question.doubt == 2 for question in in_group)
@@ -275,20 +269,29 @@ def _find_candidate_columns(
     return [TableQuestion(group.question, columns, 0 if group.question else 1, read_votes)]
 
 
+def _may_have_votes(heading: str, cells: list[str]) -> bool:
+    """Return whether a column may have votes. If its heading may be about the voter, only rankings and grades count."""
+    if not may_be_about_the_voter(heading):
+        return True
+    if _is_true_for_most(cells, lambda cell: ">" in cell):
+        return True
+    return bool(cells) and _is_true_for_most(cells, is_grade)
+
+
 def _find_stated_kind(headings: Sequence[str]) -> BallotKind | None:
     """Return `rankings` or `grades` if a heading says which of the two the numbers below it are, otherwise None.
 
     A heading with ``1 = best`` means rankings, and one with ``5 = best`` means grades.
     """
     best = {match[1] for heading in headings for match in _BEST_VALUE.finditer(heading)}
+    if len(best) > 1:
+        return None
     if best:
-        return None if len(best) != 1 else "rankings" if best == {"1"} else "grades"
-    word_sets = [frozenset(normalize_words(heading).split()) for heading in headings]
-    return (
-        "grades"
-        if any(words & _POINT_WORDS for words in word_sets) and not any(words & _PLACE_WORDS for words in word_sets)
-        else None
-    )
+        return "rankings" if best == {"1"} else "grades"
+    words = {word for heading in headings for word in normalize_words(heading).split()}
+    if words & _POINT_WORDS and not words & _PLACE_WORDS:
+        return "grades"
+    return None
 
 
 def _are_answers(columns: Sequence[_Column], cells: _Cells) -> bool:
@@ -447,13 +450,15 @@ def _find_name_lists(line: int, column: _Column, cells: list[str], ballots: Ball
     cells = normalize_arrows(cells)
     separator = find_separator(cells)
     names = [split_names(cell, separator) for cell in cells]
-    is_likely = (separator == ">" and _is_true_for_most(cells, lambda cell: ">" in cell)) or _has_repeated_names(
-        [n for row in names for n in row]
-    )
-    doubt = 3 if not is_likely else 1 if any(len(row) > 1 for row in names) else 2
-    if {name.casefold() for name in split_names(column[1], separator)} <= {
-        name.casefold() for row in names for name in row
-    }:
+    all_names = [name for row in names for name in row]
+    is_ranking = separator == ">" and _is_true_for_most(cells, lambda cell: ">" in cell)
+    if not is_ranking and not _has_repeated_names(all_names):
+        doubt = 3
+    elif any(len(row) > 1 for row in names):
+        doubt = 1
+    else:
+        doubt = 2
+    if {name.casefold() for name in split_names(column[1], separator)} <= {name.casefold() for name in all_names}:
         message = (
             f"'{shorten_text(column[1])}' seems to be a vote, not a heading; write a heading above it, such as 'Who?'."
         )
@@ -491,9 +496,8 @@ def choose_question(heading: Row, candidates: list[TableQuestion], question: str
         candidates = [entry for entry in candidates if normalize_words(entry.title) == wanted] or candidates
         matches = [[wanted in normalize_words(headings[column]) for column, _ in entry.columns] for entry in candidates]
         # If the name fits only one column of several, that one is meant.
-        candidates = [entry for entry, fits in zip(candidates, matches, strict=True) if all(fits)] or [
-            entry for entry, fits in zip(candidates, matches, strict=True) if any(fits)
-        ]
+        full_matches = [entry for entry, fits in zip(candidates, matches, strict=True) if all(fits)]
+        candidates = full_matches or [entry for entry, fits in zip(candidates, matches, strict=True) if any(fits)]
         if not candidates:
             raise_file_error(
                 line,

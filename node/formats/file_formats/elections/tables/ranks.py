@@ -100,7 +100,9 @@ def find_contest(heading: str) -> str | None:
         return None
     is_rank = any(token.ordinal for token in numbers) or any(word in CHOICE_WORDS for word in words)
     # ``1`` is a place, but ``01.03.26`` is a day.
-    return " ".join(words) if is_rank or (len(numbers) == 1 and all(word in FILLER_WORDS for word in words)) else None
+    if is_rank or (len(numbers) == 1 and all(word in FILLER_WORDS for word in words)):
+        return " ".join(words)
+    return None
 
 
 def is_last_choice(heading: str) -> bool:

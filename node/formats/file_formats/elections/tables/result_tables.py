@@ -70,13 +70,12 @@ def check_not_tally(heading: Row, rows: list[Row], votes: list[int]) -> None:
         _refuse(line, f"'{shorten_text(headings[first])}' has the question, not the answers")
     counted = {index for index in numbers if is_weight_heading(headings[index])} | {counts for counts, _ in tallies}
     is_question = normalize_words(headings[first]) in _QUESTION_HEADINGS
+    last_count_column = max(numbers if is_question else counted, default=0)
     for index, cells in enumerate(columns):
         if index == first or index in numbers or not all(cells):
             continue
-        if (counted and normalize_words(headings[index]) in _ANSWER_HEADINGS) or (
-            first < index < max(numbers if is_question else counted, default=0)
-            and _lists_options(columns[first], cells)
-        ):
+        has_answer_heading = bool(counted) and normalize_words(headings[index]) in _ANSWER_HEADINGS
+        if has_answer_heading or (first < index < last_count_column and _lists_options(columns[first], cells)):
             _refuse(line, f"'{shorten_text(headings[index])}' seems to list options with their numbers of votes")
 
 

@@ -80,7 +80,8 @@ def _merge_boxes(rows: list[Row], boxes: list[_Box]) -> list[Row]:
         columns.setdefault(f"{box.contest} [{box.name}]", []).append(box)
     ranked = {box.contest for box in boxes if box.place > 1}
     box_columns = {box.column for box in boxes}
-    (line, headings), below = rows[0], rows[1:]
+    line, headings = rows[0]
+    below = rows[1:]
     others = [column for column in range(len(headings)) if column not in box_columns]
     merged: list[Row] = [(line, [*(headings[column] for column in others), *columns])]
     for number, row in below:

@@ -34,7 +34,8 @@ def merge_headings(rows: list[Row]) -> tuple[Row, list[Row]]:
     # Qualtrics writes three rows of headings: codes, questions, and data for its own programs.
     if any(cell.startswith(_QUALTRICS_MARK) for cell in below[1][1]):
         return below[0], below[2:]
-    (line, first), (_, second) = heading, below[0]
+    line, first = heading
+    _, second = below[0]
     if _has_subheadings(first, second, below[1:]):
         return (line, _join_headings(first, second)), below[1:]
     if second[0] and normalize_words(second[0]) not in _UNTIL_WORDS:
@@ -74,11 +75,11 @@ def _has_subheadings(first: list[str], second: list[str], below: list[Row]) -> b
         return False
     # A ballot names candidates, who occur in other columns further down. A form writes a ticked candidate below their
     # own name.
-    return not any(
-        column < len(row) and normalize_words(row[column]) in labels - {normalize_words(second[column])}
-        for _, row in below
-        for column in filled
-    ) and not any(is_blank(second[column]) or parse_mark(second[column]) is not None for column in filled)
+    for _, row in below:
+        for column in filled:
+            if column < len(row) and normalize_words(row[column]) in labels - {normalize_words(second[column])}:
+                return False
+    return not any(is_blank(second[column]) or parse_mark(second[column]) is not None for column in filled)
 
 
 def _join_headings(first: list[str], second: list[str]) -> list[str]:
