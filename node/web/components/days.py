@@ -78,7 +78,8 @@ def list_days(visit: Visit, *, short: bool = False) -> list[Day]:
     """
     reader = get_reader(visit)
     faults = visit.service.faults
-    zone, first = reader.language.zone, today(reader.now, reader.language.zone)
+    zone = reader.language.zone
+    first = today(reader.now, reader.language.zone)
     entries = hooks.list_day_entries.collect(faults, visit, first, DAYS)
     entries.sort(key=lambda entry: _ORDER.index(entry.whose))
     is_large = short and len(visit.council.head.members) > _MAX_PEOPLE

@@ -240,8 +240,9 @@ def _build_form(visit: Visit, id: str, item: TurnAnswer | None = None) -> Answer
     """
     if _find_operation(visit, id) is None:
         return build_question_card(visit, id) if item is None or item.kind == "endorse" else None
-    is_asked = item is None or item.kind in _FORM_KINDS
-    form = answer_forms.build_answer_form(visit, id, item.page if item else None) if is_asked else None
+    form = None
+    if item is None or item.kind in _FORM_KINDS:
+        form = answer_forms.build_answer_form(visit, id, item.page if item else None)
     return form or hooks.build_answer_form.find(visit.service.faults, visit, id)
 
 

@@ -37,7 +37,8 @@ class Successor(NamedTuple):
 
 def list_successors(visit: Visit, old: bytes) -> Iterator[Successor]:
     """Yield the councils that were founded on this node to continue the council `old`."""
-    hall, before = visit.hall, visit.service.councils.get(old)
+    hall = visit.hall
+    before = visit.service.councils.get(old)
     for council in visit.service.councils.values():
         if council.id == old or find_predecessor(visit.service, council) != old:
             continue
@@ -47,15 +48,22 @@ def list_successors(visit: Visit, old: bytes) -> Iterator[Successor]:
         first = min(council.invitations.invites, key=council.dag.rows.__getitem__, default=None)
         if hall.is_device_removed(council, visit.device):  # Returning takes a new key, and so the usual way in.
             first = None
+        joined = 0
+        has_other_rules = False
+        if before is not None:
+            joined = len(people.intersection(before.head.persons()))
+            has_other_rules = not is_charter_copied(before.charter, council.coming().charter)
+        has_asked = any(request.person == visit.person for _, _, request in pending.requests.values())
+        code = next((one for one in codes if one and one.invitation == first and not hall.check_uses_left(one)), None)
         yield Successor(
             council,
             format_operation_id(council.id),
             visit.names.key_holder(council.founded.person),
-            0 if before is None else len(people.intersection(before.head.persons())),
-            before is not None and not is_charter_copied(before.charter, council.coming().charter),
+            joined,
+            has_other_rules,
             hall.find_membership(council, visit.device) is not None,
-            any(request.person == visit.person for _, _, request in pending.requests.values()),
-            next((one for one in codes if one and one.invitation == first and not hall.check_uses_left(one)), None),
+            has_asked,
+            code,
         )
 
 
@@ -81,7 +89,8 @@ def list_successor_notices(visit: Visit) -> Iterator[tuple[str, str, str]]:
         if old is None or not old.head.adopted:
             continue
         words = gettext("%(council)s has no texts yet.", council=new.charter.name)
-        id, label = format_operation_id(old.id), gettext("Propose the old texts")
+        id = format_operation_id(old.id)
+        label = gettext("Propose the old texts")
         if old.id in visit.council.head.parents:
             yield words, f"{visit.path}/continue/{id}", label
         elif visit.hall.find_membership(old, visit.device) is not None:

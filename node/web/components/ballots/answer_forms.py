@@ -77,10 +77,8 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
     """
     if isinstance(ballot, ItemBallot):
         return None
-    details, reader = (
-        ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=visit.me),
-        get_reader(visit),
-    )
+    details = ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=visit.me)
+    reader = get_reader(visit)
     texts = [build_quick_change(visit, ballot.adopts, ballot)] if ballot.adopts and details.texts else []
     if headline := describe_voted_change(visit, texts):
         return AnswerForm("answer_ballot.html", {"it": details, "changed": texts[0]}, headline, details.deadline)
@@ -130,7 +128,11 @@ def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> 
     """
     statuses = ProposalStatuses(visit.service, visit.council, visit.names)
     read = find_shown_text(visit, proposal)
-    wanted = page.partition("?text=")[2] if page else read.version if read else None
+    wanted: str | None = None
+    if page:
+        wanted = page.partition("?text=")[2]
+    elif read:
+        wanted = read.version
     version = get_version(proposal, wanted) or statuses.find_asked(proposal).version
     version = find_successor(statuses, proposal, version, decided=page is None)
     carried = build_carried_change(visit, statuses, proposal, version)

@@ -106,6 +106,9 @@ def build_ballot_form(question: BallotQuestion, voter: bytes, ballot: bytes, cho
         for index in sorted(range(len(question.options)), key=sort_key)
         if shape != "candidates" or index != status_quo
     ]
+    pledged = list[int]()
+    if pledge is not None and choice:
+        pledged = [amount for amounts in pledge.to_amounts(choice) for amount in amounts]
     return BallotForm(
         shape="amounts" if pledge else shape,
         options=options,
@@ -114,9 +117,7 @@ def build_ballot_form(question: BallotQuestion, voter: bytes, ballot: bytes, cho
         answer=choice if isinstance(choice, str) else None,
         nothing=choice is not None and not values and not isinstance(choice, str),
         giving=pledge,
-        amounts=[]
-        if pledge is None or not choice
-        else [amount for amounts in pledge.to_amounts(choice) for amount in amounts],
+        amounts=pledged,
         seats=question.seats,
     )
 

@@ -160,7 +160,12 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
     budget = answer.question.settings.get("budget", "")
     options = answer.question.options
     lines = options if costs is None else [f"{name} = {cost}" for name, cost in zip(options, costs, strict=True)]
-    visibility = "secret" if answer.secret else "hidden" if answer.hidden else ""
+    if answer.secret:
+        visibility = "secret"
+    elif answer.hidden:
+        visibility = "hidden"
+    else:
+        visibility = ""
     if (role := _find_role(visit, ballot, answer)) is not None:
         seats = _count_seats(visit, ballot, role)
         election = ElectionDefaults(role, _list_leaders(answer, seats), seats)

@@ -238,7 +238,8 @@ def prefill_rest(visit: Visit, id: str) -> FormDefaults:
 
     id: the id of the budget vote.
     """
-    language, answer = get_reader(visit).language, _get_answer(visit, id)
+    language = get_reader(visit).language
+    answer = _get_answer(visit, id)
     if answer.result is None or not _is_budget_result(answer):
         raise Malformed("ballot", "This vote has no money left over.")
     left = language.number(get_money_left(answer.question, answer.result.result or {}))

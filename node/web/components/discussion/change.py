@@ -181,8 +181,10 @@ def remember_version(visit: Visit, seen: Basis) -> None:
 
 def _find_seen(visit: Visit, id: bytes) -> Basis | None:
     versions = {_hash_version(visit, one): one for one in locate_version(visit.council, id)[0].versions}
-    entry = next((entry for entry in reversed(visit.seen_texts) if entry[1:] in versions), None)
-    return None if entry is None else Basis(versions[entry[1:]], "read" if entry[0] == "r" else "opened")
+    for entry in reversed(visit.seen_texts):
+        if entry[1:] in versions:
+            return Basis(versions[entry[1:]], "read" if entry[0] == "r" else "opened")
+    return None
 
 
 def _hash_version(visit: Visit, id: bytes) -> str:

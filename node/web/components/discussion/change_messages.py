@@ -27,7 +27,12 @@ async def add_changes(visit: Visit, discussion: Discussion, statuses: ProposalSt
             message.state = "erased"
             continue
         is_old = adopted is not None and council.dag.epoch[council.dag.rows[id]] < adopted.epoch
-        message.state = "history" if id in lineage else "old" if is_old and id not in waiting else "open"
+        if id in lineage:
+            message.state = "history"
+        elif is_old and id not in waiting:
+            message.state = "old"
+        else:
+            message.state = "open"
         if message.kind == "version" and not is_old and id not in lineage:
             base = text.id  # It would replace the text, whichever version its author began with.
         message.differences = await compare_in_thread(service, council, base, id)
@@ -35,7 +40,8 @@ async def add_changes(visit: Visit, discussion: Discussion, statuses: ProposalSt
             wanted[id] = Compared(base, text.id, id)
     for ids, outcome in (await compare_for_cards(visit, wanted.values())).items():
         message = discussion.messages[ids.changed]
-        message.paragraphs, message.has_conflict = outcome.places, outcome.has_conflict
+        message.paragraphs = outcome.places
+        message.has_conflict = outcome.has_conflict
         if outcome.is_contained and message.kind == "suggestion" and message.differences is not None:
             renames = (
                 message.differences.title and (await compare_in_thread(service, council, text.id, ids.changed)).title

@@ -97,6 +97,10 @@ def build_own_answer(
     carried = statuses.find_carried(proposal, shown.id)
     # A merge that no one has signed inherits the subject of the text that it is based on.
     source = find_base_version(council, proposal) if carried and not carried.wording else shown
+    matter: str | None = find_proposed_matter(council, proposal, source.id)
+    if not matter:
+        matter = "" if council.head.seats else None
+    is_again = not given and bool(replaced or (carried and visit.me in carried.supporters))
     return OwnAnswer(
         state,
         format_operation_id(shown.id),
@@ -104,9 +108,9 @@ def build_own_answer(
         format_ids(given),
         format_ids(version.id for version in replaced),
         get_shown_text(visit, proposal, shown).holds,
-        find_proposed_matter(council, proposal, source.id) or ("" if council.head.seats else None),
+        matter,
         standing,
-        not given and bool(replaced or (carried and visit.me in carried.supporters)),
+        is_again,
         decides,
         warnings,
         council.head.refers,

@@ -51,7 +51,8 @@ class QuotedTexts(dict[bytes, QuotedText]):
         index, words = self.split(version, comment)
         if index is None:
             return None, words
-        text, address = self[version], f"{self._visit.get_version_path(version)}#at-{index}"
+        text = self[version]
+        address = f"{self._visit.get_version_path(version)}#at-{index}"
         return Citation(text.places[index].section, text.paragraphs[index].text, address), words
 
 

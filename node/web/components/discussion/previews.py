@@ -114,14 +114,12 @@ class Preview(NamedTuple):
 
     def list_rivals(self, question: Question) -> list[Source]:
         """Return the sources that led to `question.ours`. Empty if that is the text's own wording."""
-        return [
-            source
-            for source in self.sources[: question.change]
-            if any(
-                words and source.text.count(words) != (source.base or "").count(words)
-                for words in (question.base, question.ours)
-            )
-        ]
+        rivals = list[Source]()
+        for source in self.sources[: question.change]:
+            base = source.base or ""
+            if any(words and source.text.count(words) != base.count(words) for words in (question.base, question.ours)):
+                rivals.append(source)
+        return rivals
 
 
 def build_first_preview(request: PreviewRequest) -> Preview:
@@ -165,13 +163,14 @@ async def list_unused_suggestions(
     council = visit.council
     muted = visit.hall.cookies.list_muted_suffixes(visit.browser)
     adopted = council.head.adopted.get(proposal.id)
-    wanted = {
-        format_operation_id(one.id): Compared(body.on, base.id, one.id)
-        for one, body in list_suggestions(council, proposal)
-        if not (is_base_erased(council, body) or is_hidden(council, one.id))
-        and format_operation_id(one.author)[-MEMBER_SUFFIX_LENGTH:] not in muted
-        and (adopted is None or council.dag.epoch[council.dag.rows[one.id]] >= adopted.epoch)
-    }
+    wanted = dict[str, Compared]()
+    for suggestion, body in list_suggestions(council, proposal):
+        if is_base_erased(council, body) or is_hidden(council, suggestion.id):
+            continue
+        if format_operation_id(suggestion.author)[-MEMBER_SUFFIX_LENGTH:] in muted:
+            continue
+        if adopted is None or council.dag.epoch[council.dag.rows[suggestion.id]] >= adopted.epoch:
+            wanted[format_operation_id(suggestion.id)] = Compared(body.on, base.id, suggestion.id)
     sources = _list_sources(visit, proposal, base, [id for id in wanted if id not in used][-_MAX_SOURCES:])
     outcomes = await compare_for_cards(visit, [wanted[source.id] for source in sources])
     title = proposal_title(visit.service, council, proposal, base)
@@ -206,16 +205,13 @@ def _list_sources(visit: Visit, proposal: Proposal, base: Version, ids: Sequence
         title = None if title == proposal_title(service, council, proposal, origin) else title
         if text is not None and len(text) <= MAX_TEXT_LENGTH and len(title or "") <= _MAX_TITLE:
             note = getattr(suggestion if version is None else version.body, "note", None)
+            note_text = ""
+            if id not in line and not is_hidden(council, id):
+                note_text = attachment_text(service, council, id, note) or ""
+            author = visit.names.person(council.membership_of(id)).name
+            has_files = version is not None and bool(version.body.files)
             sources.append(
-                Source(
-                    visit.names.person(council.membership_of(id)).name,
-                    read_text(visit, origin.id),
-                    text,
-                    title,
-                    format_operation_id(id),
-                    "" if id in line or is_hidden(council, id) else attachment_text(service, council, id, note) or "",
-                    version is not None and bool(version.body.files),
-                )
+                Source(author, read_text(visit, origin.id), text, title, format_operation_id(id), note_text, has_files)
             )
     return sources
 

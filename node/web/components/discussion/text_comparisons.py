@@ -52,9 +52,8 @@ async def compare_for_cards(visit: Visit, wanted: Iterable[Compared]) -> Mapping
     cache = _COMPARISONS.setdefault(visit.council, {})
     results = {ids: cache.get(ids, _UNKNOWN) for ids in wanted}
     missing = [ids for ids, result in results.items() if result is _UNKNOWN]
-    texts = {
-        id: text for id in {id for ids in missing for id in ids} if (text := _read_comparable(visit, id)) is not None
-    }
+    needed = {id for ids in missing for id in ids}
+    texts = {id: text for id in needed if (text := _read_comparable(visit, id)) is not None}
     if ready := [ids for ids in missing if texts.keys() >= set(ids)]:
         found = await trio.to_thread.run_sync(_compare_all, ready, texts)
         cache |= found

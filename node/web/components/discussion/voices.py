@@ -61,7 +61,8 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
         words = (words or "") if reason is None else reason
         if (words or kind != "message") and member in council.head.members:
             name = format_operation_id(said)
-            around = f"{'&' if '?' in page else '?'}around={name}" if len(messages) > MAX_COMMENTS else ""
+            separator = "&" if "?" in page else "?"
+            around = f"{separator}around={name}" if len(messages) > MAX_COMMENTS else ""
             other = None if vote and said in vote.casts else _find_vote_page(visit, said)
             voice = Voice(visit.names.person(member), kind, words, f"{other or page + around}#{name}")
             first = found.setdefault(member, voice)

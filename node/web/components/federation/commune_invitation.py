@@ -52,19 +52,14 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
     )
     purpose = " ".join(council.charter.purpose.split())
     # All members of the other council see the text before the address. Only the recipient sees what follows it.
-    parts = [
-        opening,
-        purpose,
-        endorsement_note if council.charter.endorsement is not None else "",
-        *_quote_texts_in_force(visit, language),
-        *(
-            language.gettext("Also ask us which texts are in force in %(name)s.", name=names.council(id))
-            for id in sorted(council.head.parents)
-            if not (id in visit.service.councils and shares_debate(visit.service.councils[id]))
-        ),
-        address,
-        instructions,
-    ]
+    parts = [opening, purpose]
+    if council.charter.endorsement is not None:
+        parts.append(endorsement_note)
+    parts.extend(_quote_texts_in_force(visit, language))
+    for id in sorted(council.head.parents):
+        if not (id in visit.service.councils and shares_debate(visit.service.councils[id])):
+            parts.append(language.gettext("Also ask us which texts are in force in %(name)s.", name=names.council(id)))
+    parts += [address, instructions]
     return "\n\n".join(filter(None, parts))
 
 

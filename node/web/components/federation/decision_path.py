@@ -46,9 +46,9 @@ def build_decision_path(
     """
     language = get_reader(visit).language
     proposed = list_requested_instructions(visit.service, visit.council, parse_operation_id(ballot.ballot), visit.me)
-    own_choice = next((choice for choice in proposed if choice.own == "yes"), None) or next(
-        (choice for choice in proposed if choice.own), None
-    )
+    own_choice = next((choice for choice in proposed if choice.own == "yes"), None)
+    if own_choice is None:
+        own_choice = next((choice for choice in proposed if choice.own), None)
     adopted = next((choice for choice in proposed if choice.decided), None)
     line = build_answer_line(visit, parse_operation_id(ballot.ballot))
     # If the council decided otherwise, the next step says so.

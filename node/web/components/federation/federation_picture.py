@@ -131,12 +131,15 @@ def _draw_rings(picture: Picture, communes: Sequence[PictureCommune], language: 
 
 
 def _draw_ring(picture: Picture, commune: PictureCommune, x: float, y: float, language: Language) -> None:
-    picture.lines.append(Line((0, 0), (x, y), "ours" if commune.is_ours else "loose" if commune.is_quiet else ""))
+    line_style = ""
     size = number = language.number(commune.people) if commune.people else "?"
     if commune.is_ours:
+        line_style = "ours"
         size = language.gettext("%(number)s of us", number=number)
     elif commune.is_quiet:
+        line_style = "loose"
         size = language.gettext("%(number)s, quiet", number=number)
+    picture.lines.append(Line((0, 0), (x, y), line_style))
     picture.circles.append(Circle(x, y, _RING, "disc ours" if commune.is_ours else "disc"))
     lines = wrap_name(commune.name, 64)
     _write_name(picture, x, y, lines, size if len(lines) == 1 and estimate_width(size, 12) <= 60 else number)

@@ -15,7 +15,8 @@ def list_joining_pairs(visit: Visit, forms: Mapping[str, AnswerForm]) -> Iterato
 
     forms: those of the reader's unanswered cards, by id.
     """
-    joins, mandates = dict[object, str](), dict[object, str]()
+    joins = dict[object, str]()
+    mandates = dict[object, str]()
     for id, form in forms.items():
         if form.template != "question_card.html" or not (form.what["is_whole"] and form.what["effect"]):
             continue

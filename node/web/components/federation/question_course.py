@@ -51,7 +51,8 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
     referral = None if question.is_open else question.referral
     failure = None if referral is None else find_referral_failure(service, parent, referral)
     # Inside the federation, the rows also say which answers are on their way or came too late.
-    detailed = [vote, question.asking if parent is visit.council else None] if is_readable else []
+    asking = question.asking if parent is visit.council else None
+    detailed = [vote, asking] if is_readable else []
     seat = None if vote is None or question.asking is None else find_own_seat(visit, vote)
     return {
         "question": question,
@@ -77,11 +78,10 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
 def _list_delegate_marks(visit: Visit, parent: Council, question: FederationQuestion) -> list[Mark]:
     names = PeopleNames(visit.service, parent)
     ours = (visit.me, *parent.branch.seats_of(visit.council.id))
-    marks = [
-        Mark(names.person(id).name, "yes" if id in question.assents else "deciding", None, id in ours)
-        for id, member in parent.head.members.items()
-        if member.seat is None or not member.seat.suspended
-    ]
+    marks = list[Mark]()
+    for id, member in parent.head.members.items():
+        if member.seat is None or not member.seat.suspended:
+            marks.append(Mark(names.person(id).name, "yes" if id in question.assents else "deciding", None, id in ours))
     return sorted(marks, key=lambda mark: (mark.state != "yes", mark.name.casefold()))
 
 
@@ -97,7 +97,9 @@ def _find_effect(visit: Visit, parent: Council, question: FederationQuestion) ->
     if question.asking is not None:
         return find_asked_effect(visit.service, parent, question.asking)
     voted = None if question.vote is None else read_effect(question.vote.body.effect)
-    effect = voted if isinstance(voted, CharterChange) else question.effect if question.needs_communes else None
+    effect = question.effect if question.needs_communes else None
+    if isinstance(voted, CharterChange):
+        effect = voted
     if question.proposal is not None or effect is None:
         return None
     sheet = build_sheet(visit.service, parent, effect.data())
@@ -143,11 +145,11 @@ def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> l
     last = Step(language.gettext("In force"))
     if question.stage in ("in force", "replaced") and endorsement is not None and endorsement.since is not None:
         date = language.date(endorsement.since, visit.service.clock())
-        last = Step(
-            language.gettext("Ended") if endorsement.ending else last.name,
-            date if endorsement.ending else language.gettext("from %(date)s", date=date),
-            "current" if question.stage == "in force" else "done",
-        )
+        state: Literal["current", "done"] = "current" if question.stage == "in force" else "done"
+        if endorsement.ending:
+            last = Step(language.gettext("Ended"), date, state)
+        else:
+            last = Step(last.name, language.gettext("from %(date)s", date=date), state)
     elif question.is_open:
         last = Step(last.name, language.gettext("not yet"))
     return [*steps, _build_communes_step(visit, question, endorsement), last]

@@ -98,7 +98,8 @@ def is_joining(council: Council, parent: bytes) -> bool:
 def _describe_own_commune(visit: Visit, commune: Council, chosen: Collection[StartApplicant]) -> OwnCommune:
     id = format_operation_id(commune.id)
     parent = visit.council.id
-    code, mandate = find_own_code(commune, parent), commune.head.mandates.get(parent)
+    code = find_own_code(commune, parent)
+    mandate = commune.head.mandates.get(parent)
     return OwnCommune(
         id,
         " ".join(commune.charter.name.split()),

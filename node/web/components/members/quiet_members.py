@@ -55,16 +55,19 @@ def build_quiet_rows(visit: Visit, quiet: Mapping[bytes, int]) -> list[QuietMemb
     for id in map(Membership, quiet):
         contact = find_contact_details(visit.service, council, id)
         motion = removals.get(id)
+        removal = None
+        is_agreed = False
+        if motion is not None:
+            removal = build_motion_answer(visit.service, council, visit.names, council.motions[motion.id])
+            is_agreed = council.passed(motion.id) or visit.me in council.count(motion).done
         rows.append(
             QuietMember(
                 visit.names.person(id),
                 quiet[id],
                 council.head.members[id].absent,
                 contact.words if contact else "",
-                build_motion_answer(visit.service, council, visit.names, council.motions[motion.id])
-                if motion
-                else None,
-                motion is not None and (council.passed(motion.id) or visit.me in council.count(motion).done),
+                removal,
+                is_agreed,
             )
         )
     return rows

@@ -70,15 +70,17 @@ def list_elected_roles(visit: Visit) -> list[ElectedRole]:
 
 def list_proposed_committees(visit: Visit) -> list[tuple[str, str]]:
     """List the open motions that would form a committee, each as its name and the motion's id."""
-    council, twins = visit.council, group_twins(visit.council)
-    return sorted(
-        (one.effect.committee, format_operation_id(one.id))
-        for one in twins.pending
-        if isinstance(one.effect, Form) and twins.get_lead(one.id) == one.id
-        if not (
-            find_superseded_reason(council, one, visit.service.clock()) or find_obsolete_reason(council, one.effect)
-        )
-    )
+    council = visit.council
+    twins = group_twins(visit.council)
+    proposed = list[tuple[str, str]]()
+    for motion in twins.pending:
+        if not isinstance(motion.effect, Form) or twins.get_lead(motion.id) != motion.id:
+            continue
+        if find_superseded_reason(council, motion, visit.service.clock()):
+            continue
+        if not find_obsolete_reason(council, motion.effect):
+            proposed.append((motion.effect.committee, format_operation_id(motion.id)))
+    return sorted(proposed)
 
 
 def is_in_committee(visit: Visit, name: str) -> bool:

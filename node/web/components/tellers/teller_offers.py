@@ -105,7 +105,9 @@ async def follow_replacement(visit: VisitDependency, body: RawBody) -> Accepted:
 
     body: the envelope of an operation that carries the epoch.
     """
-    local, council, envelope = visit.hall.local, visit.council.id, decode_envelope(body)
+    local = visit.hall.local
+    council = visit.council.id
+    envelope = decode_envelope(body)
     if (envelope.operation.council, envelope.operation.kind) != (council, "council.epoch"):
         raise AccessDenied
     digest = _check_may_follow(visit, envelope.get_content("record"))
