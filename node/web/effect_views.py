@@ -72,8 +72,13 @@ def _compare(row: EffectRow, language: Language) -> EffectLine:
     # In a list of names, a comparison of words would also mark those who stay between two changes.
     parts = list[DiffPart]()
     for left, right in align_items(old, new):
-        kind: Literal["same", "gone", "new"] = "new" if left is None else "gone" if right is None else "same"
-        parts += [("same", comma), (kind, old[left or 0] if right is None else new[right])]
+        parts.append(("same", comma))
+        if right is None:
+            parts.append(("gone", old[left or 0]))
+        elif left is None:
+            parts.append(("new", new[right]))
+        else:
+            parts.append(("same", new[right]))
     return EffectLine(parts[1:])
 
 

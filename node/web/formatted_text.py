@@ -132,7 +132,8 @@ def render_marked(parts: Sequence[DiffPart], labels: tuple[str, str] = ("removed
 
 def _render_paragraph(text: str, paragraph: Paragraph, own_origins: Iterable[str]) -> Markup:
     """Render one paragraph of the normalized `text`."""
-    (style, sign), reveal = find_style(paragraph.text), build_revealer(paragraph.text)
+    style, sign = find_style(paragraph.text)
+    reveal = build_revealer(paragraph.text)
 
     def write(piece: str) -> str:
         return _escape_lines(reveal(piece))
@@ -199,9 +200,12 @@ def _split_links(text: str, *patterns: re.Pattern[str]) -> list[tuple[str, str |
     offset = 0
     for match in re.finditer("|".join(f"(?:{pattern.pattern})" for pattern in patterns), text, re.IGNORECASE):
         address = _strip_punctuation(match[0])
-        target = (
-            address if "://" in address else f"mailto:{address}" if _is_email_address(address) else f"https://{address}"
-        )
+        if "://" in address:
+            target = address
+        elif _is_email_address(address):
+            target = f"mailto:{address}"
+        else:
+            target = f"https://{address}"
         pieces += [(text[offset : match.start()], None), (address, target)]
         offset = match.start() + len(address)
     return [*pieces, (text[offset:], None)]
@@ -233,13 +237,17 @@ def _format_ascii_host(address: str) -> str:
 
 def _sanitize_html(html: str, own_origins: Iterable[str]) -> str:
     own_hosts = {_get_host(origin) for origin in own_origins}
+
+    def filter_attribute(_tag: str, name: str, value: str) -> str | None:
+        if name == "href" and (_get_host(value) in own_hosts or not _is_undisguised_url(value)):
+            return None
+        return value
+
     return nh3.clean(
         html,
         tags={"a", "br", "em", "strong", "span", "ins", "del"},
         attributes={"a": {"href"}, "span": {"class", "hidden"}, "ins": {"class"}},
-        attribute_filter=lambda _, name, value: (
-            None if name == "href" and (_get_host(value) in own_hosts or not _is_undisguised_url(value)) else value
-        ),
+        attribute_filter=filter_attribute,
         url_schemes={"https", "http", "mailto"},
         url_relative="deny",
     )

@@ -251,14 +251,11 @@ def _list_erasures(council: Council) -> list[_Erasure]:
     key = (council.head.digest, sum(map(len, requests.values())), len(council.passes.said))
     cached = _erasures.get(council)
     if cached is None or cached[0] != key:
-        found = [
-            (id, index, by)
-            for id, by_erasure in requests.items()
-            for erased in [council.erased(id)]
-            for by, indexes in by_erasure.items()
-            for index in indexes
-            if index in erased
-        ]
+        found = list[_Erasure]()
+        for id, by_erasure in requests.items():
+            erased = council.erased(id)
+            for by, indexes in by_erasure.items():
+                found += [(id, index, by) for index in indexes if index in erased]
         found += [(id, index, id) for id in council.passes.said for index in sorted(council.passes.erased(id))]
         cached = _erasures[council] = (key, sorted(found, key=lambda erasure: council.dag.rows[erasure[2]]))
     return cached[1]

@@ -304,14 +304,16 @@ def list_lapsing(council: Council, last: int) -> list[bytes]:
     links = council.branch.links[: last + 1]
     absorbed = {effect.get("record") for link in links for effect in link.effects}
     first = max((link.number for link in links if any(one.get("by") == "members" for one in link.effects)), default=0)
-    return [
-        ballot.id
-        for ballot in council.box.ballots.values()
-        if first <= ballot.epoch <= last
-        and not any(digest(result.record) in absorbed for result in ballot.certified.values())
-        and not (ballot.refused() if last == council.head.number else ballot.declined())
-        and not ballot.withdrawn()
-    ]
+    lapsing = list[bytes]()
+    for ballot in council.box.ballots.values():
+        if not first <= ballot.epoch <= last:
+            continue
+        if any(digest(result.record) in absorbed for result in ballot.certified.values()):
+            continue
+        is_rejected = ballot.refused() if last == council.head.number else ballot.declined()
+        if not is_rejected and not ballot.withdrawn():
+            lapsing.append(ballot.id)
+    return lapsing
 
 
 def _list_newer_epochs(council: Council, request: RescueRequest, load: Callable[[bytes], bytes]) -> dict[str, Any]:

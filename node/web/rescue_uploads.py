@@ -28,13 +28,14 @@ def read_upload(council: bytes, upload: Sequence[bytes], known: Council | None =
 
     Others are no reason to refuse it: phones store more than nodes accept, so a server could put one into every copy.
     """
-    return [
-        one
-        for one in _decode_intact(upload)
-        if one.operation.id not in (known or ())
-        and (one.operation.council or one.operation.id) == council
-        and one.operation.signed()
-    ]
+    envelopes = list[Envelope]()
+    for envelope in _decode_intact(upload):
+        operation = envelope.operation
+        if known and operation.id in known:
+            continue
+        if (operation.council or operation.id) == council and operation.signed():
+            envelopes.append(envelope)
+    return envelopes
 
 
 def _decode_intact(upload: Sequence[bytes]) -> Iterator[Envelope]:
@@ -56,7 +57,9 @@ def list_late_entries(council: Council, upload: Iterable[Envelope], signed_again
 
     signed_again: the ids (hex) of operations that would count twice.
     """
-    dag, replaced, late = council.dag, council.head.replaced, dict[bytes, Envelope]()
+    dag = council.dag
+    replaced = council.head.replaced
+    late = dict[bytes, Envelope]()
     for one in upload:
         operation = one.operation
         is_old = all(dep in late or (dep in council and dag.epoch[dag.rows[dep]] < replaced) for dep in operation.deps)

@@ -285,7 +285,8 @@ def _find_step_end(council: Council, start: int) -> int:
     A step ends early after an operation with imported texts, since one of those can have as much text as a thousand
     comments.
     """
-    ids, imports = council.dag.ids, [texts.get_operations(council) for texts in operation_hooks.imported_texts.values]
+    ids = council.dag.ids
+    imports = [texts.get_operations(council) for texts in operation_hooks.imported_texts.values]
     end = min(start + _BATCH_SIZE, len(ids))
     return min(
         (row + 1 for imported in imports if imported for row in range(start, end) if ids[row] in imported), default=end

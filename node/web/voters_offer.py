@@ -20,7 +20,8 @@ class VotersOffer(NamedTuple):
 
 def find_voters_offer(visit: Visit) -> VotersOffer | None:
     """Return the offer, or None if it does not suit the council, or the council is new or cannot change its charter."""
-    council, charter = visit.council, visit.council.coming().charter
+    council = visit.council
+    charter = visit.council.coming().charter
     if council.head.forming or council.head.seats or is_founding_charter(charter):
         return None
     if (prices := describe_prices(charter, len(council.head.members), visit.names.language)) is None:

@@ -121,14 +121,13 @@ def build_doctor_messages(
     question = None if clock_ms is None else _format_clock_question(clock_ms, language)
     for finding in sorted(findings, key=lambda finding: finding.state != "bad"):
         texts = _MESSAGES.get((finding.check, finding.state))
-        if (
-            finding.state == "ok"
-            or (
-                finding.check == "teller"
-                and any(text in finding.message for text in (LOST_TEXT, RESTORED_TEXT, RUNNING_COPY_TEXT))
-            )
-            or (finding.state == "note" and (texts is None or finding.check in failed_checks))
+        if finding.state == "ok":
+            continue
+        if finding.check == "teller" and any(
+            text in finding.message for text in (LOST_TEXT, RESTORED_TEXT, RUNNING_COPY_TEXT)
         ):
+            continue
+        if finding.state == "note" and (texts is None or finding.check in failed_checks):
             continue
         meaning, advice = texts or (gettext_noop("Something on this computer needs fixing."), _ASK_EXPERT)
         clock_question = question if (finding.check, finding.state) == ("clock", "bad") else None

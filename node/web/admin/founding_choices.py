@@ -67,9 +67,11 @@ def list_founding_sentences(language: Language) -> list[FoundingSentence]:
         for rule, text in sentences.items():
             new = FoundingSentence(text, rule[0] in _MAIN_FIELDS, rule in bold, [])
             found.setdefault(rule, {}).setdefault(text, new).choices.append(f"{kind}/{country}/{voters}")
-    return [
-        one._replace(choices=[]) if len(one.choices) == len(choices) else one
-        for rule in dict.fromkeys([*order, *found])
-        if not rule[0].startswith(_TYPED_FIELDS)
-        for one in found[rule].values()
-    ]
+    ordered = list[FoundingSentence]()
+    for rule in dict.fromkeys([*order, *found]):
+        if rule[0].startswith(_TYPED_FIELDS):
+            continue
+        for sentence in found[rule].values():
+            applies_always = len(sentence.choices) == len(choices)
+            ordered.append(sentence._replace(choices=[]) if applies_always else sentence)
+    return ordered

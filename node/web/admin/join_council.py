@@ -134,9 +134,11 @@ def get_join_status(hall: HallDependency, request: BrowserRequest) -> JoinStatus
     if hall.service.councils:
         return JoinStatus("here")
     states = {join.state for join in hall.service.list_pending_joins()}
-    return JoinStatus(
-        "delivered" if states & {"delivered", "admitted"} else "waiting" if "waiting" in states else "refused"
-    )
+    if states & {"delivered", "admitted"}:
+        return JoinStatus("delivered")
+    if "waiting" in states:
+        return JoinStatus("waiting")
+    return JoinStatus("refused")
 
 
 @post("/begin/taken-back", status_code=200, sync_to_thread=False)

@@ -72,7 +72,8 @@ class Sessions:
         challenge, signature: in hex.
         """
         try:
-            raw_challenge, raw_signature = bytes.fromhex(challenge), bytes.fromhex(signature)
+            raw_challenge = bytes.fromhex(challenge)
+            raw_signature = bytes.fromhex(signature)
         except ValueError:
             return False
         is_ours = hmac.compare_digest(raw_challenge[8:], hmac.digest(self._secret, raw_challenge[:8], "sha256"))

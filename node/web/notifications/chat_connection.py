@@ -75,10 +75,13 @@ def parse_origin(address: str, allowed: Collection[str]) -> str:
     """
     try:
         parts = urlsplit(encode_host(address))
-        host, port = (parts.hostname or ""), parts.port
+        host = parts.hostname or ""
+        port = parts.port
         host.encode("idna")  # This refuses labels that are empty or too long.
     except ValueError:  # includes UnicodeError
-        host, port, parts = "", None, urlsplit("")
+        host = ""
+        port = None
+        parts = urlsplit("")
     if not _HOST.fullmatch(host):
         host = ""
     elif ":" in host:

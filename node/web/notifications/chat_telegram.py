@@ -168,7 +168,8 @@ def list_groups(bot: ChatAddress, updates: Iterable[Update]) -> list[TelegramGro
         elif update.my_chat_member is not None:
             gone.discard(id)
             if event.old_chat_member is None or not event.old_chat_member.is_present:
-                added_by[id], newest = clean_name(event.sender.first_name), id
+                added_by[id] = clean_name(event.sender.first_name)
+                newest = id
         elif event.is_topic_message and event.forum_topic_created is None:
             names = topics.setdefault(id, {})
             topic = event.message_thread_id

@@ -100,7 +100,8 @@ class Mailboxes:
         address = encode_host(address)
         if len(address) > 254 or not _ADDRESS.fullmatch(address):
             raise Refused("mail-address", "That is not an email address.")
-        previous, now = self.find_mailbox(member), self._now()
+        previous = self.find_mailbox(member)
+        now = self._now()
         attempts = tuple(
             asked_at for asked_at in (previous.asked if previous else ()) if abs(now - asked_at) < DAY_SECONDS
         )
@@ -204,7 +205,12 @@ class UndeliveredMail(Refused):
     """
 
     def __init__(self, for_good: bool, dead: bool) -> None:
-        rule = "mail-address-refused" if dead else "mail-server" if for_good else "mail-later"
+        if dead:
+            rule = "mail-address-refused"
+        elif for_good:
+            rule = "mail-server"
+        else:
+            rule = "mail-later"
         super().__init__(rule, "The mail server does not accept this email.")
         self.for_good: Final = for_good
         self.dead: Final = dead
@@ -333,6 +339,7 @@ def build_email(sender: str, to: str, subject: str, body: str) -> EmailMessage:
     message["From"] = sender
     message["To"] = to
     message["Subject"] = subject
-    message["Date"], message["Message-ID"] = formatdate(), make_msgid(domain=sender.rpartition("@")[2].rstrip(">"))
+    message["Date"] = formatdate()
+    message["Message-ID"] = make_msgid(domain=sender.rpartition("@")[2].rstrip(">"))
     message.set_content(body)
     return message

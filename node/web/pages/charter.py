@@ -26,10 +26,8 @@ def show_tasks(
     task: the preselected office, by its name in the log.
     who: the ids of the members who are preselected for it.
     """
-    offices, language = (
-        councils.list_offices(visit.service, visit.council, visit.council.coming()),
-        get_reader(visit).language,
-    )
+    offices = councils.list_offices(visit.service, visit.council, visit.council.coming())
+    language = get_reader(visit).language
     count = preview_assent_count(visit.council, Office("", []))
     return render_page(
         visit,

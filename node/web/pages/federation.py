@@ -54,7 +54,9 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
     language = get_reader(visit).language
     if (upper := find_upper_tier(visit, id)) is not None:
         return await _show_upper_tier(visit, *upper, max(skip, 0))
-    council, name, is_inside = visit.service.councils.get(id), visit.names.council(id), id == visit.council.id
+    council = visit.service.councils.get(id)
+    name = visit.names.council(id)
+    is_inside = id == visit.council.id
     if is_inside and not is_common_council(visit.council):
         raise AccessDenied
     home = find_represented_council(visit) if is_inside else visit
@@ -72,6 +74,7 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
     communes = [row.commune for row in seats]
     shown = delegate.name if delegate and is_seated else ""
     debated = [] if is_inside else await _fetch_other_debates(visit, id)
+    tier_above = tiers[0].tier if tiers else None
     return render_page(
         visit,
         "federation.html",
@@ -89,7 +92,7 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         in_person=len(council.head.members) - len(council.head.seats) if council is not None and seats else 0,
         lacks_endorsement=council is not None and council.charter.endorsement is None,
         tiers=tiers,
-        picture=draw_federation(name, communes, language, shown, tiers[0].tier if tiers else None) if seats else None,
+        picture=draw_federation(name, communes, language, shown, tier_above) if seats else None,
         counting=None if council is None else describe_counting(visit, council),
         trusts_all_three=council is not None and council.charter.tellers == "3-absence",
         standing=standing,

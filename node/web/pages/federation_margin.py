@@ -47,7 +47,8 @@ class _Seat(NamedTuple):
 def show_federation_margin(visit: VisitDependency, parent: FromPath[str]) -> Response[str]:
     """Show the margin of a parent, or of this council. A delegate is led into the parent, where she can sign."""
     id = parse_operation_id(parent)
-    council, page = visit.service.councils.get(id), f"federation/{format_operation_id(id)}"
+    council = visit.service.councils.get(id)
+    page = f"federation/{format_operation_id(id)}"
     is_inside = council is visit.council
     if council is None or not council.head.seats or not (is_inside or find_seat(council, visit.council.id)):
         return Redirect(f"{visit.path}/{page}")

@@ -150,15 +150,15 @@ def _build_sheet(visit: Visit, digits: str, code: InvitationCode) -> _PrintedInv
     invitation = visit.council.pending().invitations.get(code.invitation)
     address = format_invitation_address(visit, digits)
     return _PrintedInvitation(
-        code,
-        digits,
-        None if author is None else author.own_name or author.name,
-        visit.names.person(code.membership).name if code.membership else None,
-        round((code.until - DAY_SECONDS) * 1000),  # valid until the evening of that day
-        render_qr_code(address, "q"),
-        1 if invitation is None else invitation.uses,
-        address,
-        round(code.until * 1000) if is_for_chat(visit, code) and not code.membership else None,
+        letter=code,
+        digits=digits,
+        by=None if author is None else author.own_name or author.name,
+        name=visit.names.person(code.membership).name if code.membership else None,
+        last=round((code.until - DAY_SECONDS) * 1000),  # valid until the evening of that day
+        picture=render_qr_code(address, "q"),
+        uses=1 if invitation is None else invitation.uses,
+        address=address,
+        until=round(code.until * 1000) if is_for_chat(visit, code) and not code.membership else None,
     )
 
 

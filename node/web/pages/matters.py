@@ -131,7 +131,8 @@ def _hash_matter(matter: str) -> str:
 
 
 def _build_parent_section(visit: Visit, parent: bytes) -> _ParentSection:
-    council, parent_council = visit.council, visit.service.councils.get(parent)
+    council = visit.council
+    parent_council = visit.service.councils.get(parent)
     motions = list_matter_motions(council, parent)
     to_take_back = {motion.get_effect(HandUp).matter for motion in motions if not motion.get_effect(HandUp).handed}
     latest = {period.matter: period for period in list_matter_periods(council) if period.parent == parent}

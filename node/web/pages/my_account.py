@@ -200,15 +200,12 @@ def _render_delegate_account(visit: Visit) -> Response[str]:
     """
     child = visit.council.head.seats[visit.me].council
     delegates = list_seat_delegates(visit.council, visit.me)
-    operations = [
-        (
-            get_delegate_name(visit.service, visit.council, child, delegates[key][0]) if key in delegates else "",
-            operation,
-        )
-        for device in build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS).devices
-        for key in [parse_did_key(device.device)]
-        for operation in device.deeds
-    ]
+    operations = []
+    for device in build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS).devices:
+        key = parse_did_key(device.device)
+        for operation in device.deeds:
+            name = get_delegate_name(visit.service, visit.council, child, delegates[key][0]) if key in delegates else ""
+            operations.append((name, operation))
     operations.sort(key=lambda entry: -entry[1].time)
     return render_page(
         visit,

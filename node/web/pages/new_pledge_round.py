@@ -50,6 +50,11 @@ def show_new_pledge_round(
     head = visit.council.head
     deadlines, default_deadline = suggest_ballot_deadlines(visit)
     secrecy = get_secrecy_options(visit)
+    draft = None
+    if after:
+        draft = build_follow_up(visit, after)
+    elif above:
+        draft = build_own_share(visit, above)
     return render_page(
         visit,
         "new_pledge_round.html",
@@ -62,7 +67,7 @@ def show_new_pledge_round(
         seated=any(member.seat is not None for member in head.members.values()),
         allowing=secrecy,
         sees=_get_default_visibility(visit, secrecy),
-        filled=build_follow_up(visit, after) if after else build_own_share(visit, above) if above else None,
+        filled=draft,
     )
 
 

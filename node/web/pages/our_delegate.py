@@ -78,7 +78,9 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         return Redirect(f"{home.path}/federation/{parent}/delegate")
     if find_upper_tier(visit, parse_operation_id(parent)) is not None:
         return Redirect(f"{visit.path}/federation/{parent}#record")
-    mandate, id, me = get_mandate(visit, parent), parse_operation_id(parent), format_did_key(visit.person)
+    mandate = get_mandate(visit, parent)
+    id = parse_operation_id(parent)
+    me = format_did_key(visit.person)
     council = visit.service.councils.get(id)
     delegate = find_sitting_delegate(mandate)
     consents = list_delegates(visit.council, id)

@@ -112,12 +112,13 @@ async def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Re
     """
     member = get_voter(visit, voter)
     reader = get_reader(visit)
-    papers = [
-        await _build_paper_ballot(visit, ballot, member)
-        for ballot in list(visit.council.box.running.values())
-        if member in ballot.roll and not ballot.drawn and is_open(visit.service, visit.council, ballot)
-        if not (ballot.secret and is_barred(ballot, member))
-    ]
+    papers = []
+    for ballot in list(visit.council.box.running.values()):
+        if member not in ballot.roll or ballot.drawn or not is_open(visit.service, visit.council, ballot):
+            continue
+        if ballot.secret and is_barred(ballot, member):
+            continue
+        papers.append(await _build_paper_ballot(visit, ballot, member))
     papers.sort(key=lambda paper: paper.line.deadline)
     return render_page(
         visit,

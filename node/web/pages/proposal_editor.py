@@ -185,7 +185,9 @@ async def _render_editor(
 @post("/c/{council:str}/p/{proposal:str}/draft", status_code=200, sync_to_thread=False)
 def check_draft(visit: VisitDependency, proposal: FromPath[str], data: JSONBody[DraftRequest]) -> DraftCheck:
     """Say whether a version is still up to date, and whether someone has proposed the same. Copies split a majority."""
-    service, council, record = visit.service, visit.council, get_proposal(visit, proposal)
+    service = visit.service
+    council = visit.council
+    record = get_proposal(visit, proposal)
     statuses = ProposalStatuses(service, council, visit.names)
     base = find_base_version(council, record)
     versions = statuses.arrange(record)

@@ -14,7 +14,8 @@ from protocol.ids import format_operation_id
 @get("/c/{council:str}/reviews", sync_to_thread=False)
 def show_reviews(visit: VisitDependency) -> Response[str]:
     """Show our texts that another council reviews, and those that we review, with the questions and answers."""
-    reviews, own_id = list_reviews(visit.service, visit.council), format_operation_id(visit.council.id)
+    reviews = list_reviews(visit.service, visit.council)
+    own_id = format_operation_id(visit.council.id)
     reader = format_operation_id(visit.council.head.members[visit.me].person)  # For a seat, this is its council.
     return render_page(
         visit,

@@ -111,7 +111,8 @@ def _get_time(council: Council, epoch: int) -> int:
 
 
 def _build_step(visit: Visit, council: Council, names: PeopleNames, revision: Revision) -> _Step:
-    (epoch, entry), language = revision.decided, names.language
+    epoch, entry = revision.decided
+    language = names.language
     mover = None
     page = ""
     if motion := council.motions.get(entry.get("reason", b"")):
@@ -126,13 +127,13 @@ def _build_step(visit: Visit, council: Council, names: PeopleNames, revision: Re
             date = language.date(_get_time(council, replaced), visit.service.clock())
             changes[index] = change._replace(note=language.gettext("Changed again on %(date)s", date=date))
     return _Step(
-        _get_time(council, revision.epoch),
-        None if revision.end is None else _get_time(council, revision.end),
-        "" if mover is None else names.person(mover).name,
-        page if council is visit.council else "",
-        len(entry.get("assents", ())),
-        sum(member.has_vote for member in council.branch.links[epoch - 1].members.values()),
-        view_changes([one._replace(section="") for one in changes], language),
+        since=_get_time(council, revision.epoch),
+        until=None if revision.end is None else _get_time(council, revision.end),
+        mover="" if mover is None else names.person(mover).name,
+        page=page if council is visit.council else "",
+        agreed=len(entry.get("assents", ())),
+        voters=sum(member.has_vote for member in council.branch.links[epoch - 1].members.values()),
+        changes=view_changes([one._replace(section="") for one in changes], language),
     )
 
 

@@ -87,9 +87,11 @@ def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "") -> 
     failed = visit.service.node if has_failed_check(build_reach(visit.hall.local)) else None
     is_founding = can_start(visit.service, visit.council)
     represents = find_unused_seat(visit)
+    template = "start_federation.html" if is_founding else "seat_applications.html"
+    left_out = out.split(",") if out else []
     return render_page(
         visit,
-        "start_federation.html" if is_founding else "seat_applications.html",
+        template,
         "us",
         letter=invitation,
         has_texts=quotes_texts(visit),
@@ -97,7 +99,7 @@ def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "") -> 
         indoors=is_local_only(text for key, addresses in way.nodes if key != failed for text in addresses),
         ours=_list_own_councils(visit, invitation),
         done=can_leave_to_communes(visit),
-        start=build_start_overview(visit, out.split(",") if out else ()) if is_founding else None,
+        start=build_start_overview(visit, left_out) if is_founding else None,
         person=format_did_key(visit.person),
         represents=represents,
         waits_for_herself=represents is not None and len(head.members) == len(head.seats) + 1,
