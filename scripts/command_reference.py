@@ -22,7 +22,7 @@ _MIN_SHARING_COMMANDS = 3
 _SIGNING_OPTIONS = ("`--council`", "`--passphrase-fd`", "`--offline`", "`--dry-run`", "`--json`")
 _HEAD = """# The command `moot`
 
-`make docs` writes this page from what `--help` says. For scripts, see [the exit codes](../guides/scripting.md#exit-codes), [what `--json` prints](json.md) and [the error rules](errors.md)."""
+`make docs` writes this page from what `moot help COMMAND` says. For scripts, see [the exit codes](../guides/scripting.md#exit-codes), [what `--json` prints](json.md) and [the error rules](errors.md)."""
 
 _Row = tuple[str, str]
 
@@ -60,7 +60,7 @@ def command_reference() -> dict[Path, str]:
         "## Terms",
         _format_rows(sorted({row for page in pages for row in page.sections.get("Terms", ())}), "**"),
     ]
-    introduction = "`make docs` writes this page from `--help`. See also [all commands](moot.md)."
+    introduction = "`make docs` writes this page from `moot help COMMAND`. See also [all commands](moot.md)."
     return split_reference(COMMANDS, "\n\n".join(filter(None, parts)), "Commands", subjects, introduction)
 
 
@@ -112,7 +112,9 @@ def _format_command(page: _HelpPage, common: set[_Row], entries: Entries) -> lis
     link = f"[`{page.path}`]({name_page(COMMANDS, _find_subject(page))}#{page.path.replace(' ', '-')})"
     rows = [*page.sections.get("Arguments", ()), *own]
     parts.append(entries.format(link, [(name, f": {_format_text(text)}") for name, text in rows]))
-    if shared := [f"`{name}`" for row in page.options if row in common and (name := _name_option(row)) != "--help"]:
+    common_names = [_name_option(row) for row in page.options if row in common]
+    shared = [f"`{name}`" for name in common_names if name != "--help"]
+    if shared:
         if set(_SIGNING_OPTIONS) <= set(shared):
             shared = [*(name for name in shared if name not in _SIGNING_OPTIONS), "signing options"]
         parts.append(f"[Also](moot.md#common-options): {', '.join(shared)}.")

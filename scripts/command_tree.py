@@ -12,7 +12,7 @@ __all__ = ["walk_commands"]
 def walk_commands(width: int = 100) -> Iterator[click.Context]:
     """Yield a context for `moot` and for each visible command below it, every group before its subcommands.
 
-    width: the width of the help pages in columns, so that they do not depend on the terminal.
+    width: the width of their full help pages in columns, so that they do not depend on the terminal.
     """
     return _walk(cli.moot, "moot", None, width)
 
@@ -21,6 +21,7 @@ def _walk(command: click.Command, name: str, parent: click.Context | None, width
     # Click applies a command's own settings, such as the option `-h`, only to contexts that parse arguments.
     settings = {**command.context_settings, "terminal_width": width, "max_content_width": width}
     context = command.context_class(command, info_name=name, parent=parent, **settings)
+    context.meta[cli.FULL_HELP] = True
     yield context
     if isinstance(command, click.Group):
         for child_name in command.list_commands(context):

@@ -1,12 +1,21 @@
-"""Lay out the help page of a command from its docstring.
+"""Lay out the help of a command from its docstring: a short page for `--help`, and a full one for `moot help COMMAND`.
 
-The docstring begins with the description. Two sections can follow, in this order, with one indented note per line:
+The docstring begins with the description. These sections can follow, in this order:
+
+    Details:
+
+    Further paragraphs of the description, which only the full page has.
+
+    Main options: --text, --file.
 
     Arguments:
         ENTRY: The id of the entry.
 
     JSON:
         entry: The id of the new entry.
+
+The short page has fewer than 500 words. It leaves out the details, the terms and the JSON fields. If the docstring
+names main options, it also leaves out the command's other options.
 
 Under `JSON:`, a line that is not indented introduces the keys below it, such as `With --all, the fields are:`. A
 command that prints one of the API's types only names that type: `JSON: the MotionAnswer.` A new command does that, and
@@ -42,6 +51,10 @@ _COMMON_OPTIONS: Final = frozenset(
 )
 """Options that mean the same in many commands. A page lists them after the command's own options."""
 
+_RARE_OPTIONS: Final = frozenset({"--passphrase-fd", "--offline"})
+"""The common options that only the full page lists."""
+
+_JSON_POINTER: Final = ' See "Output with --json" below.'
 _COMMAND_OR_OPTION: Final = re.compile(r"`[^`]*`|^ *moot .*$|--[\w-]+", re.MULTILINE)
 _TYPE_NAME: Final = re.compile(r"\b([A-Z]\w+) objects?\b")
 _ARTICLES: Final = frozenset({"An", "One", "Each", "The"})
@@ -56,30 +69,68 @@ class JsonPart(NamedTuple):
     keys: _Rows
 
 
-def format_help_page(ctx: click.Context) -> str:
-    """Return the help page of the command that `ctx` belongs to."""
-    command = ctx.command
-    formatter = ctx.make_formatter()
-    description, arguments, _ = _split_docstring(command)
-    own, common = _list_options(ctx)
-    command.format_usage(ctx, formatter)
-    formatter.write_paragraph()
-    with formatter.indentation():
-        formatter.write_text(description)
-    _write_section(formatter, "Arguments", arguments)
-    subcommands = _list_subcommands(command)
-    texts = [description, *(text for _, text in (*arguments, *subcommands)), *(" ".join(row) for row in own)]
+class _Docstring(NamedTuple):
+    """The sections of a command's docstring. Those that it lacks are empty."""
+
+    description: str
+    details: str
+    main_options: set[str]
+    arguments: _Rows
+    json: str
+
+
+def format_short_page(ctx: click.Context) -> str:
+    """Return what `--help` prints for the command that `ctx` belongs to."""
+    docstring = _split_docstring(ctx.command)
+    options = [option for option in ctx.command.get_params(ctx) if _is_main_option(option, docstring.main_options)]
+    own, common = _list_options(ctx, options)
+    common = [(name, text.removesuffix(_JSON_POINTER)) for name, text in common]
+    formatter = _start_page(ctx, docstring.description, docstring.arguments)
+    _write_section(formatter, "Commands", _list_subcommands(ctx.command))
+    _write_section(formatter, "Main options" if docstring.main_options else "Options", own)
+    _write_section(formatter, "Common options" if own else "Options", common)
+    page = formatter.getvalue().rstrip("\n")
+    if page == format_full_page(ctx):
+        return page
+    words = ctx.command_path.removeprefix(ctx.find_root().command_path).strip()
+    return f"{page}\n\nFor all options, terms and JSON fields: moot help {words}"
+
+
+def format_full_page(ctx: click.Context) -> str:
+    """Return what `moot help COMMAND` prints, which is also the text of the reference and the man pages."""
+    docstring = _split_docstring(ctx.command)
+    description = f"{docstring.description}\n\n{docstring.details}".rstrip()
+    own, common = _list_options(ctx, ctx.command.get_params(ctx))
+    subcommands = _list_subcommands(ctx.command)
+    texts = [description, *(text for _, text in (*docstring.arguments, *subcommands)), *(" ".join(row) for row in own)]
+    formatter = _start_page(ctx, description, docstring.arguments)
     _write_section(formatter, "Terms", _find_terms("\n".join(texts)))
     _write_section(formatter, "Commands", subcommands)
     _write_section(formatter, "Options", own)
     _write_section(formatter, "Common options" if own else "Options", common)
-    _write_json_section(formatter, describe_json_output(command))
+    _write_json_section(formatter, describe_json_output(ctx.command))
     return formatter.getvalue().rstrip("\n")
+
+
+def _start_page(ctx: click.Context, description: str, arguments: _Rows) -> click.HelpFormatter:
+    formatter = ctx.make_formatter()
+    ctx.command.format_usage(ctx, formatter)
+    formatter.write_paragraph()
+    with formatter.indentation():
+        formatter.write_text(description)
+    _write_section(formatter, "Arguments", arguments)
+    return formatter
+
+
+def _is_main_option(option: click.Parameter, main_options: set[str]) -> bool:
+    if _COMMON_OPTIONS.intersection(option.opts):
+        return _RARE_OPTIONS.isdisjoint(option.opts)
+    return not main_options or any(name in main_options for name in option.opts)
 
 
 def describe_json_output(command: click.Command) -> list[JsonPart]:
     """Return what a command prints with `--json`, according to its docstring. Empty if the docstring does not say."""
-    first, *lines = _split_docstring(command)[2].split("\n")
+    first, *lines = _split_docstring(command).json.split("\n")
     parts = []
     if match := re.fullmatch(r" the (\w+)\.", first):
         parts.append(JsonPart(f"One {match[1]} object.", []))
@@ -94,11 +145,12 @@ def describe_json_output(command: click.Command) -> list[JsonPart]:
     return parts
 
 
-def _split_docstring(command: click.Command) -> tuple[str, _Rows, str]:
-    """Return the description of a command, the notes on its arguments, and the text after `JSON:`."""
+def _split_docstring(command: click.Command) -> _Docstring:
     rest, _, output = inspect.cleandoc(command.help or "").partition("\n\nJSON:")
-    description, _, arguments = rest.partition("\n\nArguments:\n")
-    return description, _parse_notes(arguments), output
+    rest, _, arguments = rest.partition("\n\nArguments:\n")
+    rest, _, options = rest.partition("\n\nMain options:")
+    description, _, details = rest.partition("\n\nDetails:\n\n")
+    return _Docstring(description, details, set(re.findall(r"--[\w-]+", options)), _parse_notes(arguments), output)
 
 
 def _parse_notes(text: str) -> _Rows:
@@ -110,11 +162,11 @@ def _parse_notes(text: str) -> _Rows:
     return [(name, note) for name, _, note in notes]
 
 
-def _list_options(ctx: click.Context) -> tuple[_Rows, _Rows]:
+def _list_options(ctx: click.Context, options: list[click.Parameter]) -> tuple[_Rows, _Rows]:
     """Return the help of a command's own options, and the help of the options that many commands share."""
     own = _Rows()
     common = _Rows()
-    for option in ctx.command.get_params(ctx):
+    for option in options:
         if isinstance(option, click.Option) and (row := option.get_help_record(ctx)) is not None:
             is_own = _COMMON_OPTIONS.isdisjoint(option.opts) or (option.name == "yes" and option.expose_value)
             (own if is_own else common).append((row[0], _reword_range(row[1])))

@@ -54,7 +54,7 @@ def test_a_guess_leads_to_the_command_that_it_means(moot, guess):
 
 @pytest.mark.slow
 def test_help_and_hints_name_the_full_path_of_each_page(moot):
-    helps = [f"{ctx.command_path.removeprefix('moot')} --help" for ctx in walk_commands() if "docs/" in ctx.get_help()]
+    helps = [f"help{ctx.command_path.removeprefix('moot')}" for ctx in walk_commands() if "docs/" in ctx.get_help()]
     for line in ["manual", "upgrade", "api", "config", "plugin", *helps]:
         text = "".join(moot(line)[1:])
         pages = re.findall(rf"{re.escape(str(MANUAL))}\S+\.md", text)
@@ -64,6 +64,16 @@ def test_help_and_hints_name_the_full_path_of_each_page(moot):
 
 def test_help_alone_prints_the_main_page(moot):
     assert moot("help") == moot("--help") == moot("help help")
+
+
+def test_short_help_names_the_full_page(moot):
+    short = moot("council found --help")[1]
+    full = moot("help council found")[1]
+    assert "--people NUMBER" in short
+    assert short.endswith(": moot help council found\n")
+    for rare in ("--grace SPAN", "--passphrase-fd", "Most of the options", "Terms:", "Output with --json"):
+        assert rare in full
+        assert rare not in short
 
 
 def test_help_explains_exit_codes_and_says_if_it_lacks_a_topic(moot):

@@ -5,7 +5,7 @@ import re
 import click
 import pytest
 
-from node.cli.terminal.help_pages import JsonPart, describe_json_output
+from node.cli.terminal.help_pages import JsonPart, describe_json_output, format_short_page
 from scripts.command_tree import walk_commands
 
 
@@ -22,6 +22,16 @@ def test_every_page_explains_its_arguments_and_uses_the_pages_terms() -> None:
             if isinstance(parameter, click.Argument) and not isinstance(parameter.type, click.Choice):
                 name = re.findall(r"[A-Z][A-Z-]*", parameter.make_metavar(ctx))[0]
                 assert re.search(rf"(?m)^  {name}\b|the {name}\b", below_usage), f"{ctx.command_path} {name}"
+
+
+def test_every_short_page_has_fewer_than_500_words() -> None:
+    _, *commands = walk_commands(80)
+    for ctx in commands:
+        page = format_short_page(ctx)
+        assert len(page.split()) < 500, f"add `Details:` or `Main options:` to the docstring of {ctx.command_path}"
+        main_options = (ctx.command.help or "").partition("Main options:")[2].partition(".")[0]
+        for name in re.findall(r"--[\w-]+", main_options):
+            assert f"\n  {name} " in page, ctx.command_path
 
 
 def test_a_page_defines_only_the_terms_that_it_uses() -> None:

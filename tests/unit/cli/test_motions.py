@@ -84,7 +84,8 @@ def let_cleo_in(hall: Hall) -> None:
 
 def test_founding_says_what_comes_next(empty: Hall) -> None:
     done = empty.sign("ana", "council", "found", "--name", "Mill", "--purpose", "Flour")
-    assert re.search(r"You founded Mill\.\nIt can decide once 24 more people have joined.", done.out)
+    alone = "This computer alone counts the votes. To add others: moot help motion tellers"
+    assert f"You founded Mill.\n{alone}\nIt can decide once 24 more people have joined." in done.out
     answer = empty.look("council", "show", "--json").json
     assert (answer["name"], answer["purpose"], answer["smallest"], answer["forming"]) == ("Mill", "Flour", 25, True)
     assert answer["tellers"][0]["here"]

@@ -145,9 +145,13 @@ def open_(
     For other kinds of vote, such as a ranking, use --rule. To draw lots instead of voting, use `--rule sortition`. For
     more examples, see docs/guides/ballots.md.
 
+    Details:
+
     Use --class to divide the members into classes, such as workers and customers. A yes-or-no vote then has to pass
     within each class, as well as overall. If you also use --share, each class gets a fixed share of the voting power,
     and only the overall result matters. If the charter already defines classes, leave out --class and --share.
+
+    Main options: --in, --deadline, --rule, --option, --seats, --text, --proposal, --adopt, --secret.
 
     Arguments:
         TITLE: The question to vote on. To decide on a proposal, its title is not enough: add --proposal and --adopt.

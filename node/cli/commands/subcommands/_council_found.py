@@ -11,7 +11,7 @@ from node.cli.actions.federation.reviews import resolve_reviewer
 from node.cli.actions.federation.seat_applications import NO_ENDORSEMENT, show_seat_invitation
 from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.founding import found_council as do_found
-from node.cli.actions.founding import summarize_council
+from node.cli.actions.founding import mention_sole_teller, summarize_council
 from node.cli.actions.members.group_admission import admit_founders
 from node.cli.actions.members.group_size import MAX_MEMBERS, ask_group_size, set_size_defaults, suggest_refounding
 from node.cli.actions.motions.charter import ballot_terms_options, parse_charter_terms, size_and_threshold_options
@@ -120,8 +120,7 @@ def found(
 ) -> None:
     """Start a new council.
 
-    You become its first member, and this computer counts its votes. To let another computer count them, see `moot
-    council nonce --help`.
+    You become its first member, and this computer counts its votes. You can add other computers later.
 
     To start a council for about 12 people:
 
@@ -145,8 +144,15 @@ def found(
     With up to 24 names, that council has room for 24 members. Add --people to make room for 50, and also --max for up
     to 500.
 
-    Most of the options below define the council's rules (its charter). The council can change these rules later, with
-    `moot motion charter`. If you expect 12 or more members, and fewer than half to vote, consider --voters-decide.
+    The council can change its rules (its charter) later, with `moot motion charter`. If you expect 12 or more members,
+    and fewer than half to vote, consider --voters-decide.
+
+    Details:
+
+    Most of the options below define the charter. To let other computers count from the start, see `moot council nonce
+    --help`.
+
+    Main options: --name, --purpose, --people, --max, --voters-decide.
 
     Arguments:
         WHO: The names of the first members, if they are all at this computer. Put your own name first. Each person
@@ -227,6 +233,8 @@ def found_and_report(
     if caller.as_json:
         return print_json(summarize_council(answer))
     print_lines(f"You founded {clean_text(answer.name)}.")
+    if params["template"] != "federation":  # Its tellers are chosen when it starts.
+        mention_sole_teller(answer)
     if (quorum_note := describe_teller_quorum(answer.profile)) is not None:
         print_lines(f"{len(answer.tellers)} computers do the counting. {quorum_note}")
         if needs_all_tellers(answer.profile):

@@ -26,6 +26,8 @@ def found(caller: CommandContext, /, name_option: str | None, **params: Any) -> 
     The communes get the last word: two thirds of them, with two thirds of the people, have to approve what the
     delegates decide. For another share, use --endorsement. With `--endorsement none`, the delegates decide alone.
 
+    Main options: --purpose, --min, --max, --visibility, --endorsement, --endorsement-notice, --reviewer.
+
     Arguments:
         NAME: The federation's name.
 
