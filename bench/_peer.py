@@ -104,7 +104,7 @@ class _AgeRecorder:
     def handle_attachment(self, _council: bytes, _operation: bytes, _source: bytes | None) -> None:
         """Do nothing, since only stored operations are measured."""
 
-    def handle_pending_join(self, pending: PendingJoin) -> None:
+    def handle_pending_join(self, pending_join: PendingJoin) -> None:
         """Do nothing, since only stored operations are measured."""
 
 

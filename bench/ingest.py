@@ -25,7 +25,6 @@ import trio
 from bench._libraries import CpuTimes, format_budget, read_alone, split_into_batches
 from bench._peer import cpu_seconds
 from bench._village import BenchCouncil, time_verification
-from node.engine.councils import signature_pool
 from node.engine.councils.batch_intake import MAX_BATCH
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.signature_pool import SignaturePool
@@ -161,8 +160,8 @@ async def _ingest(
     """
     cores = 1 if pool is None else 2
     store = Store(folder / "bench.db")
-    examining = SignaturePool(cores - 1, idle=600.0)
-    service = CouncilService(store, lambda: 0, bytes(32), examining=examining)
+    signature_pool = SignaturePool(cores - 1, idle_seconds=600.0)
+    service = CouncilService(store, lambda: 0, bytes(32), signature_pool=signature_pool)
     times = dict.fromkeys(("seconds", "node", "verifying", "verifying_cpu", "verifying_both"), 0.0)
     rows, laps = Store(folder / "rows.db"), CpuTimes()
 
@@ -173,11 +172,11 @@ async def _ingest(
         times["verifying_cpu"] += process_time() - cpu
 
     async with trio.open_nursery() as nursery:
-        await nursery.start(examining.run)
+        await nursery.start(signature_pool.run)
         await service.submit(founding)
         await service.submit(encoded[:warm_up])
         gc.freeze()  # like a node after its start
-        before = sum(map(cpu_seconds, examining.worker_pids))
+        before = sum(map(cpu_seconds, signature_pool.worker_pids))
         for begin in range(warm_up, len(encoded), BATCH):
             batch = encoded[begin : begin + BATCH]
             envelopes = [decode_envelope(data) for data in batch]
@@ -193,8 +192,8 @@ async def _ingest(
             times["node"] += process_time() - cpu
             verify(envelopes[len(batch) // 2 :])  # Half before and half after, to even out changes in load.
             assert all(type(outcome) is Accepted for outcome in outcomes)
-        assert len(examining.worker_pids) == cores - 1
-        times["examiner"] = sum(map(cpu_seconds, examining.worker_pids)) - before
+        assert len(signature_pool.worker_pids) == cores - 1
+        times["examiner"] = sum(map(cpu_seconds, signature_pool.worker_pids)) - before
         nursery.cancel_scope.cancel()
     store.close()
     rows.close()

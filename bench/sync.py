@@ -63,7 +63,7 @@ def _measure(count: int, kind: str, cores: int) -> dict[str, Any]:
 
 async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int) -> dict[str, Any]:
     village = BenchCouncil()
-    examining = SignaturePool(cores - 1, idle=600.0)
+    signature_pool = SignaturePool(cores - 1, idle_seconds=600.0)
     sample = [decode_envelope(data) for data in village.talk(offer["operations"])]
     half = len(sample) // 2
     times = dict.fromkeys(("seconds", "verifying", "node", "server", "verification"), 0.0)
@@ -75,12 +75,12 @@ async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int) -
         times["verification"] += process_time() - start
 
     async with open_host(HostSettings(village.node_seed(1))) as host, trio.open_nursery() as nursery:
-        await nursery.start(examining.run)
+        await nursery.start(signature_pool.run)
         peer_key = await host.dial(offer["address"])
         gc.freeze()  # like a node after its start
         for lap in range(LAPS):
             store = Store(folder / f"fresh{lap}.db")
-            service = CouncilService(store, lambda: 0, village.node(1), examining=examining)
+            service = CouncilService(store, lambda: 0, village.node(1), signature_pool=signature_pool)
             await service.fetch_council(village.id, [(village.node(0), ())])
             verify(sample[:half])
             server_cpu, own_cpu, start = cpu_seconds(server), process_time(), perf_counter()
@@ -97,7 +97,7 @@ async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int) -
             store.close()
             del service, store
             gc.collect()  # not during the next measurement
-        examiner = sum(map(cpu_seconds, examining.worker_pids))
+        examiner = sum(map(cpu_seconds, signature_pool.worker_pids))
         nursery.cancel_scope.cancel()
     operations = LAPS * offer["operations"]
     return {

@@ -99,10 +99,10 @@ class TellerInterface(Protocol):
     clocks: PeerClocks
     recovery: TellerRecovery
 
-    def find_silence_reason(self, council: bytes, named: Callable[[bytes], str] = ...) -> str | None:
+    def find_silence_reason(self, council: bytes, name_of: Callable[[bytes], str] = ...) -> str | None:
         """Return a sentence that says why the teller signs nothing in a council now. None if nothing prevents it.
 
-        named: returns a node's name.
+        name_of: returns a node's name.
         """
 
     def find_clock_problem(self, council: bytes) -> str | None:

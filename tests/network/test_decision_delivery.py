@@ -103,6 +103,6 @@ async def test_decision_restored_with_the_log_is_not_delivered_again(tmp_path: P
         await carrier._run_due_errands()
     await new.submit(old.load_envelopes(town.id, old.councils[town.id].dag.ids))
     is_synced = True
-    second._due = dict.fromkeys(second._due, 0.0)
+    second._due_times = dict.fromkeys(second._due_times, 0.0)
     await second._run_due_errands()
     assert list(new.councils[town.id].fold.brought.values()) == [ballot]

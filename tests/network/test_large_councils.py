@@ -70,7 +70,7 @@ async def wait_for(condition: Callable[[], object]) -> None:
 
 def has_synced_with_all_peers(node: Node) -> bool:
     peers = [peer for peer in node.peer_connections.list_known_peers() if peer.connected]
-    has_due = any(state.due for state in node.syncer._peers.values())
+    has_due = any(state.due_times for state in node.syncer._peers.values())
     return len(peers) > NEIGHBOURS and all(peer.rules for peer in peers) and not node.syncer.is_active and not has_due
 
 
@@ -189,7 +189,7 @@ async def test_one_differing_clock_is_compared_with_the_others(tmp_path: Path) -
     ):
         clocks = node.teller.clocks
         await wait_for(lambda: len(clocks._offsets) == 3 and not node.syncer.is_active)
-        await wait_for(lambda: not any(state.due for state in node.syncer._peers.values()))
+        await wait_for(lambda: not any(state.due_times for state in node.syncer._peers.values()))
         clocks._offsets.clear()  # as after ten idle minutes
         ahead = 3_600_000
         await node.syncer.sync_now(teller.host.peer, village.id)

@@ -122,7 +122,7 @@ async def test_a_second_core_verifies_from_the_first_frame_of_a_long_log(tmp_pat
                     await stream.receive(MAX_FRAME)
                     await stream.send(encode_frame(Operations((envelopes[0],))))
                     assert await stream.receive(MAX_FRAME) == encode_frame(Acknowledgement(1))
-                assert ben.service._examining.has_workers == has_workers
+                assert ben.service._signature_pool.has_workers == has_workers
 
 
 async def test_nodes_sync_after_a_partition(tmp_path: Path) -> None:
@@ -616,8 +616,8 @@ async def test_operations_that_cannot_be_inserted_are_not_requested_repeatedly(t
                     await submit(ada, all_envelopes(world)[-1:])
                 await trio.testing.wait_all_tasks_blocked(0.01)
                 syncs = 0
-                while syncs == 0 or peer_state.due:
-                    peer_state.due.clear()
+                while syncs == 0 or peer_state.due_times:
+                    peer_state.due_times.clear()
                     report = await ben.syncer.sync_now(ADA.node, id)
                     assert report is not None
                     assert report.complete

@@ -13,7 +13,7 @@ class BackgroundWorker:
     """Runs long computations in a thread, one at a time, while the node keeps answering."""
 
     def __init__(self) -> None:
-        self._finished: trio.Event | None = None  # None unless a computation is running.
+        self._finished_event: trio.Event | None = None  # None unless a computation is running.
 
     async def advance(self, work: DeferredWork) -> None:
         """Run a computation in a thread and store its result. If another one is running, only wait for that one.
@@ -23,13 +23,13 @@ class BackgroundWorker:
 
         work: the computation, and the function that stores its result.
         """
-        if self._finished is not None:
-            await self._finished.wait()
+        if self._finished_event is not None:
+            await self._finished_event.wait()
             return
-        self._finished = trio.Event()
+        self._finished_event = trio.Event()
         try:
             result = await trio.to_thread.run_sync(work.find, abandon_on_cancel=True)  # type: ignore[call-arg]  # newer than the stubs
             work.note(result)
         finally:
-            self._finished.set()
-            self._finished = None
+            self._finished_event.set()
+            self._finished_event = None

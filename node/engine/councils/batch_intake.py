@@ -21,7 +21,7 @@ _MAX_JOB_BYTES: Final = 256 * 1024  # The size limit of one verification job.
 
 class _PendingPart(NamedTuple):
     envelopes: Sequence[bytes]
-    opened: list[Envelope | Rejected]
+    decoded_envelopes: list[Envelope | Rejected]
     job: SignatureJob
 
     def list_operations(self, valid: Sequence[bool]) -> Iterator[IncomingOperation]:
@@ -32,10 +32,12 @@ class _PendingPart(NamedTuple):
         valid: the result for each operation in `job`, which contains only the new ones.
         """
         validity: Sequence[bool | None] = valid
-        if len(valid) < len(self.opened):
+        if len(valid) < len(self.decoded_envelopes):
             by_id = dict(zip(map(id, self.job.operations), valid, strict=True))
-            validity = [None if isinstance(item, Rejected) else by_id.get(id(item.operation)) for item in self.opened]
-        return zip(self.opened, self.envelopes, validity, strict=True)
+            validity = [
+                None if isinstance(item, Rejected) else by_id.get(id(item.operation)) for item in self.decoded_envelopes
+            ]
+        return zip(self.decoded_envelopes, self.envelopes, validity, strict=True)
 
 
 class BatchIntake:
@@ -57,7 +59,7 @@ class BatchIntake:
         insert: Callable[[Sequence[IncomingOperation]], Awaitable[list[Outcome]]],
         flush: Callable[[], None],
     ) -> None:
-        self._examining = pool
+        self._signature_pool = pool
         self._list_known_ids = list_known_ids
         self._take = insert
         self._flush = flush
@@ -73,10 +75,10 @@ class BatchIntake:
         for start in range(0, len(envelopes), MAX_BATCH):
             for offset in range(start, min(start + MAX_BATCH, len(envelopes)), JOB_SIZE):
                 self._parts += map(self._start_verification, _split_by_size(envelopes[offset : offset + JOB_SIZE]))
-            await self._examining.distribute_jobs()
+            await self._signature_pool.distribute_jobs()
             while self._parts and (
                 len(self._parts) > _MAX_PENDING_JOBS
-                or not self._examining.has_workers
+                or not self._signature_pool.has_workers
                 or self._parts[0].job.done.is_set()
             ):
                 outcomes += await self._take_next_batch()
@@ -100,16 +102,18 @@ class BatchIntake:
         first = decoded[0]
         known_ids = () if isinstance(first, Rejected) else self._list_known_ids(first.operation.council)
         new = [item.operation for item in decoded if isinstance(item, Envelope) and item.operation.id not in known_ids]
-        return _PendingPart(envelopes, decoded, self._examining.submit(new))
+        return _PendingPart(envelopes, decoded, self._signature_pool.submit(new))
 
     async def _take_next_batch(self) -> list[Outcome]:
         batch: list[IncomingOperation] = []
         # Batches shrink towards the end. Otherwise the workers would be idle while the last thousand are inserted.
-        limit = min(MAX_BATCH, JOB_SIZE * max(1, len(self._parts) // 2)) if self._examining.has_workers else MAX_BATCH
+        limit = (
+            min(MAX_BATCH, JOB_SIZE * max(1, len(self._parts) // 2)) if self._signature_pool.has_workers else MAX_BATCH
+        )
         while self._parts and len(batch) < limit:
-            valid = await self._examining.wait_for_result(self._parts[0].job)
+            valid = await self._signature_pool.wait_for_result(self._parts[0].job)
             batch += self._parts.popleft().list_operations(valid)
-        await self._examining.distribute_jobs(away=True)
+        await self._signature_pool.distribute_jobs(away=True)
         return await self._take(batch)
 
     def __enter__(self) -> "BatchIntake":
@@ -117,7 +121,7 @@ class BatchIntake:
 
     def __exit__(self, *_: object) -> None:
         while self._parts:
-            self._examining.drop(self._parts.popleft().job)
+            self._signature_pool.drop(self._parts.popleft().job)
         self._flush()
 
 

@@ -113,7 +113,7 @@ def find_branch_to_follow(council: Council, node: bytes, branches: Mapping[bytes
     return digest if has_teller and other_count > len(own | {owners.get(node, node)}) else None
 
 
-def has_heard_enough(council: Council, node: bytes, heard: Set[bytes]) -> bool:
+def has_heard_enough(council: Council, node: bytes, heard_peers: Set[bytes]) -> bool:
     """Return whether a node knows the branches of enough peers to say which one most of them follow.
 
     A teller connects to all nodes. Any other needs more than half of the members that have nodes, counting its own,
@@ -123,7 +123,7 @@ def has_heard_enough(council: Council, node: bytes, heard: Set[bytes]) -> bool:
         return True
     owners = _map_owners(council)
     everyone = {owners.get(peer, peer) for peer in council.head.listed()}
-    return 2 * len(everyone & {owners.get(peer, peer) for peer in (node, *heard)}) > len(everyone)
+    return 2 * len(everyone & {owners.get(peer, peer) for peer in (node, *heard_peers)}) > len(everyone)
 
 
 def _map_owners(council: Council) -> dict[bytes, bytes]:
@@ -196,16 +196,16 @@ def copy_choices(older: Store, newer: Store) -> None:
             newer.save_fact(_CHOICES_PREFIX + council.hex(), raw)
 
 
-def move_to_rivals(stored: StoredCouncil, others: Iterable[SavedOperation], store: Store) -> None:
+def move_to_rivals(stored: StoredCouncil, rival_operations: Iterable[SavedOperation], store: Store) -> None:
     """Move operations and their attachments out of a council's log, after the user chose a conflicting history.
 
     They stay in the store, among the operations of other branches.
 
     stored: the council's log in the store.
-    others: the operations that do not belong to the chosen branch.
+    rival_operations: the operations that do not belong to the chosen branch.
     """
     batch = StoreBatch()
-    for saved in others:
+    for saved in rival_operations:
         envelope = decode_envelope(saved.raw)
         contents = [
             content or store.find_attachment(AttachmentLocation(saved.row, index))

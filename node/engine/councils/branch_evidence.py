@@ -24,13 +24,13 @@ histories of a council. An epoch is a numbered, signed state of a council.
 class BranchEvidence:
     """The evidence that a council's history has split: signed states (epochs) that conflict with those on this node.
 
-    stored: the envelopes of such epochs that are stored already.
+    stored_envelopes: the envelopes of such epochs that are stored already.
     """
 
-    def __init__(self, stored: Iterable[bytes]) -> None:
+    def __init__(self, stored_envelopes: Iterable[bytes]) -> None:
         self._digests: set[bytes] = set()
         self._counts: Counter[tuple[bool, int]] = Counter()
-        for raw in stored:
+        for raw in stored_envelopes:
             claim = _find_claim(decode_envelope(raw))
             # Operations of a branch that the user left are stored with the rivals too, but not all are epochs.
             if claim is not None:

@@ -10,13 +10,13 @@ class _Overlap(Exception):
     """Both changes set one field, to different values."""
 
 
-def carry_over(base: Charter, proposed: Charter, current: Charter) -> Charter | None:
-    """Apply the change from `base` to `proposed` to `current`. None if they overlap, or are invalid together.
+def carry_over(base: Charter, proposed_charter: Charter, current: Charter) -> Charter | None:
+    """Apply the change from `base` to `proposed_charter` to `current`. None if they overlap, or are invalid together.
 
     Every node gets the same bytes, so members who agree again on different nodes sign the same effect.
     """
     try:
-        data = _merge(_split_rules(base), _split_rules(proposed), _split_rules(current))
+        data = _merge(_split_rules(base), _split_rules(proposed_charter), _split_rules(current))
         return parse_charter({**data, "rules": sorted(data["rules"].values())})
     except (_Overlap, Malformed):
         return None

@@ -153,7 +153,7 @@ class CouncilReader:
         author: the key of the device.
         """
         quota = self._stored[council].quota
-        return max(quota.get_guaranteed_room(), quota.get_author_room(author))
+        return max(quota.get_guaranteed_bytes(), quota.get_author_room(author))
 
     def list_missing_attachments(self, council: bytes, limit: int = 256) -> list[MissingAttachment]:
         """Return up to `limit` attachments of a council that this node should still fetch, the newest first.

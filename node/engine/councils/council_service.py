@@ -56,9 +56,11 @@ The cost of a database commit is small in comparison.
 class CouncilService(CouncilReader):
     """The councils of one node: validates, saves and publishes their operations.
 
-    `clock` returns the time in ms since 1970. `node` is this node's key, `teller` its teller's public key. `examining`
-    verifies signatures of large batches; with None, this process does it alone. Call `load` before anything else. Use
-    it in a single trio loop. Nothing here blocks for longer than it takes to save a few thousand operations.
+    `clock` returns the time in ms since 1970. `node` is this node's key, `teller` its teller's public key.
+    `signature_pool` verifies signatures of large batches; with None, this process does it alone.
+
+    Call `load` before anything else. Use the service in a single trio loop. Nothing here blocks for longer than it
+    takes to save a few thousand operations.
     """
 
     def __init__(
@@ -68,14 +70,14 @@ class CouncilService(CouncilReader):
         node: bytes,
         teller: bytes | None = None,
         *,
-        examining: SignaturePool | None = None,
+        signature_pool: SignaturePool | None = None,
         faults: FaultCounter | None = None,
     ) -> None:
         super().__init__(store)
         self.disk = DiskWriter(store)
         self.faults = faults or FaultCounter()
         """Counts the faults of single parts of the node, while the others go on."""
-        self._examining = examining or SignaturePool(0)
+        self._signature_pool = signature_pool or SignaturePool(0)
         self.node = node
         self.teller = teller
         self.clock = clock
@@ -254,14 +256,14 @@ class CouncilService(CouncilReader):
 
     def expect_operations(self, count: int) -> None:
         """Announce that about `count` operations are about to be submitted, so that other cores can verify them."""
-        self._examining.expect_operations(count)
+        self._signature_pool.expect_operations(count)
 
-    def open_intake(self, source: bytes | None = None, expected: int = 0) -> BatchIntake:
-        """Return a context for submitting about `expected` operations in parts, without waiting for each part.
+    def open_intake(self, source: bytes | None = None, expected_count: int = 0) -> BatchIntake:
+        """Return a context for submitting about `expected_count` operations in parts, without waiting for each part.
 
         source: the node key of the peer that sends them, or None for a local user.
         """
-        self.expect_operations(expected)
+        self.expect_operations(expected_count)
         settled = trio.current_time()
 
         async def take(operations: Sequence[IncomingOperation]) -> list[Outcome]:
@@ -273,7 +275,7 @@ class CouncilService(CouncilReader):
                 self.disk.flush()
             return outcomes
 
-        return BatchIntake(self._examining, self._list_known_ids, take, self.disk.flush)
+        return BatchIntake(self._signature_pool, self._list_known_ids, take, self.disk.flush)
 
     def _list_known_ids(self, council: bytes) -> Container[bytes]:
         """Return the ids of all operations of a council that are on this node."""
@@ -559,10 +561,10 @@ class CouncilService(CouncilReader):
             return None
         return self._notify_fetching(self._join_requests.add_council_to_fetch(council, nodes))
 
-    def _notify_fetching(self, pending: PendingJoin) -> PendingJoin:
+    def _notify_fetching(self, pending_join: PendingJoin) -> PendingJoin:
         for observer in self._observers:
-            observer.handle_pending_join(pending)
-        return pending
+            observer.handle_pending_join(pending_join)
+        return pending_join
 
     def list_pending_joins(self) -> list[PendingJoin]:
         """Return the requests to join councils that were made on this node, with their state."""

@@ -65,7 +65,7 @@ class Subscription:
     def __init__(self, council: bytes | None, subjects: Set[EventSubject] | None = None) -> None:
         self._council = council
         self._subjects = subjects
-        self._waiting: deque[CouncilEvent] = deque()
+        self._waiting_events: deque[CouncilEvent] = deque()
         self._missed = 0
         self._closed = False
         self._wake = trio.Event()
@@ -83,9 +83,9 @@ class Subscription:
             events = [item for item in events if item.council == self._council]
         if not events:
             return
-        self._waiting.extend(events)
-        while len(self._waiting) > _MAX_WAITING_EVENTS:
-            self._waiting.popleft()
+        self._waiting_events.extend(events)
+        while len(self._waiting_events) > _MAX_WAITING_EVENTS:
+            self._waiting_events.popleft()
             self._missed += 1
         self._wake.set()
 
@@ -105,7 +105,7 @@ class Subscription:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        self._waiting.clear()
+        self._waiting_events.clear()
         self.close()
 
     def __aiter__(self) -> "Subscription":
@@ -113,7 +113,7 @@ class Subscription:
 
     async def __anext__(self) -> CouncilEvent | MissedEvents:
         await trio.lowlevel.checkpoint()
-        while not self._waiting and not self._missed:
+        while not self._waiting_events and not self._missed:
             if self._closed:
                 raise StopAsyncIteration
             self._wake = trio.Event()
@@ -122,7 +122,7 @@ class Subscription:
             missed = self._missed
             self._missed = 0
             return MissedEvents(missed)
-        return self._waiting.popleft()
+        return self._waiting_events.popleft()
 
     async def wait_for_events(self, seconds: float) -> list[CouncilEvent | MissedEvents] | None:
         """Wait for events, and return all that arrive at once.
@@ -142,8 +142,8 @@ class Subscription:
         The list begins with a `MissedEvents` marker if some were dropped.
         """
         missed: list[CouncilEvent | MissedEvents] = [MissedEvents(self._missed)] if self._missed else []
-        waiting = list(self._waiting)
-        self._waiting.clear()
+        waiting = list(self._waiting_events)
+        self._waiting_events.clear()
         self._missed = 0
         return missed + waiting
 

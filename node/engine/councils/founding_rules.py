@@ -47,13 +47,13 @@ def is_founding_charter(charter: Charter) -> bool:
     return charter.thresholds["admission"] == _ANY_MEMBER
 
 
-def build_usual_charter(founding: Charter) -> dict[str, Any]:
-    """Return, as plain data, the charter that replaces the relaxed one of a group's first day (`founding`).
+def build_usual_charter(founding_charter: Charter) -> dict[str, Any]:
+    """Return, as plain data, the charter that replaces the relaxed one of a group's first day (`founding_charter`).
 
     Admitting a newcomer then takes more than half of the members, and the limits on members and storage are those of an
     established group. Everything else stays the same.
     """
-    data = founding.data()
+    data = founding_charter.data()
     return {
         **data,
         "size": {**data["size"], "max": _USUAL_PEOPLE},

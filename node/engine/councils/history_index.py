@@ -64,11 +64,14 @@ def list_entries(council: Council, kind: str) -> Sequence[tuple[int, EpochEntry]
 
 @dataclass(slots=True)
 class _Endorsements:
-    """The ids of a council's endorsement ballots by what they ask about. read: how much of `box.changed` they cover."""
+    """The ids of a council's endorsement ballots by what they ask about.
 
-    read: int = 0
+    changes_read: how much of `box.changed` they cover.
+    """
+
+    changes_read: int = 0
     ids: dict[bytes | None, dict[bytes, None]] = field(default_factory=dict)
-    instructing: dict[bytes, dict[bytes, None]] = field(default_factory=dict)
+    instruction_ballots: dict[bytes, dict[bytes, None]] = field(default_factory=dict)
     """The ids of the other ballots that decide an instruction, by the parent's ballot."""
 
 
@@ -85,20 +88,20 @@ def list_endorsements_about(council: Council, id: bytes | None) -> list[Ballot]:
 def list_instructing_ballots(council: Council, id: bytes) -> list[Ballot]:
     """List the ballots, other than relays, that decide how a council votes in its parent's ballot `id`."""
     ballots = council.box.ballots
-    return [ballots[one] for one in _index_ballots(council).instructing.get(id, ()) if one in ballots]
+    return [ballots[one] for one in _index_ballots(council).instruction_ballots.get(id, ()) if one in ballots]
 
 
 def _index_ballots(council: Council) -> _Endorsements:
     box = council.box
     index = _ENDORSEMENTS.setdefault(council, _Endorsements())
-    for changed in dict.fromkeys(box.changed[index.read :]):
+    for changed in dict.fromkeys(box.changed[index.changes_read :]):
         if (ballot := box.ballots.get(changed)) is not None and ballot.endorsing:
             index.ids.setdefault(ballot.body.endorses, {})[changed] = None
             if isinstance(effect := read_effect(ballot.body.effect), Instruct):
                 index.ids.setdefault(effect.ballot, {})[changed] = None
         elif ballot is not None and ballot.body.effect and ballot.body.effect["kind"] == "instruct":
-            index.instructing.setdefault(ballot.body.effect["ballot"], {})[changed] = None
-    index.read = len(box.changed)
+            index.instruction_ballots.setdefault(ballot.body.effect["ballot"], {})[changed] = None
+    index.changes_read = len(box.changed)
     return index
 
 

@@ -25,21 +25,21 @@ OPEN_STATES: Final = ("waiting", "delivered")
 class JoinRequests:
     """A persistent list of local users' requests to join councils, and of councils whose log this node should fetch.
 
-    changed: called after each change has been saved.
+    on_change: called after each change has been saved.
     """
 
-    def __init__(self, store: Store, changed: Callable[[], None]) -> None:
+    def __init__(self, store: Store, on_change: Callable[[], None]) -> None:
         self._store = store
-        self._changed = changed
-        self._pending: dict[bytes, PendingJoin] = {}
+        self._on_change = on_change
+        self._pending_joins: dict[bytes, PendingJoin] = {}
 
     def load(self) -> None:
         """Load the saved requests to join a council, or to fetch its log, from the node's database."""
-        self._pending = {pending.request: pending for pending in self._store.load_pending_joins()}
+        self._pending_joins = {pending.request: pending for pending in self._store.load_pending_joins()}
 
     def list_all(self) -> list[PendingJoin]:
         """Return all requests to join a council or to fetch its log, even granted and refused ones, sorted by id."""
-        return [self._pending[request] for request in sorted(self._pending)]
+        return [self._pending_joins[request] for request in sorted(self._pending_joins)]
 
     def list_open(self) -> list[PendingJoin]:
         """Return the requests to join that may still be accepted, sorted by id.
@@ -98,16 +98,16 @@ class JoinRequests:
         """
         return self._add(PendingJoin(council, council, b"", tuple(nodes), "waiting", ""))
 
-    def _add(self, pending: PendingJoin) -> PendingJoin:
+    def _add(self, pending_join: PendingJoin) -> PendingJoin:
         if (
             sum(other.state in OPEN_STATES for other in self.list_all()) >= MAX_PENDING
-            and pending.request not in self._pending
+            and pending_join.request not in self._pending_joins
         ):
             raise Refused(
                 "pending", f"{MAX_PENDING} requests to join are already waiting. Withdraw one first: moot leave -c ID"
             )
-        self._save(pending)
-        return pending
+        self._save(pending_join)
+        return pending_join
 
     def settle(self, request: bytes, state: str, message: str, *, for_good: bool = False) -> None:
         """Save the new state of a request to join, given the request's id.
@@ -116,7 +116,7 @@ class JoinRequests:
         message: explains the state to the user.
         for_good: whether to stop asking the nodes that its ticket names, even if they might give another answer later.
         """
-        current = self._pending.get(request)
+        current = self._pending_joins.get(request)
         if current is not None:
             updated = current._replace(state=state, message=message, nodes=() if for_good else current.nodes)
             if updated != current:
@@ -142,16 +142,16 @@ class JoinRequests:
                 self.settle(pending.request, "admitted", "")
                 self._drop_duplicates(pending)
 
-    def _drop_duplicates(self, granted: PendingJoin) -> None:
+    def _drop_duplicates(self, granted_join: PendingJoin) -> None:
         """After a council has granted a request to join, delete the same applicant's other requests to that council.
 
         These may, for example, use an invitation that was used up.
         """
-        if not granted.raw:
+        if not granted_join.raw:
             return
-        request = decode_envelope(granted.raw).operation
+        request = decode_envelope(granted_join.raw).operation
         for pending in self.list_all():
-            if pending.raw and pending.council == granted.council and pending.request != granted.request:
+            if pending.raw and pending.council == granted_join.council and pending.request != granted_join.request:
                 other = decode_envelope(pending.raw).operation
                 if other.kind == request.kind and _is_same_applicant(_get_applicant(other), _get_applicant(request)):
                     self.drop(pending.request)
@@ -162,13 +162,13 @@ class JoinRequests:
         request: the request's id.
         """
         self._store.delete_pending_join(request)
-        self._pending.pop(request, None)
-        self._changed()
+        self._pending_joins.pop(request, None)
+        self._on_change()
 
-    def _save(self, pending: PendingJoin) -> None:
-        self._store.save_pending_join(pending)
-        self._pending[pending.request] = pending
-        self._changed()
+    def _save(self, pending_join: PendingJoin) -> None:
+        self._store.save_pending_join(pending_join)
+        self._pending_joins[pending_join.request] = pending_join
+        self._on_change()
 
 
 def find_earlier_request(council: Council, request: Operation) -> OperationId | None:
@@ -190,8 +190,8 @@ def _merge_nodes(*node_lists: Iterable[tuple[bytes, tuple[str, ...]]]) -> tuple[
     return tuple(merged.items())
 
 
-def _is_refused(pending: PendingJoin) -> bool:
-    return bool(pending.raw) and pending.state == "refused"
+def _is_refused(pending_join: PendingJoin) -> bool:
+    return bool(pending_join.raw) and pending_join.state == "refused"
 
 
 def _get_applicant(operation: Operation) -> Mapping[str, Any]:

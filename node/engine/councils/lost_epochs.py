@@ -51,28 +51,30 @@ def index_carried_epochs(parent: Council, child: bytes) -> dict[bytes, EpochLink
     return {link.digest: link for one in carried if one.links[0].council == child for link in one.links}
 
 
-def walk_back(links: Mapping[bytes, EpochLink], start: bytes, known: Container[bytes] = ()) -> Iterator[EpochLink]:
-    """Yield the epoch with the digest `start` and its ancestors in `links`, and stop before the first in `known`."""
-    while start in links and start not in known:
+def walk_back(
+    links: Mapping[bytes, EpochLink], start: bytes, known_digests: Container[bytes] = ()
+) -> Iterator[EpochLink]:
+    """Yield the epoch with the digest `start` and its ancestors in `links`, and stop before the first known one."""
+    while start in links and start not in known_digests:
         yield links[start]
         start = links[start].previous
 
 
-def find_lost_epochs(parent: Council, child: Council, last: bytes | None = None) -> LostEpochs | None:
+def find_lost_epochs(parent: Council, child: Council, last_digest: bytes | None = None) -> LostEpochs | None:
     """Return the epochs of `child` that `parent` follows and `child` lacks. None if there are none, or without a seat.
 
-    last: the digest of the epoch with which they end, if that is not the one that the parent follows.
+    last_digest: the digest of the epoch with which they end, if that is not the one that the parent follows.
     """
     seat = next((seat for seat, link in parent.head.seats.items() if link.council == child.id), None)
     if seat is None:
         return None
     own = child.branch.links
-    if last is None:
+    if last_digest is None:
         tip = find_followed_epoch(parent, seat)
         if tip.number < len(own) and own[tip.number].digest == tip.digest:
             return None
-        last = tip.digest
-    links = tuple(walk_back(index_carried_epochs(parent, child.id), last, {link.digest for link in own}))[::-1]
+        last_digest = tip.digest
+    links = tuple(walk_back(index_carried_epochs(parent, child.id), last_digest, {link.digest for link in own}))[::-1]
     return LostEpochs(parent, seat, links, links[0].number < len(own)) if links else None
 
 
@@ -85,14 +87,14 @@ def list_lost_epochs(service: CouncilSource, child: Council) -> list[LostEpochs]
     return [lost for lost in found if lost is not None]
 
 
-def load_lost_effects(service: CouncilSource, lost: LostEpochs) -> list[dict[str, Any]]:
+def load_lost_effects(service: CouncilSource, lost_epochs: LostEpochs) -> list[dict[str, Any]]:
     """Return the entries of the lost epochs' records, in order. The tellers signed them,
     but no node has checked them.
     """
-    records = dict.fromkeys((link.digest for link in lost.links), b"")
-    for id, carried in lost.parent.fold.seats.carried.items():
+    records = dict.fromkeys((link.digest for link in lost_epochs.links), b"")
+    for id, carried in lost_epochs.parent.fold.seats.carried.items():
         if any(records.get(link.digest) == b"" for link in carried.links):
-            envelope = service.find_envelope(lost.parent.id, id)
+            envelope = service.find_envelope(lost_epochs.parent.id, id)
             assert envelope is not None  # The fold only has operations that are kept.
             records |= {digest(record): record for record, _, _ in unpack_epochs(envelope.get_content("epochs"))}
-    return [effect for link in lost.links for effect in read_record(records[link.digest]).effects]
+    return [effect for link in lost_epochs.links for effect in read_record(records[link.digest]).effects]

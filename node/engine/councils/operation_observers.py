@@ -45,10 +45,10 @@ class OperationObserver(Protocol):
         """
         return
 
-    def handle_pending_join(self, pending: PendingJoin) -> None:
+    def handle_pending_join(self, pending_join: PendingJoin) -> None:
         """React when this node starts trying to get a council's log from other nodes.
 
-        pending: a local user's request to join the council, or a council to fetch without such a request, because it is
-            public or already lists this node.
+        pending_join: a local user's request to join the council, or a council to fetch without such a request,
+            because it is public or already lists this node.
         """
         return

@@ -68,13 +68,13 @@ def write_bundle(folder: Path, council: bytes, orphans: Iterable[OrphanedOperati
 
 
 def _write_operations(
-    file: BinaryIO, council: bytes, ordered: Sequence[OrphanedOperation], store: SalvageReader
+    file: BinaryIO, council: bytes, ordered_orphans: Sequence[OrphanedOperation], store: SalvageReader
 ) -> int:
     damaged_total = 0
-    dep_ids = {dep for orphan in ordered for dep in orphan.envelope.operation.deps}
-    heads = [orphan.envelope.operation.id for orphan in ordered if orphan.envelope.operation.id not in dep_ids]
-    file.write(pack_header(BundleHeader(council, len(ordered), tuple(heads))))
-    for orphan in ordered:
+    dep_ids = {dep for orphan in ordered_orphans for dep in orphan.envelope.operation.deps}
+    heads = [orphan.envelope.operation.id for orphan in ordered_orphans if orphan.envelope.operation.id not in dep_ids]
+    file.write(pack_header(BundleHeader(council, len(ordered_orphans), tuple(heads))))
+    for orphan in ordered_orphans:
         operation = orphan.envelope.operation
         parts = orphan.envelope.contents
         attached, damaged = _load_attachments(orphan, store)
@@ -127,7 +127,7 @@ class OrphanSubmitter:
         self._service = service
         self._home = home
         self._pause = pause
-        self._unreadable: set[Path] = set()
+        self._unreadable_paths: set[Path] = set()
 
     async def watch(self) -> None:
         """Submit the waiting operations in the data folder's bundle files, now and after each change in a council.
@@ -146,7 +146,7 @@ class OrphanSubmitter:
         Bundles that cannot be read are left out.
         """
         pause = self._pause
-        while files := sorted(set(self._home.glob(BUNDLE_PATTERN)) - self._unreadable):
+        while files := sorted(set(self._home.glob(BUNDLE_PATTERN)) - self._unreadable_paths):
             changed = self._service.changed
             # One bundle may depend on another, so all are tried.
             if not any([await self._try_submit(file) for file in files]):
@@ -159,7 +159,7 @@ class OrphanSubmitter:
         with self._faults.isolate("files", str(file)) as attempt:
             done = await self._submit_and_delete(file)
         if attempt.fault is not None:
-            self._unreadable.add(file)
+            self._unreadable_paths.add(file)
         return done
 
     async def _submit_and_delete(self, file: Path) -> bool:
@@ -168,7 +168,7 @@ class OrphanSubmitter:
                 return False
         except (Malformed, OSError) as error:
             log.warning("The saved operations in %s cannot be read: %s", file, error)
-            self._unreadable.add(file)
+            self._unreadable_paths.add(file)
             return True
         with suppress(FileNotFoundError):
             await trio.Path(file).unlink()

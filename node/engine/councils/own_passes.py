@@ -17,7 +17,7 @@ _CONFIRMATIONS_FACT: Final = "own reading confirmations"
 class OwnPasses:
     """The passes that delegates have given to this node.
 
-    clock: returns ms since 1970. changed: called after a pass was added.
+    clock: returns ms since 1970. on_change: called after a pass was added.
     """
 
     def __init__(
@@ -26,13 +26,13 @@ class OwnPasses:
         councils: Mapping[bytes, Council],
         node: bytes,
         clock: Callable[[], int],
-        changed: Callable[[], None],
+        on_change: Callable[[], None],
     ) -> None:
         self._store = store
         self._councils = councils
         self._node = node
         self._clock = clock
-        self._changed = changed
+        self._on_change = on_change
         self._passes: dict[tuple[bytes, bytes], ReadingPass] = {}
         """(council, delegate's key) -> her latest pass. Ended ones stay, since they mark the log as borrowed."""
         self._confirmations: list[ReadingPass] = []
@@ -51,8 +51,8 @@ class OwnPasses:
 
         One from a clock that was ahead is left out: other nodes ignore it, and no later one could be signed.
         """
-        own = self._passes.get((council, key))
-        return own if own is not None and own.issued <= self._clock() + MAX_AHEAD_MS else None
+        own_pass = self._passes.get((council, key))
+        return own_pass if own_pass is not None and own_pass.issued <= self._clock() + MAX_AHEAD_MS else None
 
     def list_mandates(self) -> Iterator[tuple[Council, bytes, Mandate]]:
         """Yield `(child, parent's id, mandate)` for the running mandates in the logs that this node may read.
@@ -65,20 +65,27 @@ class OwnPasses:
             for id, mandate in sorted(child.head.mandates.items()):
                 if now <= mandate.until:
                     yield child, id, mandate
-                    own = self.find(id, mandate.delegates[0][1])
+                    own_pass = self.find(id, mandate.delegates[0][1])
                     parent = self._councils.get(id)
-                    if own and now <= own.until and parent is not None and all(one is not parent for one in reached):
+                    if (
+                        own_pass
+                        and now <= own_pass.until
+                        and parent is not None
+                        and all(one is not parent for one in reached)
+                    ):
                         reached.append(parent)
 
     def list_current(self) -> Iterator[tuple[Council, ReadingPass]]:
         """Yield the passes and withdrawals of sitting delegates, each after the council that she represents."""
         for child, id, mandate in self.list_mandates() if self._passes else ():
-            if (own := self.find(id, mandate.delegates[0][1])) is not None:
-                yield child, own
+            if (own_pass := self.find(id, mandate.delegates[0][1])) is not None:
+                yield child, own_pass
 
     def has_pass(self, council: bytes) -> bool:
         """Return whether this node has a valid pass for a council, as far as it can tell by itself."""
-        return any(own.council == council and self._clock() <= own.until for _, own in self.list_current())
+        return any(
+            own_pass.council == council and self._clock() <= own_pass.until for _, own_pass in self.list_current()
+        )
 
     def may_fetch_from(self, council: bytes, peer: bytes) -> bool:
         """Return whether to ask a peer for a borrowed log. Asking shows it the ids of the operations that are here.
@@ -88,10 +95,10 @@ class OwnPasses:
         copy = self._councils.get(council)
         if copy is None:
             return True
-        for child, own in self.list_current():
-            if own.council != council:
+        for child, own_pass in self.list_current():
+            if own_pass.council != council:
                 continue
-            if peer in child.head.listed() and own.signer not in copy.head.devices_ever:
+            if peer in child.head.listed() and own_pass.signer not in copy.head.devices_ever:
                 return True
             if any(teller.node == peer for teller in child.head.tellers) or copy.entitled(peer):
                 return True
@@ -102,22 +109,26 @@ class OwnPasses:
         here = {id for id, _ in self._passes if id in self._councils}
         return {id for id in here if not self._councils[id].entitled(self._node)}
 
-    def add(self, own: ReadingPass) -> None:
+    def add(self, own_pass: ReadingPass) -> None:
         """Save a sitting delegate's pass for this node, or its withdrawal. Raise `Refused` for any other."""
         now = self._clock()
-        earlier = self.find(own.council, own.signer)
-        keys = {mandate.delegates[0][1] for _, id, mandate in self.list_mandates() if id == own.council}
-        if own.node != self._node:
+        earlier = self.find(own_pass.council, own_pass.signer)
+        keys = {mandate.delegates[0][1] for _, id, mandate in self.list_mandates() if id == own_pass.council}
+        if own_pass.node != self._node:
             raise Refused("reading-pass", "This reading pass is for another computer. Sign one for this computer.")
-        if own.signer not in keys or not own.is_signed():
+        if own_pass.signer not in keys or not own_pass.is_signed():
             raise Refused("reading-pass", "This reading pass was not signed by a sitting delegate.")
-        if own.issued > now + MAX_AHEAD_MS or 0 < own.until < now or (earlier and own.rank < earlier.rank):
+        if (
+            own_pass.issued > now + MAX_AHEAD_MS
+            or 0 < own_pass.until < now
+            or (earlier and own_pass.rank < earlier.rank)
+        ):
             raise Refused("reading-pass", "This reading pass is not valid now. Sign a new one.")
-        self._passes[own.council, own.signer] = own
+        self._passes[own_pass.council, own_pass.signer] = own_pass
         save_passes(self._store, _FACT_NAME, self._passes.values())
-        if own != earlier:
-            self.answers.pop(own.council, None)
-        self._changed()
+        if own_pass != earlier:
+            self.answers.pop(own_pass.council, None)
+        self._on_change()
         self.ask_soon()
 
     def list_confirmations(self, council: bytes) -> list[ReadingPass]:
@@ -126,7 +137,9 @@ class OwnPasses:
 
     def add_confirmations(self, council: bytes, passes: Iterable[ReadingPass]) -> None:
         """Save those of the passes that a witness has signed for this node. A forged one would get it blocked."""
-        witnesses = {key for child, own in self.list_current() if own.council == council for key in child.head.listed()}
+        witnesses = {
+            key for child, own_pass in self.list_current() if own_pass.council == council for key in child.head.listed()
+        }
         before = self.list_confirmations(council)
         mine = (one for one in passes if (one.council, one.node) == (council, self._node) and one.signer in witnesses)
         new = [one for one in mine if one not in before and one.is_signed()]

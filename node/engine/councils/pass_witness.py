@@ -22,21 +22,21 @@ class PassWitness:
         self._passes = service.passes
         self._sign = partial(sign, seed)
 
-    def answer(self, peer: bytes, shown: Sequence[ReadingPass]) -> tuple[Verdict, list[ReadingPass]]:
+    def answer(self, peer: bytes, shown_passes: Sequence[ReadingPass]) -> tuple[Verdict, list[ReadingPass]]:
         """Save what a peer may show of one council, and return the response. Raise `Malformed` for a forged pass."""
         service = self._service
         passes = self._passes
-        council = service.councils.get(shown[0].council) if shown else None
+        council = service.councils.get(shown_passes[0].council) if shown_passes else None
         if council is None or service.node not in passes.list_entitled(council):
             return "closed", []
         if peer in passes.list_entitled(council):
-            is_complete = len(passes.add(council, shown)) == len(shown)
-            return "ok" if is_complete or shown[0].node == peer else "wait", []
-        if any(one.node != peer for one in shown) or shown[0] not in passes.add(council, shown):
+            is_complete = len(passes.add(council, shown_passes)) == len(shown_passes)
+            return "ok" if is_complete or shown_passes[0].node == peer else "wait", []
+        if any(one.node != peer for one in shown_passes) or shown_passes[0] not in passes.add(council, shown_passes):
             return "closed", []
         seats = [seat for node, seat in passes.list_named(council) if node == peer]
         if not seats:
-            return "closed" if shown[0] in passes.list_passes(council) else "replaced", []
+            return "closed" if shown_passes[0] in passes.list_passes(council) else "replaced", []
         passes.drop_postdated(council, service.node)
         until = service.clock() + CONFIRMATION_MS
         for seat in seats:

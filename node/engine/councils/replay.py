@@ -52,7 +52,7 @@ def replay(
     report: called after each chunk of operations. Those that a cached state covers do not count.
     """
     numbers = {number: council for council, number in store.load_council_numbers().items()}
-    abandoned: dict[bytes, list[SavedOperation]] = {}
+    abandoned_operations: dict[bytes, list[SavedOperation]] = {}
     counts = Counter[bytes]()
     cache = ReplayCache(store)
     # Nothing here becomes garbage, and the collector would take a third of the time.
@@ -76,12 +76,12 @@ def replay(
                     cache.open_chunk(council, unread) if len(chunk) == _CHUNK_SIZE and not last_row else CachedChunk()
                 )
                 for saved in _replay_chunk(store, councils, add_council, council, unread, cached):
-                    abandoned.setdefault(council, []).append(saved)
+                    abandoned_operations.setdefault(council, []).append(saved)
                 counts[council] += len(unread)
             if report is not None:
                 report(counts.total(), total)
         cache.save()
-    return counts, abandoned
+    return counts, abandoned_operations
 
 
 def _replay_chunk(
@@ -90,20 +90,20 @@ def _replay_chunk(
     add_council: AddCouncil,
     council: bytes,
     chunk: Sequence[SavedOperation],
-    cached: CachedChunk,
+    cached_chunk: CachedChunk,
 ) -> Iterator[SavedOperation]:
     """Load a chunk of consecutive saved operations into the in-memory state of their council.
 
     Yields the operations that were not kept because they belong to a branch that the user chose to leave.
 
-    cached: summaries of the chunk's comments and accounting entries, which save decoding them again.
+    cached_chunk: summaries of the chunk's comments and accounting entries, which save decoding them again.
     """
     operations: list[Operation | None] | None = None
     done = 0
     while done < len(chunk):
         stored = councils.get(council)
         if stored is not None:
-            summary = cached.take_summary()
+            summary = cached_chunk.take_summary()
             if summary is not None:
                 count = len(summary)
                 restore_discussion(
@@ -113,7 +113,7 @@ def _replay_chunk(
                 if operations is None:
                     operations = restore_operations([(saved.id, saved.raw) for saved in chunk])
                 count = insert_simple_operations(stored.council, _take_undamaged(operations, done, council))
-                cached.add_summary(stored.council, count)
+                cached_chunk.add_summary(stored.council, count)
             rows = [saved.row for saved in chunk[done : done + count]]
             stored.set_rows(len(stored.council.dag.ids) - count, rows)
             done += count
@@ -142,7 +142,7 @@ def _take_undamaged(operations: Sequence[Operation | None], start: int, council:
 
 
 def _replay_operation(
-    store: Store, stored: StoredCouncil | None, add_council: AddCouncil, saved: SavedOperation
+    store: Store, stored: StoredCouncil | None, add_council: AddCouncil, saved_operation: SavedOperation
 ) -> bool:
     """Insert a saved operation with all checks.
 
@@ -151,20 +151,20 @@ def _replay_operation(
     stored: its council, or None if this operation founds it.
     add_council: adds a new council to the node.
     """
-    envelope = decode_envelope(saved.raw)
+    envelope = decode_envelope(saved_operation.raw)
     operation = envelope.operation
-    if operation.id != saved.id:
+    if operation.id != saved_operation.id:
         raise Malformed("store", "an operation has a different hash than when it was saved.")
     if stored is None:
         founded = Council.found(envelope, verified=True, choices=branch_choice.load_choices(store, operation.id))
         if not isinstance(founded, Council):
             raise Malformed(founded.rule, founded.message)
-        add_council(founded, saved.council).set_rows(0, [saved.row])
+        add_council(founded, saved_operation.council).set_rows(0, [saved_operation.row])
         return True
     outcome = stored.council.insert(envelope, verified=True)
     if not isinstance(outcome, operation_outcomes.InsertedOperation):
         if stored.council.choices:
             return False
         raise Malformed("store", f"an operation that was accepted before is now {type(outcome).__name__}.")
-    stored.set_rows(outcome.row, [saved.row])
+    stored.set_rows(outcome.row, [saved_operation.row])
     return True

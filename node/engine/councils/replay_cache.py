@@ -35,13 +35,15 @@ class CachedChunk:
 
     Each run of consecutive comments and accounting entries has a summary: packed arrays from which it is restored.
 
-    known: the summaries from an earlier start, or None.
-    fresh: the list to which new summaries are added, or None to create none.
+    known_summaries: the summaries from an earlier start, or None.
+    new_summaries: the list to which new summaries are added, or None to create none.
     """
 
-    def __init__(self, known: Iterable[ReplaySummary] | None = None, fresh: list[ReplaySummary] | None = None) -> None:
-        self._known = iter(known or ())
-        self._fresh = fresh
+    def __init__(
+        self, known_summaries: Iterable[ReplaySummary] | None = None, new_summaries: list[ReplaySummary] | None = None
+    ) -> None:
+        self._known_summaries = iter(known_summaries or ())
+        self._new_summaries = new_summaries
 
     def take_summary(self) -> ReplaySummary | None:
         """Return the next run of comments and accounting entries in this chunk of the log, as cached arrays.
@@ -49,15 +51,15 @@ class CachedChunk:
         A council restores these operations from the arrays (their summary) without decoding them. Returns None if there
         is no summary, in which case the caller has to decode the operations.
         """
-        return next(self._known, None)
+        return next(self._known_summaries, None)
 
     def add_summary(self, council: Council, count: int) -> None:
         """Cache the last `count` operations of a council's log as arrays, so that the next start need not decode them.
 
         They must be comments and accounting operations. Does nothing unless this chunk's cache is being built.
         """
-        if self._fresh is not None:
-            self._fresh.append(build_replay_summary(council, count))
+        if self._new_summaries is not None:
+            self._new_summaries.append(build_replay_summary(council, count))
 
 
 class ReplayCache:
@@ -70,7 +72,7 @@ class ReplayCache:
         self._store = store
         self._log_hashes: dict[int, bytes] = {}  # Council number -> hash of its log up to the last chunk read.
         self._chunks: Counter[int] = Counter()
-        self._fresh: dict[str, tuple[bytes, list[ReplaySummary]]] = {}
+        self._new_summaries: dict[str, tuple[bytes, list[ReplaySummary]]] = {}
 
     def open_chunk(self, council: bytes, chunk: Sequence[SavedOperation]) -> CachedChunk:
         """Return the cache from which the comments and accounting entries in a chunk of a council's log are restored.
@@ -96,17 +98,19 @@ class ReplayCache:
         known = _decode_summaries(self._store.load_fact(name), log_hash)
         if known is not None:
             return CachedChunk(known)
-        self._fresh[name] = log_hash, []
-        return CachedChunk(fresh=self._fresh[name][1])
+        self._new_summaries[name] = log_hash, []
+        return CachedChunk(new_summaries=self._new_summaries[name][1])
 
     def save(self) -> None:
         """Write the comments and accounting entries that were newly cached while loading the logs to the database.
 
         The next start restores them from there, which is faster than decoding them. A failed write is only logged.
         """
-        if not self._fresh or self._store.read_only:
+        if not self._new_summaries or self._store.read_only:
             return
-        facts = {name: _encode_summaries(summaries, log_hash) for name, (log_hash, summaries) in self._fresh.items()}
+        facts = {
+            name: _encode_summaries(summaries, log_hash) for name, (log_hash, summaries) in self._new_summaries.items()
+        }
         try:
             self._store.save_facts(facts, wait_for_disk=False)
         except StoreFailed as error:
@@ -119,14 +123,14 @@ def _encode_summaries(summaries: Sequence[ReplaySummary], log_hash: bytes) -> by
     return sha256(log_hash + data).digest() + data
 
 
-def _decode_summaries(saved: bytes | None, log_hash: bytes) -> list[ReplaySummary] | None:
+def _decode_summaries(cache_entry: bytes | None, log_hash: bytes) -> list[ReplaySummary] | None:
     """Decode the cache for a chunk of a log: a `ReplaySummary` for each run of comments and accounting entries.
 
     Return None if nothing is cached, or if the data is damaged or belongs to other operations.
 
-    saved: a hash followed by the encoded summaries.
+    cache_entry: a hash followed by the encoded summaries.
     log_hash: the hash of all operations up to the end of the chunk.
     """
-    if saved is None or sha256(log_hash + saved[_HASH_BYTES:]).digest() != saved[:_HASH_BYTES]:
+    if cache_entry is None or sha256(log_hash + cache_entry[_HASH_BYTES:]).digest() != cache_entry[:_HASH_BYTES]:
         return None
-    return msgspec.msgpack.decode(saved[_HASH_BYTES:], type=list[ReplaySummary])
+    return msgspec.msgpack.decode(cache_entry[_HASH_BYTES:], type=list[ReplaySummary])

@@ -41,16 +41,16 @@ def list_dependent_mandates(
 
     A mandate is in the log of the council that gave it, so this reaches one tier above the logs in `councils`.
     """
-    ended: list[tuple[bytes, bytes]] = [(child.id, parent)]
-    for _, id in ended:
+    ended_mandates: list[tuple[bytes, bytes]] = [(child.id, parent)]
+    for _, id in ended_mandates:
         if (council := councils.get(id)) is None:
             continue
         own = [one for key, one in council.head.members.items() if find_acting_person(council, key, now) == person]
-        if not own or any((member.person, id) not in ended for member in own):
+        if not own or any((member.person, id) not in ended_mandates for member in own):
             continue
         for above, mandate in sorted(council.head.mandates.items()):
-            if mandate.delegates[0][0] == person and now <= mandate.until and (id, above) not in ended:
-                ended.append((id, above))
+            if mandate.delegates[0][0] == person and now <= mandate.until and (id, above) not in ended_mandates:
+                ended_mandates.append((id, above))
                 yield council, above
 
 

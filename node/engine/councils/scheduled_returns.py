@@ -47,12 +47,12 @@ def list_scheduled_returns(service: CouncilSource) -> list[ScheduledReturn]:
     return [] if raw is None else [ScheduledReturn(*fields[:2]) for fields in decode(raw, _MAX_BYTES)]
 
 
-def find_return_time(service: CouncilSource, council: Council, who: Membership) -> int | None:
-    """Return when this node will end the absence of the member `who`, in ms since 1970, or None if that is not planned.
+def find_return_time(service: CouncilSource, council: Council, membership: Membership) -> int | None:
+    """Return when this node will end a member's absence, in ms since 1970, or None if that is not planned.
 
     A scheduled return is ignored if the device that signed it has been revoked.
     """
-    member = council.head.members.get(who)
+    member = council.head.members.get(membership)
     devices = () if member is None else member.devices
     returns = [
         item

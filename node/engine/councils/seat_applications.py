@@ -67,13 +67,13 @@ class SeatApplications:
     Such a membership is called a seat. `node.engine.federation.seat_applications` saves the applications that others
     have sent.
 
-    changed: called when the list changes.
+    on_change: called when the list changes.
     """
 
-    def __init__(self, changed: Callable[[], None]) -> None:
+    def __init__(self, on_change: Callable[[], None]) -> None:
         self._applications: dict[bytes, dict[bytes, ReceivedApplication]] = {}
         self._splits: dict[tuple[bytes, bytes], bytes | None] = {}
-        self._changed = changed
+        self._on_change = on_change
         self.offers: dict[tuple[bytes, bytes], TellerKeys | None] = {}
         """(parent, node) -> the offer to count that the node has sent itself, or None if it said that it makes none."""
         self.send_soon: Callable[[], None] = lambda: None
@@ -88,14 +88,14 @@ class SeatApplications:
         self.note_split(parent, child, None)
         if (parent, child) not in self.delivered:
             self.delivered.add((parent, child))
-            self._changed()
+            self._on_change()
 
     def note_offer(self, parent: bytes, node: bytes, offer: TellerKeys | None) -> bool:
         """Record a node's offer to count for `parent`, or that it makes none. Return whether that is new."""
         if (parent, node) in self.offers and self.offers[parent, node] == offer:
             return False
         self.offers[parent, node] = offer
-        self._changed()
+        self._on_change()
         return True
 
     def note_split(self, parent: bytes, child: bytes, tip: bytes | None) -> None:
@@ -104,7 +104,7 @@ class SeatApplications:
         """
         if self.find_split(parent, child) != tip:
             self._splits[parent, child] = tip
-            self._changed()
+            self._on_change()
 
     def find_split(self, parent: bytes, child: bytes) -> bytes | None:
         """Return the digest for which this node or a peer last refused an application with `seat-split`, or None."""
@@ -124,7 +124,7 @@ class SeatApplications:
         while len(by_child) > _MAX_APPLICATIONS:
             del by_child[next(iter(by_child))]
         if previous is None or (previous.link, previous.offer) != (application.link, application.offer):
-            self._changed()
+            self._on_change()
 
     def find(self, parent: bytes, child: bytes) -> ReceivedApplication | None:
         """Return the latest application by the council `child` to `parent`, or None."""

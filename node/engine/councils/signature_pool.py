@@ -61,23 +61,23 @@ def get_default_pool_size() -> int:
 class SignatureJob:
     """Operations whose signatures are to be verified together.
 
-    `done` is set when the results are in `signed`, one for each operation. It is also set when a worker has given up,
-    and `signed` is then None.
+    `done` is set when the results are in `verdicts`, one for each operation. It is also set when a worker has given up,
+    and `verdicts` is then None.
     """
 
-    __slots__ = ("done", "operations", "signed")
+    __slots__ = ("done", "operations", "verdicts")
 
     def __init__(self, operations: Sequence[Operation]) -> None:
         self.operations = operations
         self.done = trio.Event()
-        self.signed: Sequence[bool] | None = None
+        self.verdicts: Sequence[bool] | None = None
 
-    def settle(self, signed: Sequence[bool] | None) -> None:
+    def settle(self, verdicts: Sequence[bool] | None) -> None:
         """Store whether each operation's signature is valid, and wake the tasks that wait for this result.
 
-        signed: one value for each operation, or None if the process that verified them could not finish.
+        verdicts: one value for each operation, or None if the process that verified them could not finish.
         """
-        self.signed = signed
+        self.verdicts = verdicts
         self.done.set()
 
 
@@ -88,15 +88,15 @@ class SignaturePool:
     `wait_for_result` verifies them in this process.
 
     max_workers: the maximum number of workers.
-    idle: the seconds without work after which a worker ends.
+    idle_seconds: the seconds without work after which a worker ends.
     patience: the seconds without an answer after which a worker is stopped.
-    worth: a worker is started once this many operations are expected, or have arrived with no pause of `idle` seconds.
+    worth: a worker is started once this many operations are expected, or have arrived with no pause of `idle_seconds`.
     """
 
     def __init__(
         self,
         max_workers: int,
-        idle: float = 20.0,
+        idle_seconds: float = 20.0,
         patience: float = 30.0,
         faults: FaultCounter | None = None,
         *,
@@ -104,7 +104,7 @@ class SignaturePool:
     ) -> None:
         self._faults = faults or FaultCounter()
         self._max_workers = max_workers
-        self._idle_timeout = idle
+        self._idle_timeout = idle_seconds
         self._stall_timeout = patience
         self._min_operations = worth
         self._recent_count = 0  # The number of operations submitted since the last idle period.
@@ -172,7 +172,7 @@ class SignaturePool:
             oldest = self.waiting_jobs.popleft()
             oldest.settle(verify_signatures(oldest.operations))
             await trio.lowlevel.checkpoint()
-        return verify_signatures(job.operations) if job.signed is None else job.signed
+        return verify_signatures(job.operations) if job.verdicts is None else job.verdicts
 
     async def distribute_jobs(self, *, away: bool = False) -> None:
         """Yield to the event loop so that the workers get the queued signatures to verify before this process blocks.
@@ -278,20 +278,20 @@ class SignaturePool:
                 return
             self._jobs_changed.unpark_all()
 
-    def _store_results(self, received: bytearray, unanswered_jobs: deque[SignatureJob]) -> bool:
+    def _store_results(self, received_bytes: bytearray, unanswered_jobs: deque[SignatureJob]) -> bool:
         """Store a worker process's results, one byte for each signature, in the batches (jobs) that it was to verify.
 
         Return False if it sent a byte other than 0 (invalid) or 1 (valid), or too many bytes.
 
-        received: the bytes from the worker; those that were stored are removed.
+        received_bytes: the bytes from the worker; those that were stored are removed.
         unanswered_jobs: the jobs that were sent to it, the oldest first; those that are complete are removed.
         """
-        if not _VALID_ANSWERS.issuperset(received):
+        if not _VALID_ANSWERS.issuperset(received_bytes):
             return False
-        while unanswered_jobs and len(received) >= (count := len(unanswered_jobs[0].operations)):
-            unanswered_jobs.popleft().settle([*map(bool, received[:count])])
-            del received[:count]
-        return bool(unanswered_jobs or not received)
+        while unanswered_jobs and len(received_bytes) >= (count := len(unanswered_jobs[0].operations)):
+            unanswered_jobs.popleft().settle([*map(bool, received_bytes[:count])])
+            del received_bytes[:count]
+        return bool(unanswered_jobs or not received_bytes)
 
 
 def _enlarge_pipe(pipe: object) -> None:

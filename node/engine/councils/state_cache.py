@@ -193,8 +193,8 @@ def _hash_program(store: Store, council: bytes) -> bytes:
 
     These are the code that interprets the log, the subjects that it computes, and the branch that the user chose.
     """
-    chosen: Mapping[int, bytes] = branch_choice.load_choices(store, council)
-    inputs = council, sorted(OPERATION_KINDS), Council.list_subjects(), sorted(chosen.items())
+    choices: Mapping[int, bytes] = branch_choice.load_choices(store, council)
+    inputs = council, sorted(OPERATION_KINDS), Council.list_subjects(), sorted(choices.items())
     return sha256(_hash_rules() + repr(inputs).encode()).digest()
 
 

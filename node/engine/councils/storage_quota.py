@@ -35,21 +35,21 @@ class StorageQuota:
         self._council = council
         self._sizes = sizes
         self._total_size = total_size
-        self._used: Counter[bytes] = Counter()
+        self._used_bytes: Counter[bytes] = Counter()
         self._first_new_row: int | None = None  # Rows from this one on were counted on arrival.
         self._is_complete = False  # Whether the older rows have been counted too.
-        self._new: Counter[bytes] = Counter()
+        self._new_bytes: Counter[bytes] = Counter()
         self._delayed_until: dict[bytes, float] = {}
         """Owner over the limit -> when all of their data would have arrived at the reduced speed."""
 
-    def get_room(self, row: int) -> int:
+    def get_free_bytes(self, row: int) -> int:
         """Return how many more bytes the author of an operation may attach. Negative if they exceed the limit.
 
         row: the operation's position in the council's log.
         """
-        return self._get_owner_room(self._get_row_owner(row))
+        return self._get_owner_free_bytes(self._get_row_owner(row))
 
-    def has_room(self, row: int, sizes: Sequence[int]) -> bool:
+    def can_store(self, row: int, sizes: Sequence[int]) -> bool:
         """Return whether consecutive operations can be stored without exceeding the limit of any of their authors.
 
         The check is conservative: each author must have room for the total size of all the operations.
@@ -58,10 +58,10 @@ class StorageQuota:
         sizes: the bytes of each operation.
         """
         size = sum(sizes)
-        if size <= self.get_guaranteed_room():
+        if size <= self.get_guaranteed_bytes():
             return True
         authors = set(self._council.dag.standing[row : row + len(sizes)])
-        return all(self._get_owner_room(self._get_owner(standing)) >= size for standing in authors)
+        return all(self._get_owner_free_bytes(self._get_owner(standing)) >= size for standing in authors)
 
     def is_exceeded_by(self, operation: Operation) -> bool:
         """Return whether the attachments of a new operation would take its author over their storage limit.
@@ -69,19 +69,21 @@ class StorageQuota:
         A teller's parts always fit. Without them, the council could decide nothing, not even to raise the limit.
         """
         size = sum([reference.size for reference in operation.contents])
-        if size == 0 or size <= self.get_guaranteed_room() or size <= self.get_author_room(operation.author):
+        if size == 0 or size <= self.get_guaranteed_bytes() or size <= self.get_author_room(operation.author):
             return False
         standing = self._council.standings.at(operation.author, self._council.head.number)
         is_teller = standing is not None and standing.role == "teller"
         return not is_teller or any(reference.sort == ATTACHMENT for reference in operation.contents)
 
-    def get_guaranteed_room(self) -> int:
+    def get_guaranteed_bytes(self) -> int:
         """Return how many more bytes can certainly be stored without any author exceeding the storage limit.
 
         If the result is 0 or less, the caller has to check each author's quota separately.
         """
         return (
-            0 if self._is_complete else self._council.charter.limits.storage - self._total_size() - self._used.total()
+            0
+            if self._is_complete
+            else self._council.charter.limits.storage - self._total_size() - self._used_bytes.total()
         )
 
     def begin(self, row: int) -> None:
@@ -98,7 +100,7 @@ class StorageQuota:
         Returns infinity for a key without the right to write.
         """
         standing = self._council.standings.at(author, self._council.head.number)
-        return math.inf if standing is None else self._get_owner_room(standing.membership or standing.key)
+        return math.inf if standing is None else self._get_owner_free_bytes(standing.membership or standing.key)
 
     def add(self, row: int, size: int) -> None:
         """Add `size` bytes to the disk usage of an operation's author.
@@ -108,8 +110,8 @@ class StorageQuota:
         self._add(self._get_row_owner(row), size)
 
     def _add(self, owner: bytes, size: int) -> None:
-        self._new[owner] += size
-        self._used[owner] += size
+        self._new_bytes[owner] += size
+        self._used_bytes[owner] += size
 
     def free(self, row: int, size: int) -> None:
         """Subtract `size` deleted bytes from the disk usage of an operation's author.
@@ -117,7 +119,7 @@ class StorageQuota:
         row: the operation's position in the council's log.
         """
         if self._is_complete or (self._first_new_row is not None and row >= self._first_new_row):
-            self._used[self._get_row_owner(row)] -= size
+            self._used_bytes[self._get_row_owner(row)] -= size
 
     def add_all(self, row: int, sizes: Sequence[int]) -> None:
         """Add the sizes (bytes) of consecutive operations to the disk usage of their authors.
@@ -152,9 +154,9 @@ class StorageQuota:
         peer: the node's key.
         now: the time in seconds.
         """
-        for owner in [owner for owner, size in self._new.items() if size >= _CHECK_INTERVAL]:
-            size = self._new.pop(owner)
-            if self.get_guaranteed_room() <= 0 and self._get_owner_room(owner) < 0:
+        for owner in [owner for owner, size in self._new_bytes.items() if size >= _CHECK_INTERVAL]:
+            size = self._new_bytes.pop(owner)
+            if self.get_guaranteed_bytes() <= 0 and self._get_owner_free_bytes(owner) < 0:
                 self._delayed_until[owner] = max(now, self._delayed_until.get(owner, now)) + size / _REDUCED_SPEED
         self._delayed_until = {owner: until for owner, until in self._delayed_until.items() if until > now}
         return max(
@@ -164,16 +166,16 @@ class StorageQuota:
 
     def reset(self) -> None:
         """Discard all counts, because operations were deleted. The sizes are read from the disk again when needed."""
-        self._used.clear()
+        self._used_bytes.clear()
         self._first_new_row = None
         self._is_complete = False
 
-    def _get_owner_room(self, owner: bytes) -> int:
+    def _get_owner_free_bytes(self, owner: bytes) -> int:
         if not self._is_complete:
             first_new = math.inf if self._first_new_row is None else self._first_new_row
-            self._count(((row, size) for row, size in self._sizes() if row < first_new), self._used)
+            self._count(((row, size) for row, size in self._sizes() if row < first_new), self._used_bytes)
             self._is_complete = True
-        return self._council.charter.limits.storage - self._used[owner]
+        return self._council.charter.limits.storage - self._used_bytes[owner]
 
     def _list_nodes(self, owner: bytes) -> set[bytes]:
         head = self._council.head

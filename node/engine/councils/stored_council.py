@@ -177,12 +177,12 @@ class StoredCouncil:
         examined = 0
         for place in self._store.list_missing_attachments(self.number, _MAX_MISSING):
             row = bisect_left(self.rows, place.row)
-            room = self.quota.get_room(row)
-            if room <= 0:
+            free_bytes = self.quota.get_free_bytes(row)
+            if free_bytes <= 0:
                 continue  # Attachments that exceed a quota must not keep others from being fetched.
             examined += 1
             reference = decode_envelope(self._store.load_raw(place.row)).operation.contents[place.index]
-            if reference.size <= room:
+            if reference.size <= free_bytes:
                 missing.append(MissingAttachment(self.council.dag.ids[row], place.index, reference))
             if len(missing) >= limit or examined >= 4 * limit:
                 break
@@ -218,8 +218,8 @@ class StoredCouncil:
             ]
             self.quota.add_all(row, [len(data) for _, data in envelopes])
             return False
-        has_room = self.quota.has_room(row, [len(data) for _, data in envelopes])
-        if (has_room or is_local) and self._save_complete(envelopes, row, store_rows, batch):
+        is_within_quota = self.quota.can_store(row, [len(data) for _, data in envelopes])
+        if (is_within_quota or is_local) and self._save_complete(envelopes, row, store_rows, batch):
             return False
         incomplete = [
             self._save_operation(envelope, data, position, store_row, batch, is_local)
@@ -280,18 +280,18 @@ class StoredCouncil:
         stripped = _strip_attachments(envelope, data) if contents else data
         batch.operations.append((store_row, self.number, operation.id, stripped))
         must_fetch = False
-        room = initial_room = self.quota.get_room(row) if contents else 0
+        free_bytes = initial_free_bytes = self.quota.get_free_bytes(row) if contents else 0
         # Only a pass can be erased on arrival, and `apply_deletions` follows in the same batch.
         for index, (reference, content) in enumerate(zip(operation.contents, contents, strict=True)):
             if reference.sort != ATTACHMENT:
                 continue
-            if content is None or (not is_local and reference.size > room):
+            if content is None or (not is_local and reference.size > free_bytes):
                 batch.missing.append((AttachmentLocation(store_row, index), self.number))
-                must_fetch |= reference.size <= room
+                must_fetch |= reference.size <= free_bytes
             else:
-                room -= reference.size
+                free_bytes -= reference.size
                 batch.contents.append(SavedAttachment(AttachmentLocation(store_row, index), content))
-        self.quota.add(row, len(stripped) + initial_room - room)
+        self.quota.add(row, len(stripped) + initial_free_bytes - free_bytes)
         return must_fetch
 
     def fill_attachments(self, envelope: Envelope, batch: StoreBatch) -> frozenset[int]:
@@ -307,7 +307,7 @@ class StoredCouncil:
         for index, content in enumerate(envelope.contents):
             if content is None or not content.salt or self._store.has_attachment(AttachmentLocation(store_row, index)):
                 continue
-            if index not in self.council.erased(operation) and self._has_room(operation, len(content.data)):
+            if index not in self.council.erased(operation) and self._can_store(operation, len(content.data)):
                 batch.contents.append(SavedAttachment(AttachmentLocation(store_row, index), content))
                 filled.add(index)
         return frozenset(filled)
@@ -331,18 +331,18 @@ class StoredCouncil:
             return Refusal(error.rule, error.message)
         if self._store.has_attachment(AttachmentLocation(store_row, index)):
             return None  # The sender missed the confirmation, and sent the attachment again.
-        if not self._has_room(operation, len(content.data)):
+        if not self._can_store(operation, len(content.data)):
             return OVER_QUOTA
         batch.contents.append(SavedAttachment(AttachmentLocation(store_row, index), content))
         return None
 
-    def _has_room(self, operation: bytes, size: int) -> bool:
+    def _can_store(self, operation: bytes, size: int) -> bool:
         """Return whether `size` more bytes of attachments fit into the storage quota of an operation's author.
 
         If they do, add them to what the author has used.
         """
         row = self.council.dag.rows[operation]
-        if size > self.quota.get_room(row):
+        if size > self.quota.get_free_bytes(row):
             return False
         self.quota.add(row, size)
         return True
@@ -394,14 +394,14 @@ def _insert_attachments(raw: bytes, offset: int, small: dict[int, Content]) -> b
     count = raw[offset] - _CBOR_LIST
     if not 0 < count < _SHORT_LIST or raw[offset + 1 :] != _CBOR_NULL * count:
         return _build_envelope(raw, small).encode()  # The fast path only handles short lists of attachments.
-    room = MAX_INLINE
+    free_bytes = MAX_INLINE
     pieces = [raw[: offset + 1]]
     for index in range(count):
         content = small.get(index)
-        if content is None or len(content.data) > room:
+        if content is None or len(content.data) > free_bytes:
             pieces.append(_CBOR_NULL)
         else:
-            room -= len(content.data)
+            free_bytes -= len(content.data)
             pieces += (b"\x82\x50", content.salt, encode_bytes_head(len(content.data)), content.data)
     return b"".join(pieces)
 

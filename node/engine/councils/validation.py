@@ -197,18 +197,18 @@ class OperationValidator:
         ]
 
     def _insert_one(
-        self, envelope: Envelope, data: bytes, signed: bool | None, source: bytes | None, change: UnsavedChange
+        self, envelope: Envelope, data: bytes, is_signed: bool | None, source: bytes | None, change: UnsavedChange
     ) -> Outcome:
         operation = envelope.operation
         stored = self._stored.get(operation.council or operation.id)
         if stored is None:
-            return self._add_new_council(envelope, data, signed, source, change)
+            return self._add_new_council(envelope, data, is_signed, source, change)
         if operation.id in stored.council.dag.rows:
             if filled := stored.fill_attachments(envelope, change.batch):
                 change.completed_operations.append((stored.council.id, operation.id, source))
                 change.events.append((stored.council.id, [AttachmentsArrived(operation.id, filled)]))
             return AlreadyStored(operation.id, stored.council.id)
-        if not (operation.signed() if signed is None else signed):
+        if not (operation.signed() if is_signed is None else is_signed):
             return Rejected(operation.id, Refusal("signature", "the operation's signature is not its author's."))
         # Operations from peers are kept, without the attachments that have no room.
         if source is None and stored.quota.is_exceeded_by(operation):
@@ -343,14 +343,14 @@ class OperationValidator:
             change.batch.receipts += self.receipt_timer(council, [envelope.operation.id for envelope, _ in envelopes])
 
     def _add_new_council(
-        self, envelope: Envelope, data: bytes, signed: bool | None, source: bytes | None, change: UnsavedChange
+        self, envelope: Envelope, data: bytes, is_signed: bool | None, source: bytes | None, change: UnsavedChange
     ) -> Outcome:
         """Add a council that is not on this node, if the operation founds it.
 
         From a peer, such an operation is only accepted if this node expects it.
 
         data: the envelope's bytes.
-        signed: whether its signature is valid, or None if it was not verified.
+        is_signed: whether its signature is valid, or None if it was not verified.
         source: the peer that sent it, or None for a local user.
         change: collects what to save.
         """
@@ -359,7 +359,7 @@ class OperationValidator:
             return Rejected(operation.id, _UNKNOWN_COUNCIL)
         if source is not None and not self._is_expected(operation):
             return Rejected(operation.id, Refusal("unasked", "no one on this computer has asked for that council."))
-        if not (operation.signed() if signed is None else signed):
+        if not (operation.signed() if is_signed is None else is_signed):
             return Rejected(operation.id, Refusal("signature", "the operation's signature is not its author's."))
         try:
             council = Council.found(envelope, verified=True)
@@ -396,19 +396,19 @@ def _list_simple_operations(
     start: int,
     stored: StoredCouncil,
     source: bytes | None,
-    collected: list[tuple[Envelope, bytes]],
+    collected_envelopes: list[tuple[Envelope, bytes]],
 ) -> Iterator[Operation]:
     """Yield a run of validly signed operations of the council `stored` that fit the quota, to insert together.
 
     The run starts at `operations[start]` and ends before the first that does not qualify.
 
     source: the peer that sent them, or None for a local user.
-    collected: the list to which their envelopes and bytes are appended.
+    collected_envelopes: the list to which their envelopes and bytes are appended.
     """
     council = stored.council.id
-    attached = 0
-    guaranteed = stored.quota.get_guaranteed_room()
-    room_of = cache(stored.quota.get_author_room)  # The quota is not updated until this run ends.
+    attached_bytes = 0
+    guaranteed_bytes = stored.quota.get_guaranteed_bytes()
+    get_free_bytes = cache(stored.quota.get_author_room)  # The quota is not updated until this run ends.
     for envelope, data, is_signed in islice(operations, start, None):
         if not is_signed or not isinstance(envelope, Envelope):
             return
@@ -419,10 +419,10 @@ def _list_simple_operations(
             # Count all attachments in this run as if they had one author. If that exceeds the quota, end the run,
             # so that the operation is checked against up-to-date figures.
             for content in operation.contents:
-                attached += content.size
-            if attached > guaranteed and attached > room_of(operation.author):
+                attached_bytes += content.size
+            if attached_bytes > guaranteed_bytes and attached_bytes > get_free_bytes(operation.author):
                 return
-        collected.append((envelope, data))
+        collected_envelopes.append((envelope, data))
         yield operation
 
 

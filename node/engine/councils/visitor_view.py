@@ -23,13 +23,16 @@ class _VisibleCouncils(Mapping[bytes, Council]):
         self._all = service.councils
         self._home = home
         self._reader = reader
-        self._hidden: tuple[str, Set[bytes]] = "", frozenset()
+        self._hidden_ids_cache: tuple[str, Set[bytes]] = "", frozenset()
 
     def _list_hidden(self) -> Set[bytes]:
         service = self._service
-        if self._hidden[0] != service.state_id:
-            self._hidden = service.state_id, {id for id in service.own_passes.list_borrowed() if not self._is_open(id)}
-        return self._hidden[1]
+        if self._hidden_ids_cache[0] != service.state_id:
+            self._hidden_ids_cache = (
+                service.state_id,
+                {id for id in service.own_passes.list_borrowed() if not self._is_open(id)},
+            )
+        return self._hidden_ids_cache[1]
 
     def _is_open(self, id: bytes) -> bool:
         if id == self._home:

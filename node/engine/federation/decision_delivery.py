@@ -64,14 +64,14 @@ class DecisionCarrier(TellerTask[_Trace]):
             decided = {ballot.id for ballot in parent.box.ballots.values() if ballot.certified}
             brought = tracing.index_brought(parent).keys() - parent.head.parents  # These name addresses, not ballots.
             for ballot in sorted((decided | brought) - delivered):
-                if (trace := _Trace(council.id, parent_id, ballot)) not in self._tried:
+                if (trace := _Trace(council.id, parent_id, ballot)) not in self._attempt_times:
                     yield trace
 
     async def _run_errand(self, council: Council, errand: _Trace) -> None:
         parent = self._service.councils[errand.parent]
         ballot = errand.subject
         if not self._is_delivered(council, ballot) and await self._submit_trace(council, parent, ballot):
-            self._tried[errand] = trio.current_time()
+            self._attempt_times[errand] = trio.current_time()
 
     def _is_delivered(self, council: Council, ballot: bytes) -> bool:
         """Return whether a council's log has a teller's valid trace of a ballot, or any by this teller."""

@@ -249,7 +249,7 @@ class EndorsementBallots(TellerTask[_Question]):
         rules = council.charter.endorsement
         if rules is not None and not rules.notice and errand.subject in council.talk.proposal_of:
             due += _TIME_TO_CHOOSE
-        return max(due, self._tried.get(errand, -math.inf) + _RETRY_INTERVAL)
+        return max(due, self._attempt_times.get(errand, -math.inf) + _RETRY_INTERVAL)
 
     def _list_errands(self, council: Council) -> Iterator[_Question]:
         """Yield the questions for which an endorsement ballot has to be opened in this council.
@@ -290,11 +290,11 @@ class EndorsementBallots(TellerTask[_Question]):
         if errand not in self._list_errands(council):
             return
         if self._awaits_text(errand):
-            self._due[errand] = self._compute_due_time(council, errand) + _TEXT_INTERVAL
+            self._due_times[errand] = self._compute_due_time(council, errand) + _TEXT_INTERVAL
             return
-        self._tried[errand] = trio.current_time()
+        self._attempt_times[errand] = trio.current_time()
         # Schedule a retry, which is dropped if the ballot has been opened by then.
-        self._due[errand] = self._compute_due_time(council, errand)
+        self._due_times[errand] = self._compute_due_time(council, errand)
         await self._open_ballot(council, errand)
 
     def _find_relayed(self, question: _Question) -> Ballot | None:
@@ -372,16 +372,16 @@ class EndorsementBallots(TellerTask[_Question]):
                 await self._service.add_attachment(council.id, operation.id, index, content)
         log.info("Asked the member councils of %s: %s", council.charter.name, title)
 
-    def _word_question(self, council: Council, subject: bytes, relayed: Ballot | None) -> RelayedWords:
-        """Return the words for a ballot. relayed: the parent's ballot that it passes on."""
-        if relayed is None:  # The member councils read the text in this council's log.
+    def _word_question(self, council: Council, subject: bytes, relayed_ballot: Ballot | None) -> RelayedWords:
+        """Return the words for a ballot. relayed_ballot: the parent's ballot that it passes on."""
+        if relayed_ballot is None:  # The member councils read the text in this council's log.
             words = read_original(self._service, council, subject)._replace(text=None)
         else:
-            words = read_relayed_words(VisitorView(self._service), relayed)
-            council = self._service.councils[relayed.council]
+            words = read_relayed_words(VisitorView(self._service), relayed_ballot)
+            council = self._service.councils[relayed_ballot.council]
             if words.copy is not None:  # Other tellers compare it with that copy, so even its names stay as they are.
                 return words
-        worded = None if self.word_effect is None else self.word_effect(council, subject, relayed)
+        worded = None if self.word_effect is None else self.word_effect(council, subject, relayed_ballot)
         return words if worded is None else words._replace(title=worded[0], text=worded[1])
 
 

@@ -87,12 +87,12 @@ class EpochCarrier:
         self._host = (derive_public_key(host_seed), host_seed)
         self._teller = (derive_public_key(teller_seed), teller_seed)
         self._patience = patience
-        self._due: dict[_Errand, float] = {}
+        self._due_times: dict[_Errand, float] = {}
         """Errand -> the time at which it is due, on trio's clock."""
         self._changed = trio.Event()
-        self._synced: set[bytes] = set()
+        self._synced_councils: set[bytes] = set()
         """The councils that were synced with another node since the start."""
-        self._failed: set[tuple[bytes, bytes]] = set()
+        self._failed_epochs: set[tuple[bytes, bytes]] = set()
         """`(seat, latest epoch of its council)` for epochs that could not be written.
 
         Each error is only logged once.
@@ -103,8 +103,8 @@ class EpochCarrier:
 
         Before the first sync, the log may lack the copies that other nodes made while this node was off.
         """
-        if council not in self._synced and council in self._service.councils:
-            self._synced.add(council)
+        if council not in self._synced_councils and council in self._service.councils:
+            self._synced_councils.add(council)
             self._update_errands({council})
 
     def handle_application(self, council: bytes) -> None:
@@ -116,9 +116,9 @@ class EpochCarrier:
 
         This is for a log that someone is about to carry to another place, possibly one without a connection.
         """
-        self._synced.add(council)
+        self._synced_councils.add(council)
         self._update_errands({council})
-        self._due.update({errand: -math.inf for errand in self._due if errand.parent == council})
+        self._due_times.update({errand: -math.inf for errand in self._due_times if errand.parent == council})
         await self._run_due_errands()
 
     async def run(self) -> None:
@@ -142,7 +142,7 @@ class EpochCarrier:
         """Perform each scheduled write to a parent council's log when it is due, until cancelled."""
         while True:
             self._changed = trio.Event()
-            with trio.move_on_at(min(self._due.values(), default=math.inf)):
+            with trio.move_on_at(min(self._due_times.values(), default=math.inf)):
                 await self._changed.wait()
             await self._run_due_errands()
 
@@ -152,41 +152,43 @@ class EpochCarrier:
         Without them, it would write again what others have written already.
         """
         is_teller = any(teller.node == self._service.node for teller in parent.head.tellers)
-        return (is_teller or parent.id in self._synced) and self._find_keys(parent) is not None
+        return (is_teller or parent.id in self._synced_councils) and self._find_keys(parent) is not None
 
-    def _update_errands(self, changed: set[bytes]) -> None:
+    def _update_errands(self, changed_councils: set[bytes]) -> None:
         """Schedule the copying of member councils' new signed states (epochs) and decisions into their parents' logs.
 
-        changed: the ids of the councils whose logs have changed.
+        changed_councils: the ids of the councils whose logs have changed.
         """
-        if not changed:
+        if not changed_councils:
             return
         self._changed.set()
         now = trio.current_time()
         for id, parent in sorted(self._service.councils.items()):
             if (parent.head.seats or parent.fold.seats.carried) and self._can_write(parent):
                 with self._faults.isolate("carrying", f"what is to be told to {format_operation_id(id)}"):
-                    self._update_errands_of(parent, changed, now)
+                    self._update_errands_of(parent, changed_councils, now)
 
-    def _update_errands_of(self, parent: Council, changed: set[bytes], now: float) -> None:
+    def _update_errands_of(self, parent: Council, changed_councils: set[bytes], now: float) -> None:
         for seat, link in self._list_seats(parent):
             child = self._service.councils.get(link.council)
-            if child is None and parent.id in changed and self._find_carriage(parent, seat, link) is not None:
-                self._due.setdefault(_Errand(parent.id, seat), now + self._compute_delay(parent, link, link.digest))
-            if child is None or changed.isdisjoint((parent.id, child.id)):
+            if child is None and parent.id in changed_councils and self._find_carriage(parent, seat, link) is not None:
+                self._due_times.setdefault(
+                    _Errand(parent.id, seat), now + self._compute_delay(parent, link, link.digest)
+                )
+            if child is None or changed_councils.isdisjoint((parent.id, child.id)):
                 continue
             if seat not in parent.head.seats and parent.id not in child.head.parents:
                 continue  # A member submitted an application that the applying council has not decided on.
-            if (seat, child.head.digest) in self._failed:
+            if (seat, child.head.digest) in self._failed_epochs:
                 continue
             if count_missing_epochs(parent, child, seat) or lacks_roll(parent, child, seat):
-                self._due.setdefault(
+                self._due_times.setdefault(
                     _Errand(parent.id, seat), now + self._compute_delay(parent, link, child.head.digest)
                 )
-        if parent.id in changed:
+        if parent.id in changed_councils:
             for ballot, seat in list_unreported_standpoints(parent, self._service.clock()):
                 delay = self._compute_delay(parent, parent.head.seats[seat], ballot)
-                self._due.setdefault(_Errand(parent.id, seat, ballot), now + delay)
+                self._due_times.setdefault(_Errand(parent.id, seat, ballot), now + delay)
 
     def _list_seats(self, parent: Council) -> Iterator[tuple[bytes, EpochLink]]:
         """Yield `(application id, epoch)` for each seat of `parent`, and for each applicant whose log is on this node.
@@ -242,8 +244,8 @@ class EpochCarrier:
     async def _run_due_errands(self) -> None:
         """Write all signed states (epochs) and decisions that are due now into the logs of parent councils."""
         now = trio.current_time()
-        for errand in [errand for errand, due in self._due.items() if due <= now]:
-            if self._due.pop(errand, None) is None:
+        for errand in [errand for errand, due in self._due_times.items() if due <= now]:
+            if self._due_times.pop(errand, None) is None:
                 continue  # Another task has run it in the meantime.
             # If this fails, it is due again after the next change in one of the two councils.
             with self._faults.isolate("carrying", f"what is to be told to {format_operation_id(errand.parent)}"):
@@ -268,7 +270,7 @@ class EpochCarrier:
             body = Carry(seat, 0, carriage.after)
             if not await self._submit(parent, "seat.carry", body, carriage.after, carriage.epochs):
                 if child is not None:
-                    self._failed.add((seat, child.head.digest))
+                    self._failed_epochs.add((seat, child.head.digest))
                 return
             log.info(
                 "Delivered the decisions of %s (epochs %d to %d) to %s.",

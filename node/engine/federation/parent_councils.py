@@ -46,7 +46,7 @@ class ParentFollower(OperationObserver):
         self._service = service
         self._faults = faults or FaultCounter()
         self._feed: Subscription | None = None
-        self._completed: set[bytes] = set()
+        self._councils_with_new_texts: set[bytes] = set()
         """Councils in which the text of a comment has arrived since the last check."""
 
     async def run(self) -> None:
@@ -59,15 +59,17 @@ class ParentFollower(OperationObserver):
                 events = [first, *feed.drain()]
                 missed = any(isinstance(item, MissedEvents) for item in events)
                 received = [item for item in events if not isinstance(item, MissedEvents)]
-                to_retry = {item.council for item in received if _grants_access(item.event)} | self._completed
-                self._completed = set()
+                to_retry = {
+                    item.council for item in received if _grants_access(item.event)
+                } | self._councils_with_new_texts
+                self._councils_with_new_texts = set()
                 for id in sorted(self._service.councils if missed else {item.council for item in received}):
                     await self._follow(id, retry=id in to_retry)
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
         """Look for parent councils again when a comment's long text arrives, since it may announce their address."""
         if self._feed is not None and operation in self._service.get_council(council).talk.thread.get(council, ()):
-            self._completed.add(council)
+            self._councils_with_new_texts.add(council)
             self._feed.mark_missed()
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
@@ -114,13 +116,13 @@ def list_parent_addresses(service: CouncilSource, council: Council) -> dict[byte
     Each combines the latest one that each member announced with the tellers' latest records, newest first. That of a
     former member counts until someone announces another. The result can have more nodes than fit into an invitation.
     """
-    announced: dict[tuple[bytes, bytes | None], tuple[int, CouncilAddress]] = {}
+    announcements: dict[tuple[bytes, bytes | None], tuple[int, CouncilAddress]] = {}
     for depth, id, address in _list_announced(service, council):
         author = council.talk.remarks[id].author
-        announced.pop((address.council, None), None)
-        announced[address.council, author if author in council.head.members else None] = depth, address
+        announcements.pop((address.council, None), None)
+        announcements[address.council, author if author in council.head.members else None] = depth, address
     addresses: dict[bytes, CouncilAddress] = {}
-    for _, address in sorted([*announced.values(), *_list_recorded(service, council)], key=lambda pair: -pair[0]):
+    for _, address in sorted([*announcements.values(), *_list_recorded(service, council)], key=lambda pair: -pair[0]):
         newer = addresses.get(address.council, CouncilAddress(address.council, address.name, ()))
         nodes = dict(newer.nodes)
         for node, texts in address.nodes:
@@ -130,9 +132,9 @@ def list_parent_addresses(service: CouncilSource, council: Council) -> dict[byte
     return addresses
 
 
-def has_new_addresses(address: CouncilAddress, known: Mapping[bytes, CouncilAddress]) -> bool:
+def has_new_addresses(address: CouncilAddress, known_addresses: Mapping[bytes, CouncilAddress]) -> bool:
     """Return whether `address` adds anything to the result of `list_parent_addresses`."""
-    nodes = dict(known[address.council].nodes) if address.council in known else {}
+    nodes = dict(known_addresses[address.council].nodes) if address.council in known_addresses else {}
     return any(text not in nodes.get(node, ()) for node, texts in address.nodes for text in texts[:MAX_ADDRESSES])
 
 

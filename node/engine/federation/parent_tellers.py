@@ -82,12 +82,12 @@ class ParentTellerRecorder(TellerTask[_Record]):
         for id in sorted(council.head.parents & self._service.councils.keys()):
             address = self._build_address(self._service.councils[id])
             record = _Record(council.id, id, frozenset(node for node, _ in address.nodes))
-            is_recent = trio.current_time() - self._tried.get(record, -math.inf) < _MOVE_INTERVAL
+            is_recent = trio.current_time() - self._attempt_times.get(record, -math.inf) < _MOVE_INTERVAL
             if not is_recent and has_new_addresses(address, list_parent_addresses(self._service, council)):
                 yield record
 
     async def _run_errand(self, council: Council, errand: _Record) -> None:
-        self._tried[errand] = trio.current_time()
+        self._attempt_times[errand] = trio.current_time()
         address = self._build_address(self._service.councils[errand.subject])
         outcome = await self._sign_bring(council, address.council, address.text().encode())
         if not isinstance(outcome, Accepted):

@@ -97,12 +97,12 @@ def verify_application(
     founding = decode_envelope(application.founding)
     link = _require_link(read_founding_link(founding))
     links: dict[bytes, tuple[EpochLink, bytes]] = {link.digest: (link, b"")}
-    shown: dict[bytes, ShownRoll] = {}
+    shown_rolls: dict[bytes, ShownRoll] = {}
     for record, signatures, roll in (epoch for part in application.epochs for epoch in unpack_epochs(part)):
         link = _require_link(follow_epoch(link, record, signatures, roll))
         if roll is not None and roll.digest == link.roll:
             link = link.counting(roll)
-            shown[link.digest] = ShownRoll(roll.people, roll.nodes)
+            shown_rolls[link.digest] = ShownRoll(roll.people, roll.nodes)
         links[link.digest] = link, b""
     if parent.id not in link.parents:
         raise Malformed("seat-early", "That council has not decided to join this one yet, so it cannot get a seat.")
@@ -114,7 +114,7 @@ def verify_application(
         raise Malformed("offer-node", "A node can offer only itself as a teller.")
     name = founding.operation.body["charter"].get("name")
     return ReceivedApplication(
-        link, " ".join(str(name or "").split())[:80], data, service.clock(), CarriedEpochPool(links, shown), offer
+        link, " ".join(str(name or "").split())[:80], data, service.clock(), CarriedEpochPool(links, shown_rolls), offer
     )
 
 
@@ -156,11 +156,11 @@ class SeatApplicationExchange:
     """Sends the applications by which this node's councils ask to join parent councils, and receives those of others.
 
     send: (peer, parent council, application) -> whether the peer has received it, or its refusal.
-    connected: returns the connected peers.
-    changed: returns an event that is set when they change.
+    list_connected_peers: returns the connected peers.
+    get_change_event: returns an event that is set when they change.
     every: seconds between checks.
     contact: connects to a peer that may have ended its process because it had nothing to do.
-    received: called with a council that has received a valid application.
+    on_application: called with a council that has received a valid application.
     sign_offer: returns this node's offer to count for a parent council. None if the node cannot offer itself.
     """
 
@@ -168,25 +168,25 @@ class SeatApplicationExchange:
         self,
         service: CouncilService,
         send: _Send,
-        connected: Callable[[], set[bytes]],
-        changed: Callable[[], trio.Event],
+        list_connected_peers: Callable[[], set[bytes]],
+        get_change_event: Callable[[], trio.Event],
         every: float,
         faults: FaultCounter | None = None,
         contact: Callable[[bytes], object] = lambda _: None,
-        received: Callable[[bytes], None] = lambda _: None,
+        on_application: Callable[[bytes], None] = lambda _: None,
         sign_offer: Callable[[bytes], TellerKeys] | None = None,
     ) -> None:
         self._offers = TellerOfferExchange(service, send, contact, sign_offer)
-        service.seat_applications.carry_soon = received
+        service.seat_applications.carry_soon = on_application
         self._service = service
         self._send = send
         self._contact = contact
-        self._connected = connected
-        self._changed = changed
+        self._list_connected_peers = list_connected_peers
+        self._get_change_event = get_change_event
         self._woken = trio.Event()
         self._interval = every
         self._faults = faults or FaultCounter()
-        self._delivered: dict[tuple[bytes, bytes, bytes], tuple[bytes, float]] = {}
+        self._last_deliveries: dict[tuple[bytes, bytes, bytes], tuple[bytes, float]] = {}
         """(peer, parent, child) -> the latest epoch and offer that were sent there, and when."""
 
     async def run(self) -> None:
@@ -223,7 +223,7 @@ class SeatApplicationExchange:
 
     async def _watch_connections(self) -> None:
         while True:
-            await self._changed().wait()
+            await self._get_change_event().wait()
             self._woken.set()
 
     async def _run_errands(self) -> None:
@@ -237,15 +237,15 @@ class SeatApplicationExchange:
                 with self._faults.isolate("carrying", f"the applications to {format_operation_id(council.id)}"):
                     await self._pass_on(council)
                 with self._faults.isolate("carrying", f"an offer to {format_operation_id(council.id)}"):
-                    await self._offers.send_own(council, self._connected())
+                    await self._offers.send_own(council, self._list_connected_peers())
             with trio.move_on_after(self._interval):
                 await self._woken.wait()
 
     def _forget_dropped(self) -> None:
         """Forget where applications that are no longer kept were sent, since strangers can submit any number."""
-        for peer, parent, child in list(self._delivered):
+        for peer, parent, child in list(self._last_deliveries):
             if child not in self._service.councils and self._service.seat_applications.find(parent, child) is None:
-                del self._delivered[peer, parent, child]
+                del self._last_deliveries[peer, parent, child]
 
     def _list_due(self) -> Iterator[tuple[Council, bytes]]:
         """Yield `(council, parent id)` for each council that should now apply to become a member of a parent council.
@@ -270,7 +270,7 @@ class SeatApplicationExchange:
         parent_council = self._service.councils.get(parent)
         address = list_parent_addresses(self._service, child).get(parent)
         nodes = {node for node, _ in address.nodes} if address is not None else set()
-        connected = self._connected()
+        connected = self._list_connected_peers()
         if parent_council is not None:
             nodes |= {teller.node for teller in parent_council.head.tellers}
         peers = nodes & connected
@@ -278,7 +278,7 @@ class SeatApplicationExchange:
         now = trio.current_time()
         digest = child.head.digest + pack_offer(parent, offer)
         for peer in nodes - connected - {self._service.node}:
-            if (peer, parent, child.id) not in self._delivered:
+            if (peer, parent, child.id) not in self._last_deliveries:
                 self._contact(peer)
         own_node = {self._service.node} if parent_council is not None else set()
         due_peers = [peer for peer in sorted(peers | own_node) if self._is_due((peer, parent, child.id), digest, now)]
@@ -286,14 +286,14 @@ class SeatApplicationExchange:
             return
         data = pack_application(build_application(self._service, child), {parent: offer})
         for peer in due_peers if len(data) <= MAX_BYTES else []:
-            self._delivered[peer, parent, child.id] = digest, now
+            self._last_deliveries[peer, parent, child.id] = digest, now
             if peer == self._service.node:
                 self.receive_application(parent, data, peer)
             elif (answer := await self._send(peer, parent, data)) is True:
                 self._service.seat_applications.note_delivery(parent, child.id)
                 log.info("%s has asked %s for a seat.", child.charter.name, format_node_key(peer))
             else:
-                del self._delivered[peer, parent, child.id]
+                del self._last_deliveries[peer, parent, child.id]
                 if (
                     isinstance(answer, Refusal)
                     and answer.rule == "seat-split"
@@ -309,15 +309,15 @@ class SeatApplicationExchange:
             now = trio.current_time()
             if link.council in self._service.councils and self._service.node in dict(link.tellers).values():
                 continue  # This node sends it as its own.
-            for peer in sorted({teller.node for teller in parent.head.tellers} & self._connected()):
+            for peer in sorted({teller.node for teller in parent.head.tellers} & self._list_connected_peers()):
                 key = peer, parent.id, link.council
                 is_due = len(data) <= MAX_BYTES and self._is_due(key, link.digest, now)
                 # Earlier releases refuse it, however often it is sent.
                 if is_due and await self._send(peer, parent.id, data) is not False:
-                    self._delivered[key] = link.digest, now
+                    self._last_deliveries[key] = link.digest, now
 
     def _is_due(self, key: tuple[bytes, bytes, bytes], digest: bytes, now: float) -> bool:
-        sent_digest, sent_at = self._delivered.get(key, (b"", 0.0))
+        sent_digest, sent_at = self._last_deliveries.get(key, (b"", 0.0))
         return sent_digest != digest or now - sent_at > _RETRY_INTERVAL
 
     def receive_application(self, council: bytes, data: bytes, peer: bytes) -> Refusal | None:

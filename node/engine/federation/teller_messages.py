@@ -79,9 +79,9 @@ class TellerTask(ABC, Generic[E]):
         self._key = derive_public_key(teller_seed)
         self._patience = patience
         self._is_waiting = waits
-        self._due: dict[E, float] = {}
+        self._due_times: dict[E, float] = {}
         """Errand -> the time at which it is due, on trio's clock."""
-        self._tried: dict[E, float] = {}
+        self._attempt_times: dict[E, float] = {}
         """Errands that are not to be repeated, or not soon, with the time of the last try."""
 
     async def run(self) -> None:
@@ -136,7 +136,7 @@ class TellerTask(ABC, Generic[E]):
         return trio.current_time() + turn * self._patience
 
     def _compute_sleep(self) -> float:
-        return max(0.0, min(self._due.values(), default=math.inf) - trio.current_time())
+        return max(0.0, min(self._due_times.values(), default=math.inf) - trio.current_time())
 
     def _is_teller_of(self, council: Council) -> bool:
         return any(teller.key == self._key for teller in council.head.tellers)
@@ -149,9 +149,11 @@ class TellerTask(ABC, Generic[E]):
         for id, council in sorted(self._service.councils.items()):
             with self._faults.isolate("carrying", f"what is to be told to {format_operation_id(id)}"):
                 needed = dict.fromkeys(self._list_errands(council) if self._is_teller_of(council) else ())
-                for errand in [one for one in self._due if one.council == id and one not in needed]:
-                    del self._due[errand]
-                self._due |= {one: self._compute_due_time(council, one) for one in needed if one not in self._due}
+                for errand in [one for one in self._due_times if one.council == id and one not in needed]:
+                    del self._due_times[errand]
+                self._due_times |= {
+                    one: self._compute_due_time(council, one) for one in needed if one not in self._due_times
+                }
 
     async def _run_due_errands(self) -> None:
         """Write the scheduled operations (errands) whose delay is over into their councils' logs.
@@ -159,11 +161,11 @@ class TellerTask(ABC, Generic[E]):
         Postpone those for a council in which this teller must not sign yet after a restart.
         """
         now = trio.current_time()
-        for errand in [errand for errand, due in self._due.items() if due <= now]:
-            del self._due[errand]
+        for errand in [errand for errand, due in self._due_times.items() if due <= now]:
+            del self._due_times[errand]
             if self._is_waiting(errand.council):
                 # Writing now could duplicate what this teller wrote before the restart.
-                self._due[errand] = now + _RETRY_DELAY
+                self._due_times[errand] = now + _RETRY_DELAY
                 continue
             council = self._service.councils[errand.council]
             with self._faults.isolate("carrying", f"what is to be told to {format_operation_id(council.id)}"):

@@ -84,14 +84,17 @@ def list_all_offers(
 
 
 def list_offers(
-    service: CouncilSource, parent: Council, communes: Container[bytes] | None = None, usable: Container[bytes] = ()
+    service: CouncilSource,
+    parent: Council,
+    communes: Container[bytes] | None = None,
+    usable_nodes: Container[bytes] = (),
 ) -> list[CommuneOffer]:
     """Return one offer for each seated or applying council, those of the present tellers first, and then second ones.
 
     Only a federation makes a second offer: from another of its seats, on another host, and below `ENOUGH_SEATS`.
 
     communes: the ids of the only councils to consider.
-    usable: the nodes whose offers are preferred.
+    usable_nodes: the nodes whose offers are preferred.
     """
     present = {one.key for one in parent.head.tellers}
     candidates = list(list_all_offers(service, parent, communes))
@@ -101,7 +104,7 @@ def list_offers(
 
     def rank(offer: CommuneOffer) -> tuple[bool, ...]:
         keys = offer.teller
-        return keys.key in doubtful, keys.node not in usable, keys.key not in present, not offer.seat
+        return keys.key in doubtful, keys.node not in usable_nodes, keys.key not in present, not offer.seat
 
     candidates.sort(key=rank)
     for offer in candidates:
@@ -204,14 +207,14 @@ class TellerOfferExchange:
         self._send = send
         self._contact = contact
         self._sign = sign
-        self._delivered: dict[tuple[bytes, bytes], tuple[bytes, float]] = {}
+        self._last_deliveries: dict[tuple[bytes, bytes], tuple[bytes, float]] = {}
         """(peer, parent) -> what was last sent there, and when."""
 
     def build_own(self, parent: bytes) -> TellerKeys | None:
         """Return this node's offer to a parent council, or None without the owner's confirmation."""
         return self._sign(parent) if self._sign is not None and get_stays_on(self._service) else None
 
-    async def send_own(self, parent: Council, connected: set[bytes]) -> None:
+    async def send_own(self, parent: Council, connected_peers: set[bytes]) -> None:
         """Send the owner's answer to a council's nodes, if this node is a member's, or a seated commune's teller."""
         if get_stays_on(self._service) is None:
             return
@@ -223,17 +226,17 @@ class TellerOfferExchange:
         now = trio.current_time()
         self.receive(parent, data, own)
         # Any delegate may propose new tellers, so her computer needs the offers too.
-        nodes |= {teller.node for teller in parent.head.tellers} | set(filter(parent.entitled, connected))
+        nodes |= {teller.node for teller in parent.head.tellers} | set(filter(parent.entitled, connected_peers))
         for peer in sorted(nodes - {own}):
-            sent, sent_at = self._delivered.get((peer, parent.id), (b"", now))
-            if peer not in connected:
+            sent, sent_at = self._last_deliveries.get((peer, parent.id), (b"", now))
+            if peer not in connected_peers:
                 if sent != data:
                     self._contact(peer)
             elif sent != data or now - sent_at > _REPEAT_SECONDS:
                 answer = await self._send(peer, parent.id, data)
                 # Earlier releases refuse it as a malformed application, however often it is sent.
                 if answer is True or (isinstance(answer, Refusal) and answer.rule == "application"):
-                    self._delivered[peer, parent.id] = data, now
+                    self._last_deliveries[peer, parent.id] = data, now
 
     def receive(self, parent: Council, data: bytes, peer: bytes) -> Refusal | None:
         """Save the offer in `data`, or that there is none. Refuse all but members' nodes and communes' tellers."""

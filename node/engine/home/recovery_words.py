@@ -141,14 +141,14 @@ def _select_languages(language: str | None) -> tuple[str, ...]:
 class _WordList(NamedTuple):
     """The recovery words of a language.
 
-    shown: the words as they are displayed.
+    display_words: the words as they are displayed.
     plain: the same words in lower case and without accents, for comparing.
-    begun: the first letters of words -> the positions of all words that begin with them.
+    positions_by_prefix: the first letters of words -> the positions of all words that begin with them.
     """
 
-    shown: Sequence[str]
+    display_words: Sequence[str]
     plain: Sequence[str]
-    begun: Mapping[str, Sequence[int]]
+    positions_by_prefix: Mapping[str, Sequence[int]]
 
 
 @cache
@@ -161,17 +161,19 @@ def _load_word_list(language: str) -> _WordList:
     return _WordList([_compose_letters(word) for word in shown], plain, dict(by_prefix))
 
 
-def _find_positions(typed: str, word_list: _WordList) -> list[int]:
+def _find_positions(typed_word: str, word_list: _WordList) -> list[int]:
     """Return the positions in the word list that a typed word can mean, an exact match first.
 
     There are several if it was shortened too much, and none if it is wrong.
     """
-    if typed.isdecimal():
-        return [int(typed) - 1] if 1 <= int(typed) <= _LIST_LENGTH else []
+    if typed_word.isdecimal():
+        return [int(typed_word) - 1] if 1 <= int(typed_word) <= _LIST_LENGTH else []
     matches = [
-        index for index in word_list.begun.get(typed[:_PREFIX_LENGTH], ()) if word_list.plain[index].startswith(typed)
+        index
+        for index in word_list.positions_by_prefix.get(typed_word[:_PREFIX_LENGTH], ())
+        if word_list.plain[index].startswith(typed_word)
     ]
-    return sorted(matches, key=lambda index: word_list.plain[index] != typed)
+    return sorted(matches, key=lambda index: word_list.plain[index] != typed_word)
 
 
 def _remove_heading(typed_words: list[str], word_list: _WordList) -> list[str]:
@@ -214,7 +216,7 @@ def _list_possible_seeds(typed_words: Sequence[str], word_list: _WordList) -> li
 
 
 class _Guess(NamedTuple):
-    far: int
+    distance: int
     rest: int
     word: int
 
@@ -253,10 +255,10 @@ def _build_typing_error(typed_words: Sequence[str], word_list: _WordList) -> Ref
         guess = min(
             (_rate_guess(typed, word_list.plain[candidate], candidate) for candidate in candidates), default=None
         )
-        is_likely = guess is not None and not typed.isdecimal() and 2 * guess.far <= len(typed)
+        is_likely = guess is not None and not typed.isdecimal() and 2 * guess.distance <= len(typed)
         unknown = f"Word {position + 1}, {_compose_letters(typed)!r}, is not in the word list"
         sentences.append(
-            f"{unknown}: do you mean {word_list.shown[guess.word]!r}?"
+            f"{unknown}: do you mean {word_list.display_words[guess.word]!r}?"
             if guess and is_likely
             else f"{unknown}. Check your paper again."
         )
@@ -281,35 +283,35 @@ def _suggest_corrections(typed_words: Sequence[str], positions: list[int], word_
             if _count_typing_errors(typed, word) == 1 and _decode_seed(
                 [*positions[:position], index, *positions[position + 1 :]]
             ):
-                yield f"Is word {position + 1} {word_list.shown[index]!r}, and not {word_list.shown[positions[position]]!r}?"
+                yield f"Is word {position + 1} {word_list.display_words[index]!r}, and not {word_list.display_words[positions[position]]!r}?"
 
 
-def _rate_guess(typed: str, word: str, index: int) -> _Guess:
-    """Return a sort key for `word` as a correction of the mistyped word `typed`. More likely words sort first.
+def _rate_guess(typed_word: str, word: str, index: int) -> _Guess:
+    """Return a sort key for `word` as a correction of the mistyped word `typed_word`. More likely words sort first.
 
-    Words are compared by the typing errors that turn the word or its beginning into `typed`, then by those for the
+    Words are compared by the typing errors that turn the word or its beginning into `typed_word`, then by those for the
     whole word, then by `index`.
 
     index: the position of `word` in the list of recovery words.
     """
-    errors = _count_typing_errors(typed, word)
-    return _Guess(min(errors, _count_typing_errors(typed, word[: len(typed)])), errors, index)
+    errors = _count_typing_errors(typed_word, word)
+    return _Guess(min(errors, _count_typing_errors(typed_word, word[: len(typed_word)])), errors, index)
 
 
-def _count_typing_errors(typed: str, word: str) -> int:
+def _count_typing_errors(typed_word: str, word: str) -> int:
     """Return how many typing errors turn one word into the other.
 
     An error is a letter that is wrong, missing, added, or swapped with the next one.
     """
     previous: list[int] = []
     row = list(range(len(word) + 1))
-    for i, letter in enumerate(typed, 1):
+    for i, letter in enumerate(typed_word, 1):
         before_previous = previous
         previous = row
         row = [i]
         for j, wanted in enumerate(word, 1):
             best = min(previous[j] + 1, row[-1] + 1, previous[j - 1] + (letter != wanted))
-            if i > 1 and j > 1 and letter == word[j - 2] and typed[i - 2] == wanted:
+            if i > 1 and j > 1 and letter == word[j - 2] and typed_word[i - 2] == wanted:
                 best = min(best, before_previous[j - 2] + 1)
             row.append(best)
     return row[-1]

@@ -51,7 +51,7 @@ class AddressBook:
         self._node = derive_public_key(seed)
         self.records: dict[bytes, AddressRecord] = {}
         """Node key -> its record. Only this class changes it."""
-        self._waiting: dict[bytes, AddressRecord] = {}
+        self._waiting_records: dict[bytes, AddressRecord] = {}
         """Newer records that `update` has not applied yet."""
         self._changed_at: dict[bytes, float] = {}
         self._corrections: list[float] = []
@@ -73,35 +73,35 @@ class AddressBook:
     @property
     def deadline(self) -> float:
         """When `update` next has something to do, even if nothing changes."""
-        times = [self._find_due_time(node) for node in self._waiting]
+        times = [self._find_due_time(node) for node in self._waiting_records]
         if self._missing_since is not None:
             times.append(self._missing_since + _REMOVAL_DELAY)
         return min(times, default=math.inf)
 
     def offer(self, record: AddressRecord) -> None:
         """Keep a verified record for `update`, unless one with at least its counter is here."""
-        latest = self._waiting.get(record.node) or self.records.get(record.node)
+        latest = self._waiting_records.get(record.node) or self.records.get(record.node)
         if record.counter > (-1 if latest is None else latest.counter):
-            self._waiting[record.node] = record
+            self._waiting_records[record.node] = record
 
-    def update(self, own_addresses: Iterable[str], listed: Collection[bytes]) -> list[bytes]:
+    def update(self, own_addresses: Iterable[str], listed_nodes: Collection[bytes]) -> list[bytes]:
         """Apply the records that are due, sign a new one if necessary, and return the nodes whose record has changed.
 
         own_addresses: this node's multiaddrs without PeerId.
-        listed: the nodes that a council here lists. The records of all others are deleted, except this node's.
+        listed_nodes: the nodes that a council here lists. The records of all others are deleted, except this node's.
         """
         now = trio.current_time()
-        changed = [node for node in self.records if node != self._node and node not in listed]
+        changed = [node for node in self.records if node != self._node and node not in listed_nodes]
         for node in changed:
             del self.records[node]
             self._changed_at.pop(node, None)
-        for node in self._waiting.keys() - {self._node}:
-            if node not in listed:
-                del self._waiting[node]
+        for node in self._waiting_records.keys() - {self._node}:
+            if node not in listed_nodes:
+                del self._waiting_records[node]
             elif self._find_due_time(node) <= now:
                 if node in self.records:  # The first record is no change: it is often followed by one with a new name.
                     self._changed_at[node] = now
-                self.records[node] = self._waiting.pop(node)
+                self.records[node] = self._waiting_records.pop(node)
                 changed.append(node)
         if self._update_own(select_public_addresses(own_addresses), now):
             changed.append(self._node)
@@ -114,7 +114,7 @@ class AddressBook:
     def _update_own(self, addresses: Sequence[str], now: float) -> bool:
         """Sign a new record if the addresses have changed, or if peers have a higher one. Return whether it did."""
         own = self.records.get(self._node)
-        rival = self._waiting.get(self._node)
+        rival = self._waiting_records.get(self._node)
         if own is None or set(own.addresses) <= set(addresses):
             self._missing_since = None
         elif self._missing_since is None:
@@ -129,7 +129,7 @@ class AddressBook:
             log.warning("Other nodes had newer addresses for this one. It was restored, or a copy of it is running.")
         elif own is not None and set(addresses) == set(own.addresses):
             return False
-        self._waiting.pop(self._node, None)
+        self._waiting_records.pop(self._node, None)
         step = 1 + secrets.randbelow(_MAX_STEP)
         counter = max(
             [self._clock() * 1_000_000, *(record.counter + step for record in (own, rival) if record is not None)]

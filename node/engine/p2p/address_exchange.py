@@ -85,7 +85,7 @@ class AddressExchange:
         self._handle_addresses = on_addresses
         self._handle_violation = on_violation
         self._partners: dict[bytes, _Partner] = {}
-        self._receiving: Counter[bytes] = Counter()
+        self._incoming_stream_counts: Counter[bytes] = Counter()
         self._limiter = KeyedRateLimiter(_FRAME_BURST, _FRAME_RATE, trio.current_time)
         self._rolls: dict[bytes, tuple[object, set[bytes]]] = {}
         """Council -> its latest epoch, and the nodes that it lists."""
@@ -242,11 +242,11 @@ class AddressExchange:
 
     async def _receive(self, stream: Stream) -> None:
         peer = stream.peer
-        self._receiving[peer] += 1
+        self._incoming_stream_counts[peer] += 1
         try:
             for _ in range(_MAX_FRAMES):
                 delay = self._limiter.reserve_turn(peer, _RETRY_SECONDS)
-                if delay is None or self._receiving[peer] > _MAX_STREAMS:
+                if delay is None or self._incoming_stream_counts[peer] > _MAX_STREAMS:
                     await stream.reset()
                     return
                 await trio.sleep(delay)
@@ -257,9 +257,9 @@ class AddressExchange:
         except Malformed as error:
             self._handle_violation(peer, error)
         finally:
-            self._receiving[peer] -= 1
-            if not self._receiving[peer]:
-                del self._receiving[peer]
+            self._incoming_stream_counts[peer] -= 1
+            if not self._incoming_stream_counts[peer]:
+                del self._incoming_stream_counts[peer]
 
     def _take_frame(self, peer: bytes, partner: _Partner, frame: dict[bytes, int] | list[bytes]) -> None:
         if isinstance(frame, dict):

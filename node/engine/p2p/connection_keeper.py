@@ -39,7 +39,7 @@ class ConnectionKeeper:
         host: Host,
         service: CouncilService,
         routes: PeerRoutes,
-        resting: RestingPeers,
+        resting_peers: RestingPeers,
         relay: Relay,
         jitter: Callable[[], float],
         intervals: RetryIntervals,
@@ -47,12 +47,12 @@ class ConnectionKeeper:
         self._host = host
         self._service = service
         self._routes = routes
-        self._resting = resting
+        self._resting_peers = resting_peers
         self._relay = relay
         self._jitter = jitter
         self._intervals = intervals
         self._secret = secrets.token_bytes(32)
-        self._contacted: set[bytes] = set()
+        self._contacted_peers: set[bytes] = set()
         """The peers to connect to now, even if they rest."""
         self._plan_outdated = trio.Event()
         self.plan = PeerPlan()
@@ -60,7 +60,7 @@ class ConnectionKeeper:
         self.relays: Final = RelaySearch(
             relay, self._list_missing, lambda peer: self._routes.get_or_add(peer).dial_now(resets_delay=False), jitter
         )
-        self.contacts: Final = PeerContacts(host, service, routes, resting)
+        self.contacts: Final = PeerContacts(host, service, routes, resting_peers)
         self.is_started = False
         self.visits: PeerVisits
         self._dialler: PeerDialler
@@ -95,13 +95,13 @@ class ConnectionKeeper:
                 plan.require(self._routes.list_ticket_nodes(pending) - {node})
         unusable = {peer for peer, route in self._routes.items() if route.version_error is not None}
         failed = {peer for peer, route in self._routes.items() if route.has_failed}
-        states = PeerStates(self._host.list_direct_peers(), failed, self._resting.is_resting)
+        states = PeerStates(self._host.list_direct_peers(), failed, self._resting_peers.is_resting)
         for _, council in sorted(self._service.councils.items()):
             if self._service.may_read(council, node):
                 refusing = self._service.peer_branches.list_refusing_peers(council.id)
                 plan.add_council(council, node, self._secret, states.without(unusable.union(refusing)))
                 # A hosted council that reads by a pass only learns of news if someone wakes it.
-                plan.require(set(filter(self._resting.is_resting, self._service.passes.list_holders(council))))
+                plan.require(set(filter(self._resting_peers.is_resting, self._service.passes.list_holders(council))))
         return plan
 
     def update_plan(self) -> None:
@@ -126,8 +126,8 @@ class ConnectionKeeper:
         if peer in self._host.list_connected_peers():
             return True
         route = self._routes.get_or_add(peer)
-        if peer not in self._contacted:
-            self._contacted.add(peer)
+        if peer not in self._contacted_peers:
+            self._contacted_peers.add(peer)
             route.last_error = None
             route.dial_now(resets_delay=False)
         return route.last_error is None
@@ -154,7 +154,7 @@ class ConnectionKeeper:
     def handle_connected(self, peer: bytes) -> None:
         """Handle a new connection to a peer that had none."""
         # A connection's end may be reported after the next call of `contact`, so it must not cancel that call.
-        self._contacted.discard(peer)
+        self._contacted_peers.discard(peer)
         if self._host.list_connected_peers() == {peer}:
             self.dial_all_now()  # This is the only connection, so the network may just have returned.
         self._routes.get_or_add(peer).dial_now()
@@ -201,7 +201,9 @@ class ConnectionKeeper:
         while self.plan.is_wanted(peer):
             changed = route.changed
             is_connected = peer in self._host.list_connected_peers()
-            rest_seconds = 0.0 if is_connected or peer in self._contacted else self._resting.compute_pause(peer)
+            rest_seconds = (
+                0.0 if is_connected or peer in self._contacted_peers else self._resting_peers.compute_pause(peer)
+            )
             if peer not in self._host.list_direct_peers() and rest_seconds <= 0 and not self._host.is_blocked(peer):
                 await self._dial(peer, route)
             is_direct = peer in self._host.list_direct_peers()
@@ -237,5 +239,5 @@ class ConnectionKeeper:
             with self._nursery.isolate(f"a relay to {format_node_key(peer)}"):
                 await self.relays.connect(peer)
         if peer not in self._host.list_connected_peers():
-            self._resting.note_end(peer)
+            self._resting_peers.note_end(peer)
         self.contacts.note_outcome(peer, has_answered=peer in self._host.list_connected_peers())

@@ -59,12 +59,12 @@ class _Download:
     """Peers that have tried to sync the council, and so may have it -> when they were last asked in return."""
 
 
-def list_child_nodes(service: CouncilService, pending: PendingJoin) -> set[bytes]:
-    """Return the nodes of the councils here that belong to the one which `pending` fetches;
+def list_child_nodes(service: CouncilService, pending_join: PendingJoin) -> set[bytes]:
+    """Return the nodes of the councils here that belong to the one which `pending_join` fetches;
     empty if it is no parent.
     """
-    heads = [] if pending.raw else [council.head for council in service.councils.values()]
-    return {node for head in heads if pending.council in head.parents for node in head.listed()}
+    heads = [] if pending_join.raw else [council.head for council in service.councils.values()]
+    return {node for head in heads if pending_join.council in head.parents for node in head.listed()}
 
 
 class CouncilDownloads:
@@ -96,21 +96,21 @@ class CouncilDownloads:
         self._handle_violation = on_violation
         self._downloads: dict[bytes, _Download] = {}
         """`PendingJoin.request` -> the state of the attempt to fetch its council."""
-        self._asking: set[tuple[bytes, bytes]] = set()
+        self._running_requests: set[tuple[bytes, bytes]] = set()
         """`(PendingJoin.request, peer)` for each peer that is being asked for a council now."""
 
-    def start_download(self, pending: PendingJoin) -> None:
+    def start_download(self, pending_join: PendingJoin) -> None:
         """Ask the nodes that an invitation names repeatedly, until the council is on this node.
 
         If this has already started, ask them again at once.
         """
-        download = self._downloads.get(pending.request)
+        download = self._downloads.get(pending_join.request)
         if download is not None:
             download.is_renewed = True
             download.woken.set()
         else:
-            self._downloads[pending.request] = _Download()
-            self._nursery.keep_running(self._download, pending.request)
+            self._downloads[pending_join.request] = _Download()
+            self._nursery.keep_running(self._download, pending_join.request)
 
     def retry_now(self, *, peer: bytes | None = None, council: bytes | None = None) -> None:
         """Send some of the open requests to join again at once.
@@ -147,36 +147,36 @@ class CouncilDownloads:
             if is_undelivered and any(node == peer for node, _ in pending.nodes):
                 self._nursery.start_isolated(self._send_request, pending)
 
-    def _accept_offer(self, pending: PendingJoin, peer: bytes) -> None:
-        download = self._downloads.get(pending.request)
+    def _accept_offer(self, pending_join: PendingJoin, peer: bytes) -> None:
+        download = self._downloads.get(pending_join.request)
         now = trio.current_time()
         if download is not None and now >= download.offers.get(peer, -math.inf) + self._intervals.every:
             connected = self._host.list_connected_peers()
             download.offers = {other: at for other, at in download.offers.items() if other in connected} | {peer: now}
-            self._start_asking(pending, peer)
+            self._start_asking(pending_join, peer)
 
-    def _start_asking(self, pending: PendingJoin, peer: bytes) -> None:
+    def _start_asking(self, pending_join: PendingJoin, peer: bytes) -> None:
         """Ask a peer for a council in the background, so that a slow peer does not delay the others."""
-        if (pending.request, peer) not in self._asking:
-            self._asking.add((pending.request, peer))
-            self._nursery.start_isolated(self._ask_in_background, pending, peer)
+        if (pending_join.request, peer) not in self._running_requests:
+            self._running_requests.add((pending_join.request, peer))
+            self._nursery.start_isolated(self._ask_in_background, pending_join, peer)
 
-    async def _send_request(self, pending: PendingJoin) -> None:
+    async def _send_request(self, pending_join: PendingJoin) -> None:
         """Send a request to join to all connected nodes that its ticket names.
 
         If the council is on this node, which happens when another local user has joined it, handle the request here
         too.
         """
-        peers = self._list_reachable(pending)
-        council = self._service.councils.get(pending.council)
+        peers = self._list_reachable(pending_join)
+        council = self._service.councils.get(pending_join.council)
         if council is not None and council.entitled(self._service.node):
             peers = [self._service.node, *peers]
         # Include nodes that already have it, so that they can say that the ticket is no longer valid.
-        await self._send_to(peers, pending)
+        await self._send_to(peers, pending_join)
 
-    def _list_reachable(self, pending: PendingJoin) -> list[bytes]:
+    def _list_reachable(self, pending_join: PendingJoin) -> list[bytes]:
         connected = self._host.list_connected_peers()
-        return [peer for peer, _ in pending.nodes if peer in connected]
+        return [peer for peer, _ in pending_join.nodes if peer in connected]
 
     async def _download(self, request_id: bytes) -> None:
         """Keep sending a request to join to the nodes that its invitation names, and ask them for the council.
@@ -217,23 +217,23 @@ class CouncilDownloads:
             download.is_renewed = False
         del self._downloads[request_id]  # An error skips this, because the task is then restarted.
 
-    async def _ask_in_background(self, pending: PendingJoin, peer: bytes) -> None:
+    async def _ask_in_background(self, pending_join: PendingJoin, peer: bytes) -> None:
         try:
-            await self._ask_for(pending, peer)
+            await self._ask_for(pending_join, peer)
         finally:
-            self._asking.discard((pending.request, peer))
+            self._running_requests.discard((pending_join.request, peer))
 
-    async def _ask_for(self, pending: PendingJoin, peer: bytes) -> None:
-        """Try to download the log of the council that `pending` wants to join from `peer`, by syncing with it.
+    async def _ask_for(self, pending_join: PendingJoin, peer: bytes) -> None:
+        """Try to download the log of the council that `pending_join` wants to join from `peer`, by syncing with it.
 
         Do nothing if the request to join was granted or has failed for good.
         """
-        if self._find_open(pending.request) is not None:
-            report = await self._sync(peer, pending.council)
-            is_closed = report is not None and report.refused == CLOSED_REFUSAL and peer in dict(pending.nodes)
+        if self._find_open(pending_join.request) is not None:
+            report = await self._sync(peer, pending_join.council)
+            is_closed = report is not None and report.refused == CLOSED_REFUSAL and peer in dict(pending_join.nodes)
             # Another node may have provided it in the meantime.
-            if is_closed and not pending.raw and self._find_open(pending.request) is not None:
-                self._service.settle_join(pending.request, pending.state, _UNLISTED_MESSAGE)
+            if is_closed and not pending_join.raw and self._find_open(pending_join.request) is not None:
+                self._service.settle_join(pending_join.request, pending_join.state, _UNLISTED_MESSAGE)
 
     def _is_ticket_unknown(self, request: bytes) -> bool:
         """Return whether a node answered that it does not know the invitation that this request to join uses."""
@@ -244,18 +244,18 @@ class CouncilDownloads:
         """Return the open request to join with this id, or None if it was granted or has failed for good."""
         return next((pending for pending in self._service.list_open_joins() if pending.request == request), None)
 
-    async def _send_to(self, peers: Iterable[bytes], pending: PendingJoin) -> None:
+    async def _send_to(self, peers: Iterable[bytes], pending_join: PendingJoin) -> None:
         """Send a request to join to these nodes, and save whether it is now delivered, refused or still waiting."""
         replies: list[RefusalFrame | None] = []
         for peer in peers:
-            reply = await self.send_operation(peer, pending.raw)
-            if (current := self._find_open(pending.request)) is None:
+            reply = await self.send_operation(peer, pending_join.raw)
+            if (current := self._find_open(pending_join.request)) is None:
                 return
-            pending = current  # The request may have been resent and accepted in the meantime.
-            if reply is None and None not in replies and pending.state != "delivered":
+            pending_join = current  # The request may have been resent and accepted in the meantime.
+            if reply is None and None not in replies and pending_join.state != "delivered":
                 log.info(
                     "The request to join %s was delivered to %s.",
-                    format_operation_id(pending.council),
+                    format_operation_id(pending_join.council),
                     format_node_key(peer),
                 )
             replies.append(reply)
@@ -265,16 +265,16 @@ class CouncilDownloads:
         if lasting and not is_accepted:  # If any node accepted it, those that refused may just be behind.
             refusal = next((refusal for refusal in lasting if refusal.rule not in _UNCERTAIN_RULES), lasting[-1])
             self._service.settle_join(
-                pending.request, "refused", refusal.message, for_good=refusal.rule not in _UNCERTAIN_RULES
+                pending_join.request, "refused", refusal.message, for_good=refusal.rule not in _UNCERTAIN_RULES
             )
             return
-        state = "delivered" if is_accepted else pending.state
+        state = "delivered" if is_accepted else pending_join.state
         if state == "refused" or all(refusal is not None and refusal.rule == "later" for refusal in replies):
             return  # The previous answer still applies.
         message = next((refusal.message for refusal in reversed(refusals) if refusal.rule in _REPORTED_RULES), "")
         if CLOSED_REFUSAL in refusals and state == "waiting":
             message = message or _UNKNOWN_TICKET_MESSAGE
-        self._service.settle_join(pending.request, state, message)
+        self._service.settle_join(pending_join.request, state, message)
 
     async def send_operation(self, peer: bytes, envelope: bytes) -> RefusalFrame | None:
         """Send a request to join, or a founding operation, to a peer that may not have its council yet.
@@ -296,6 +296,6 @@ class CouncilDownloads:
             return LATER_REFUSAL
 
 
-def _get_request_time(pending: PendingJoin) -> int:
+def _get_request_time(pending_join: PendingJoin) -> int:
     """Return when a request to join was signed, in ms since 1970."""
-    return decode_envelope(pending.raw).operation.time
+    return decode_envelope(pending_join.raw).operation.time

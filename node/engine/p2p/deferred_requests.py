@@ -32,7 +32,7 @@ class DeferredRequests:
     def __init__(self, host: Host, nursery: IsolatedNursery) -> None:
         self._host = host
         self._nursery = nursery
-        self._waiting: dict[tuple[bytes, bytes], None] = {}
+        self._waiting_requests: dict[tuple[bytes, bytes], None] = {}
         """`(operation, peer)` for each missing operation on which a peer's request builds. The values are not used."""
 
     def add(self, peer: bytes, request: Operation) -> None:
@@ -41,20 +41,20 @@ class DeferredRequests:
         That dependency is usually the invitation.
         """
         for dep in request.deps:
-            self._waiting.pop((dep, peer), None)
-            self._waiting[dep, peer] = None
-        while len(self._waiting) > _MAX_REQUESTS:
-            del self._waiting[next(iter(self._waiting))]
+            self._waiting_requests.pop((dep, peer), None)
+            self._waiting_requests[dep, peer] = None
+        while len(self._waiting_requests) > _MAX_REQUESTS:
+            del self._waiting_requests[next(iter(self._waiting_requests))]
 
     def handle_saved(self, arrivals: Iterable[StoredOperation]) -> None:
         """Prompt peers to resend their refused requests to join, if an operation that these need is among `arrivals`.
 
         That operation is usually the invitation.
         """
-        if self._waiting:
+        if self._waiting_requests:
             council_by_id = {bytes(arrival.id): arrival.council for arrival in arrivals}
-            for dep, peer in [key for key in self._waiting if key[0] in council_by_id]:
-                del self._waiting[dep, peer]
+            for dep, peer in [key for key in self._waiting_requests if key[0] in council_by_id]:
+                del self._waiting_requests[dep, peer]
                 self._nursery.start_isolated(self._notify_peer, peer, council_by_id[dep])
 
     async def _notify_peer(self, peer: bytes, council: bytes) -> None:

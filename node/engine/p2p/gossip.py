@@ -83,7 +83,7 @@ class Gossip:
         self._request_sync = request_sync
         self._handle_violation = on_violation
         self._peer_queues: dict[bytes, PushQueue] = {}
-        self._spreading: dict[tuple[bytes, bytes], Set[bytes]] = {}
+        self._spread_requests: dict[tuple[bytes, bytes], Set[bytes]] = {}
         """(council, peer) -> the nodes that the peer serves itself, while its `SpreadRequest` is being stored."""
         self._incomplete_councils: set[bytes] = set()
         """The councils in which attachments may be missing. For the others, ids need no query of the database."""
@@ -136,7 +136,7 @@ class Gossip:
 
         source: the peer that sent them, or None if they were submitted on this node.
         """
-        served = frozenset() if source is None else self._spreading.get((council, source))
+        served = frozenset() if source is None else self._spread_requests.get((council, source))
         for peer in peers - {source}:
             queue = self._peer_queues[peer]
             add = queue.name if served is None or SpreadRequest.shorten(peer) in served else queue.push
@@ -184,7 +184,7 @@ class Gossip:
         for peer in self._peer_queues.keys() & self._list_enrolled_nodes(council) - {source}:
             self._peer_queues[peer].push_again(arrival)
 
-    def handle_pending_join(self, pending: PendingJoin) -> None:
+    def handle_pending_join(self, pending_join: PendingJoin) -> None:
         """Ignore the notification that this node wants to join a council. Requests to join are not sent as gossip."""
 
     def _list_enrolled_nodes(self, council: bytes) -> frozenset[bytes]:
@@ -277,11 +277,11 @@ class Gossip:
         """Store a peer's own operations. If this node is a teller, send them to the nodes that the peer leaves out."""
         key = (frame.council, peer)
         if self._is_enrolled(peer, frame.council) and self._host.peer in self._list_tellers(frame.council):
-            self._spreading[key] = frozenset(frame.served)
+            self._spread_requests[key] = frozenset(frame.served)
         try:
             await self._take(peer, NewOperations(frame.council, frame.envelopes))
         finally:
-            self._spreading.pop(key, None)
+            self._spread_requests.pop(key, None)
 
     async def _take(self, peer: bytes, frame: NewOperations) -> bool:
         """Check and store the operations that a peer pushed.
@@ -353,22 +353,22 @@ class Gossip:
         if self._service.compute_read_delay(frame.council, publisher):
             return False  # A sync fetches the operations later, within this member's rate limit.
         queue = self._topic_queues[frame.council]
-        queue.arriving.update(frame.envelopes)
+        queue.arriving_envelopes.update(frame.envelopes)
         try:
             return await self._take(publisher, frame)
         except Malformed:
             # GossipSub's own signature shows the author. The peer that passed it on is not to blame.
             return False
         finally:
-            queue.arriving.difference_update(frame.envelopes)
+            queue.arriving_envelopes.difference_update(frame.envelopes)
 
     async def _publish(self, queue: "_TopicQueue") -> None:
         while True:
             await queue.changed.wait()
             await trio.sleep(BATCH_SECONDS)
             queue.changed = trio.Event()
-            waiting = queue.waiting
-            queue.waiting = []
+            waiting = queue.waiting_operations
+            queue.waiting_operations = []
             queue.size = 0
             limit = MAX_MESSAGE - _OVERHEAD_BYTES
             fitting = [arrival.envelope for arrival in waiting if len(arrival.envelope) < limit]  # The rest is synced.
@@ -386,15 +386,15 @@ class _TopicQueue:
 
     council: bytes
     scope: trio.CancelScope
-    waiting: list[StoredOperation] = field(default_factory=list)
+    waiting_operations: list[StoredOperation] = field(default_factory=list)
     size: int = 0
-    arriving: set[bytes] = field(default_factory=set)
+    arriving_envelopes: set[bytes] = field(default_factory=set)
     """Envelopes that are being received from the topic, and are therefore not published there again."""
     changed: trio.Event = field(default_factory=trio.Event)
 
     def queue(self, arrival: StoredOperation) -> None:
-        if arrival.envelope not in self.arriving and self.size + len(arrival.envelope) <= MAX_QUEUE_BYTES:
-            self.waiting.append(arrival)
+        if arrival.envelope not in self.arriving_envelopes and self.size + len(arrival.envelope) <= MAX_QUEUE_BYTES:
+            self.waiting_operations.append(arrival)
             self.size += len(arrival.envelope)
             self.changed.set()
 

@@ -31,9 +31,9 @@ class PeerStates:
     failed: Set[bytes]
     is_resting: Callable[[bytes], bool]
 
-    def without(self, unusable: Set[bytes]) -> "PeerStates":
+    def without(self, unusable_peers: Set[bytes]) -> "PeerStates":
         """Return the states in which these peers count as failed, even if they are connected."""
-        return PeerStates(self.direct - unusable, self.failed | unusable, self.is_resting)
+        return PeerStates(self.direct - unusable_peers, self.failed | unusable_peers, self.is_resting)
 
 
 @dataclass(slots=True)

@@ -35,12 +35,12 @@ _FRAME_RATE: Final = 2.0  # per second and peer
 class _Delivery:
     """The state of sending one council's passes over one connection. Times are trio's, in seconds.
 
-    shown: the passes of the last attempt. accepted: those that need not be spread to the peer again.
+    shown_passes: the passes of the last attempt. accepted_passes: those that need not be spread to the peer again.
     """
 
     delay: float
-    shown: frozenset[ReadingPass] = frozenset()
-    accepted: frozenset[ReadingPass] = frozenset()
+    shown_passes: frozenset[ReadingPass] = frozenset()
+    accepted_passes: frozenset[ReadingPass] = frozenset()
     ended_at: float = -math.inf
     is_running: bool = False
     is_ok: bool = False
@@ -130,14 +130,16 @@ class PassExchange:
             deadline = now + self._intervals.every if self._holders else math.inf  # No event reports an expiry.
             for peer, passes, is_own in self._list_deliveries():
                 delivery = self._deliveries.setdefault((peer, passes[0].council), _Delivery(self._intervals.ask))
-                if delivery.is_running or delivery.accepted.issuperset(passes):
+                if delivery.is_running or delivery.accepted_passes.issuperset(passes):
                     continue
-                due = delivery.ended_at + (delivery.delay if delivery.shown == set(passes) else self._intervals.ask)
+                due = delivery.ended_at + (
+                    delivery.delay if delivery.shown_passes == set(passes) else self._intervals.ask
+                )
                 if due > now:
                     deadline = min(deadline, due)
                 else:
                     delivery.is_running = True
-                    delivery.shown = frozenset(passes)
+                    delivery.shown_passes = frozenset(passes)
                     tasks.start_isolated(self._deliver, peer, passes, delivery, is_own)
             with trio.move_on_at(deadline):
                 await self._woken.wait()
@@ -207,8 +209,8 @@ class PassExchange:
         try:
             if is_own:
                 delivery.is_ok = await self._show(peer, passes, was_ok=was_ok)
-            elif await self._spread(peer, [one for one in passes if one not in delivery.accepted]):
-                delivery.accepted = delivery.shown
+            elif await self._spread(peer, [one for one in passes if one not in delivery.accepted_passes]):
+                delivery.accepted_passes = delivery.shown_passes
         finally:
             longest = self._intervals.ask_most
             delivery.delay = longest if delivery.is_ok else min(longest, 1.5 * delivery.delay)

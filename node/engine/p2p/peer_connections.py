@@ -340,13 +340,13 @@ class PeerConnections:
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
         """Ignore an attachment that arrives after its operation, since it does not change which peers to connect to."""
 
-    def handle_pending_join(self, pending: PendingJoin) -> None:
+    def handle_pending_join(self, pending_join: PendingJoin) -> None:
         """Dial the nodes that a ticket names.
 
         This happens at once, even if attempts have failed for a while.
         """
         self.refresh_routes()
-        for node, _ in pending.nodes:
+        for node, _ in pending_join.nodes:
             if node in self._routes:
                 self._routes[node].dial_now()
 

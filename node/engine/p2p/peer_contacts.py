@@ -21,12 +21,12 @@ CHECK_SECONDS: Final = 60.0
 class PeerContacts:
     """Records how attempts to connect end, and decides which resting peers are due for a check."""
 
-    def __init__(self, host: Host, service: CouncilService, routes: PeerRoutes, resting: RestingPeers) -> None:
+    def __init__(self, host: Host, service: CouncilService, routes: PeerRoutes, resting_peers: RestingPeers) -> None:
         self._host = host
         self._service = service
         self._routes = routes
-        self._resting = resting
-        self._checking: set[bytes] = set()
+        self._resting_peers = resting_peers
+        self._peers_being_checked: set[bytes] = set()
 
     def list_untried(self) -> set[bytes]:
         """Return the unconnected peers that answered last time, and that rest or are being dialled
@@ -37,46 +37,52 @@ class PeerContacts:
             if route.seen is None:
                 continue
             is_first_dial = route.dialling and route.tried_at == -math.inf
-            if not (self._resting.is_resting(peer) or is_first_dial):
+            if not (self._resting_peers.is_resting(peer) or is_first_dial):
                 continue
-            if self._resting.is_unanswered(peer) or self._host.is_blocked(peer):
+            if self._resting_peers.is_unanswered(peer) or self._host.is_blocked(peer):
                 continue
             untried.add(peer)
         return untried - self._host.list_connected_peers()
 
     def list_awaited(self) -> set[bytes]:
         """Return the untried peers that are being dialled."""
-        return {peer for peer in self.list_untried() if peer in self._checking or not self._resting.is_resting(peer)}
+        return {
+            peer
+            for peer in self.list_untried()
+            if peer in self._peers_being_checked or not self._resting_peers.is_resting(peer)
+        }
 
     def begin_checks(self, peers: Iterable[bytes], seconds: float) -> set[bytes]:
         """Return the resting peers that have failed, or were not seen for `seconds`. Each needs a `note_outcome`."""
         due = {
             peer
-            for peer in (self._routes.keys() & peers) - self._checking - self._host.list_connected_peers()
-            if self._resting.is_resting(peer) and not self._host.is_blocked(peer) and self._is_due(peer, seconds)
+            for peer in (self._routes.keys() & peers) - self._peers_being_checked - self._host.list_connected_peers()
+            if self._resting_peers.is_resting(peer) and not self._host.is_blocked(peer) and self._is_due(peer, seconds)
         }
-        self._checking |= due
+        self._peers_being_checked |= due
         return due
 
     def _is_due(self, peer: bytes, seconds: float) -> bool:
         route = self._routes[peer]
         if trio.current_time() < route.tried_at + CHECK_SECONDS:
             return False
-        return self._resting.is_unanswered(peer) or abs(self._service.clock() - (route.seen or 0)) >= 1000 * seconds
+        return (
+            self._resting_peers.is_unanswered(peer) or abs(self._service.clock() - (route.seen or 0)) >= 1000 * seconds
+        )
 
     def note_outcome(self, peer: bytes, *, has_answered: bool) -> None:
         """Record that a peer has connected, or that an attempt has failed. Open pages learn what is new."""
         route = self._routes.get_or_add(peer)
-        was_awaited = route.tried_at == -math.inf or peer in self._checking
+        was_awaited = route.tried_at == -math.inf or peer in self._peers_being_checked
         route.tried_at = trio.current_time()
-        self._checking.discard(peer)
-        was_unanswered = self._resting.is_unanswered(peer)
+        self._peers_being_checked.discard(peer)
+        was_unanswered = self._resting_peers.is_unanswered(peer)
         # Members' laptops come and go all day, and no warning depends on one of them.
-        if route.seen is None or not (was_unanswered or self._resting.is_resting(peer) or self._is_teller(peer)):
+        if route.seen is None or not (was_unanswered or self._resting_peers.is_resting(peer) or self._is_teller(peer)):
             return
         if was_unanswered == has_answered or (was_awaited and has_answered):
             self._service.signal_change()
-            self._resting.note_answer(peer, has_answered=has_answered)
+            self._resting_peers.note_answer(peer, has_answered=has_answered)
 
     def _is_teller(self, peer: bytes) -> bool:
         return any(peer == one.node for council in self._service.councils.values() for one in council.head.tellers)

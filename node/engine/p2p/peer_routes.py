@@ -41,7 +41,7 @@ class PeerRoutes(dict[bytes, PeerRoute]):
         host: Host,
         service: CouncilService,
         store: Store,
-        resting: RestingPeers,
+        resting_peers: RestingPeers,
         settings: Sequence[str],
         faults: FaultCounter,
     ) -> None:
@@ -49,11 +49,11 @@ class PeerRoutes(dict[bytes, PeerRoute]):
         self._host = host
         self._service = service
         self._store = store
-        self._resting = resting
+        self._resting_peers = resting_peers
         self._faults = faults
         self.named: Final[set[bytes]] = set()
         """The peers in the settings, and those that a person added."""
-        self._announced: OrderedDict[bytes, tuple[str, Sequence[str]]] = OrderedDict()
+        self._announced_addresses: OrderedDict[bytes, tuple[str, Sequence[str]]] = OrderedDict()
         """The source and the addresses of peers that rest. Strangers are included, since a roll may list them later."""
         self._local_peers: OrderedDict[bytes, tuple[str, ...]] = OrderedDict()
         """The peers on the local network, with their addresses.
@@ -108,24 +108,25 @@ class PeerRoutes(dict[bytes, PeerRoute]):
             or any(peer in self.list_ticket_nodes(pending) for pending in self._service.list_pending_joins())
         )
 
-    def list_ticket_nodes(self, pending: PendingJoin) -> set[bytes]:
+    def list_ticket_nodes(self, pending_join: PendingJoin) -> set[bytes]:
         """Return the nodes that an invitation names. Once this node is in the council,
         only those that are in it too.
         """
-        nodes = {node for node, _ in pending.nodes}
-        council = self._service.councils.get(pending.council)
+        nodes = {node for node, _ in pending_join.nodes}
+        council = self._service.councils.get(pending_join.council)
         if (
             council is None
             or self._host.peer not in council.head.entitled()
-            or pending in self._service.list_open_joins()
+            or pending_join in self._service.list_open_joins()
         ):
             return nodes
         return nodes & council.head.entitled()
 
-    def refresh(self, possible: Set[bytes]) -> None:
+    def refresh(self, possible_peers: Set[bytes]) -> None:
         """Update the addresses from the rolls and from invitations.
 
-        possible: the peers that this node may dial. They also get the addresses that they have announced themselves.
+        possible_peers: the peers that this node may dial. They also get the addresses that they have announced
+            themselves.
         """
         from_tickets: dict[bytes, list[str]] = {}
         # Settled tickets come last, since an old one may have a former address.
@@ -146,11 +147,11 @@ class PeerRoutes(dict[bytes, PeerRoute]):
         for node, texts in from_rolls.items():
             with self._faults.isolate("peers", f"the addresses of {format_node_key(node)}"):
                 self.set_addresses(node, "roll", list(dict.fromkeys(texts)))
-        for peer in possible:
+        for peer in possible_peers:
             if peer in self._local_peers:
                 self.set_addresses(peer, "mdns", self._local_peers[peer])
         holders = (self._service.passes.list_holders(council) for council in self._service.councils.values())
-        for peer in self._announced.keys() & set(possible).union(*holders):
+        for peer in self._announced_addresses.keys() & set(possible_peers).union(*holders):
             self._adopt_resting_peer(peer)
 
     def note_local(self, peer: bytes, addresses: tuple[str, ...]) -> None:
@@ -163,14 +164,14 @@ class PeerRoutes(dict[bytes, PeerRoute]):
     async def fetch_resting_addresses(self, peer: bytes) -> None:
         """Ask a peer that exits when idle for the addresses at which it can be woken, and remember them."""
         try:
-            self._announced[peer] = await self._ask_for_addresses(peer)
+            self._announced_addresses[peer] = await self._ask_for_addresses(peer)
         except (HostError, Malformed) as error:
             log.debug("%s did not say where it is reached: %s", format_node_key(peer), error)
             return
-        if hosts := name_hosts(self._announced[peer][1], rests=True):
-            self._resting.note_host(peer, min(hosts))
-        if len(self._announced) > MAX_PEERS:
-            self._announced.popitem(last=False)
+        if hosts := name_hosts(self._announced_addresses[peer][1], rests=True):
+            self._resting_peers.note_host(peer, min(hosts))
+        if len(self._announced_addresses) > MAX_PEERS:
+            self._announced_addresses.popitem(last=False)
         if self.is_known(peer):
             self._adopt_resting_peer(peer)
 
@@ -179,8 +180,8 @@ class PeerRoutes(dict[bytes, PeerRoute]):
 
         Call this only for known peers, and not for strangers.
         """
-        self._resting.note_resting(peer)
-        self._save_answer(peer, *self._announced.pop(peer))
+        self._resting_peers.note_resting(peer)
+        self._save_answer(peer, *self._announced_addresses.pop(peer))
 
     async def _ask_for_addresses(self, peer: bytes) -> tuple[str, Sequence[str]]:
         """Ask a connected peer for its addresses, and return their source and those that count.

@@ -72,12 +72,12 @@ class PushQueue:
         self._on_violation = on_violation
         self._protocols = [LAZY_PUSH_PROTOCOL, PUSH_PROTOCOL]
         """The protocols that the peer has not refused, the best first."""
-        self._waiting: list[StoredOperation] = []
+        self._waiting_operations: list[StoredOperation] = []
         self._size = 0
-        self._unnamed: dict[bytes, StoredOperation] = {}
+        self._unnamed_operations: dict[bytes, StoredOperation] = {}
         """The operations of which the peer only gets the ids, by id."""
         self._name_at = inf
-        self._served: dict[bytes, Set[bytes]] = {}
+        self._served_nodes: dict[bytes, Set[bytes]] = {}
         """Council -> the nodes that get its waiting operations directly, if the peer is to send them to the rest."""
         self._removal_epochs: set[bytes] = set()
         self._sent_councils: set[bytes] = set()
@@ -89,7 +89,7 @@ class PushQueue:
 
     def note_known(self, operation: bytes) -> None:
         """Record that the peer has an operation, because it has sent or named it."""
-        self._unnamed.pop(operation, None)
+        self._unnamed_operations.pop(operation, None)
         self._known_ids[operation] = None
         if len(self._known_ids) > _MAX_KNOWN_IDS:
             self._known_ids.popitem(last=False)
@@ -101,13 +101,13 @@ class PushQueue:
         if self._size + len(arrival.envelope) > MAX_QUEUE_BYTES:
             self._request_sync(arrival.council)
             return
-        self._waiting.append(arrival)
+        self._waiting_operations.append(arrival)
         self._size += len(arrival.envelope)
         self._changed.set()
 
     def push_again(self, arrival: StoredOperation) -> None:
         """Send an operation in full even if the peer has it, to show that its attachment is here now."""
-        if all(waiting.id != arrival.id for waiting in self._waiting):
+        if all(waiting.id != arrival.id for waiting in self._waiting_operations):
             self._known_ids.pop(arrival.id, None)
             self.push(arrival)
 
@@ -116,19 +116,19 @@ class PushQueue:
         self._removal_epochs.add(epoch.id)
         self.push(epoch)
 
-    def ask_to_spread(self, council: bytes, served: Set[bytes]) -> None:
-        """Ask the peer to send a council's waiting operations on to all its peers except those in `served`."""
-        if self._waiting:
-            self._served[council] = self._served.get(council, served) & served
+    def ask_to_spread(self, council: bytes, served_nodes: Set[bytes]) -> None:
+        """Ask the peer to send a council's waiting operations on to all its peers except those in `served_nodes`."""
+        if self._waiting_operations:
+            self._served_nodes[council] = self._served_nodes.get(council, served_nodes) & served_nodes
 
     def name(self, arrival: StoredOperation) -> None:
         """Send the id of an operation a little later, unless the peer is known to have it by then."""
         if LAZY_PUSH_PROTOCOL not in self._protocols:
             self.push(arrival)
-        elif len(self._unnamed) >= MAX_NAMED_IDS:
+        elif len(self._unnamed_operations) >= MAX_NAMED_IDS:
             self._request_sync(arrival.council)
         elif arrival.id not in self._known_ids:
-            self._unnamed[arrival.id] = arrival
+            self._unnamed_operations[arrival.id] = arrival
             if self._name_at == inf:
                 self._name_at = trio.current_time() + random.uniform(*_NAMING_SECONDS)
                 self._changed.set()
@@ -153,23 +153,25 @@ class PushQueue:
     def _fall_back(self) -> None:
         """Switch to the next older protocol, which knows only full copies."""
         del self._protocols[0]
-        arrivals = [*self._unnamed.values(), *self._waiting]
+        arrivals = [*self._unnamed_operations.values(), *self._waiting_operations]
         self._clear()
         for arrival in arrivals:
             self.push(arrival)
 
     def _clear(self) -> None:
-        self._waiting = []
+        self._waiting_operations = []
         self._size = 0
-        self._unnamed = {}
+        self._unnamed_operations = {}
         self._name_at = inf
-        self._served = {}
+        self._served_nodes = {}
         self._sent_councils = set()
         self._changed = trio.Event()
 
     def _leave_to_sync(self) -> None:
         """Empty the queue because sending failed, and request a sync of the affected councils."""
-        for council in self._sent_councils | {arrival.council for arrival in (*self._waiting, *self._unnamed.values())}:
+        for council in self._sent_councils | {
+            arrival.council for arrival in (*self._waiting_operations, *self._unnamed_operations.values())
+        }:
             self._request_sync(council)
         self._clear()
 
@@ -183,7 +185,7 @@ class PushQueue:
                     with trio.move_on_at(self._name_at):
                         await self._changed.wait()
                     self._changed = trio.Event()
-                    if self._waiting:
+                    if self._waiting_operations:
                         await self._send_waiting(stream)
                         await trio.sleep(BATCH_SECONDS)
                     if trio.current_time() >= self._name_at:
@@ -192,11 +194,11 @@ class PushQueue:
                 listening.cancel()
 
     async def _send_waiting(self, stream: Stream) -> None:
-        waiting = self._waiting
-        served = self._served
-        self._waiting = []
+        waiting = self._waiting_operations
+        served = self._served_nodes
+        self._waiting_operations = []
         self._size = 0
-        self._served = {}
+        self._served_nodes = {}
         councils = dict.fromkeys(arrival.council for arrival in waiting)
         self._sent_councils.update(councils)
         for council in councils:
@@ -219,17 +221,17 @@ class PushQueue:
 
     async def _send_ids(self, stream: Stream) -> None:
         ids: dict[bytes, list[bytes]] = {}
-        for arrival in self._unnamed.values():
+        for arrival in self._unnamed_operations.values():
             ids.setdefault(arrival.council, []).append(arrival.id)
-        self._unnamed = {}
+        self._unnamed_operations = {}
         self._name_at = inf
         self._sent_councils.update(ids)
         for council, named in ids.items():
             if self._is_enrolled(council):
                 await stream.send(encode_frame(NewIds(council, tuple(named))))
 
-    async def _answer_requests(self, stream: Stream, sending: trio.CancelScope) -> None:
-        """Send the operations for which the peer asks, until the stream ends. Then cancel `sending`."""
+    async def _answer_requests(self, stream: Stream, send_scope: trio.CancelScope) -> None:
+        """Send the operations for which the peer asks, until the stream ends. Then cancel `send_scope`."""
         try:
             with suppress(HostError):
                 while (data := await stream.receive(MAX_FRAME, timeout=inf)) is not None:
@@ -241,7 +243,7 @@ class PushQueue:
                             await stream.send(encode_frame(NewOperations(request.council, batch)))
         except Malformed as error:
             self._on_violation(error)
-        sending.cancel()
+        send_scope.cancel()
 
     def _load_requested(self, request: MissingIds) -> Iterator[bytes]:
         """Yield the envelopes of those requested operations that the peer may have, reading them as they are needed."""

@@ -27,40 +27,44 @@ class CallResult(NamedTuple):
     arrived: bool
 
 
-def judge_calls(before: Finding | None, calls: list[CallResult], advertised: set[str], now: int) -> Finding | None:
+def judge_calls(
+    last_finding: Finding | None, calls: list[CallResult], advertised_ips: set[str], now: int
+) -> Finding | None:
     """Return what the peers' attempts show, or None if they show nothing new.
 
     One peer's failure does not count against another's success, since it may lie, or its own network may
     block the port.
 
-    before: the finding that is still valid.
-    advertised: the IP addresses that this node gives out. An attempt at another one says nothing about these.
+    last_finding: the finding that is still valid.
+    advertised_ips: the IP addresses that this node gives out. An attempt at another one says nothing about these.
     """
     if not calls:
         return None
-    relevant = [call for call in calls if call.ip in advertised]
+    relevant = [call for call in calls if call.ip in advertised_ips]
     if arrived := frozenset(call.peer for call in relevant if call.arrived):
         return Finding("reachable", now, None, arrived)
     seen_at = None if relevant else calls[0].ip
     witnesses = frozenset(call.peer for call in relevant or [call for call in calls if call.ip == seen_at])
-    is_contradicted = before is not None and before.state == "reachable" and not before.witnesses <= witnesses
+    is_contradicted = (
+        last_finding is not None and last_finding.state == "reachable" and not last_finding.witnesses <= witnesses
+    )
     if is_contradicted and len(calls) < CALLERS:
         return None
     return Finding("blocked" if relevant else "elsewhere", now, seen_at, witnesses)
 
 
-def judge_arrival(before: Finding | None, time: int) -> Finding:
+def judge_arrival(last_finding: Finding | None, time: int) -> Finding:
     """Return the finding after a handshake from outside that was not asked for.
 
     It does not show which address was dialled, and its network may have a way in that others lack. So it yields to a
     peer that sees this node elsewhere, and to two that could not connect.
 
-    before: the finding that is still valid.
+    last_finding: the finding that is still valid.
     """
-    if before is None:
+    if last_finding is None:
         return Finding("reachable", time)
-    if before.state == "reachable":
-        return before._replace(time=max(time, before.time))
-    if before.state == "elsewhere" or len(before.witnesses) >= CALLERS or before.time > time:
-        return before
+    if last_finding.state == "reachable":
+        return last_finding._replace(time=max(time, last_finding.time))
+    if last_finding.state == "elsewhere" or len(last_finding.witnesses) >= CALLERS or last_finding.time > time:
+        return last_finding
     return Finding("reachable", time)

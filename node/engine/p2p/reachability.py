@@ -97,7 +97,7 @@ class Reachability:
         """The IP addresses of handshakes that were not asked for and are not judged yet, with their times."""
         self._calls: dict[bytes, tuple[trio.Event, list[str]]] = {}
         """The peer that is being asked -> an event for its handshake, and the IP addresses from which these came."""
-        self._asked: set[bytes] = set()
+        self._asked_peers: set[bytes] = set()
         self._retry_delay = _FIRST_RETRY
         self._retry_at = 0.0
         self._woken = trio.Event()
@@ -184,7 +184,7 @@ class Reachability:
             self._start_over()
 
     def _start_over(self) -> None:
-        self._asked.clear()
+        self._asked_peers.clear()
         self._retry_delay = _FIRST_RETRY
         self._retry_at = 0.0
         self._woken.set()
@@ -227,7 +227,7 @@ class Reachability:
         while True:
             await self._host.peers_changed.wait()
             connected = self._host.list_connected_peers()
-            self._asked &= connected
+            self._asked_peers &= connected
             if not connected and self._findings and not self._is_recent(self._checked_at, _FRESH_MS):
                 self._retry_at = 0.0
             self._woken.set()
@@ -251,7 +251,9 @@ class Reachability:
         untried = {
             version for version in (4, 6) if not (finding := self._get_finding(version)) or not finding.witnesses
         }
-        return any(caller.version in untried and caller.peer not in self._asked for caller in self._list_callers())
+        return any(
+            caller.version in untried and caller.peer not in self._asked_peers for caller in self._list_callers()
+        )
 
     async def _judge_sources(self) -> None:
         """Count the handshakes that arrived unasked from outside, over an IP version with an advertised address."""
@@ -274,22 +276,22 @@ class Reachability:
             if not callers:
                 return
             random.shuffle(callers)
-            callers.sort(key=lambda caller: caller.peer in self._asked)
-            self._asked.update(caller.peer for caller in callers)
-            advertised = await self._resolve_advertised()
+            callers.sort(key=lambda caller: caller.peer in self._asked_peers)
+            self._asked_peers.update(caller.peer for caller in callers)
+            advertised_ips = await self._resolve_advertised()
             caller_versions = {caller.version for caller in callers}
-            own_versions = {ip_address(ip).version for ip in advertised}
+            own_versions = {ip_address(ip).version for ip in advertised_ips}
             calls: dict[int, list[CallResult]] = {}
             for version in caller_versions & own_versions:
                 callers_of_version = [caller for caller in callers if caller.version == version]
-                calls[version] = await self._collect_calls(callers_of_version, advertised)
+                calls[version] = await self._collect_calls(callers_of_version, advertised_ips)
             self._forget_if_moved()
             if addresses is not self._addresses:
                 return
             self._checked_at = self._clock()
             is_proved = bool(calls)
             for version, results in calls.items():
-                finding = judge_calls(self._get_finding(version), results, advertised, self._checked_at)
+                finding = judge_calls(self._get_finding(version), results, advertised_ips, self._checked_at)
                 is_proved &= finding is not None and finding.state == "reachable"
                 if finding is not None:
                     self._findings[version] = finding
@@ -301,17 +303,17 @@ class Reachability:
                 self._retry_delay = min(_LAST_RETRY, 2 * self._retry_delay)
             self._woken.set()
 
-    async def _collect_calls(self, callers: list[Caller], advertised: set[str]) -> list[CallResult]:
+    async def _collect_calls(self, callers: list[Caller], advertised_ips: set[str]) -> list[CallResult]:
         """Ask peers to connect until one has done so at an advertised address, or two have failed."""
         calls = []
         for caller in callers[:_MAX_ASKED]:
-            if (call := await self._ask(caller, advertised)) is not None:
+            if (call := await self._ask(caller, advertised_ips)) is not None:
                 calls.append(call)
-                if len(calls) == CALLERS or (call.arrived and call.ip in advertised):
+                if len(calls) == CALLERS or (call.arrived and call.ip in advertised_ips):
                     break
         return calls
 
-    async def _ask(self, caller: Caller, advertised: set[str]) -> CallResult | None:
+    async def _ask(self, caller: Caller, advertised_ips: set[str]) -> CallResult | None:
         """Ask one peer to connect. Return None if it did not try, or if it is behind the same router."""
         peer, port, version = caller
         arrived = trio.Event()
@@ -329,7 +331,7 @@ class Reachability:
         finally:
             del self._calls[peer]
         is_proof = any(
-            is_outside(source) and source not in {ip, *advertised} and ip_address(source).version == version
+            is_outside(source) and source not in {ip, *advertised_ips} and ip_address(source).version == version
             for source in sources
         )
         return CallResult(peer, ip, is_proof) if is_proof or not sources else None

@@ -63,7 +63,7 @@ class Relay:
         self._host = host
         self._service = service
         self._serves = serves
-        self._relayed: list[tuple[bytes, bytes]] = []
+        self._relayed_connections: list[tuple[bytes, bytes]] = []
         """The origin and the target of each connection that this node relays."""
         self._reachable_through: dict[bytes, frozenset[bytes] | None] = {}
         """Connected peer -> the peers that it could relay to when it was last asked. None: it cannot relay."""
@@ -161,14 +161,14 @@ class Relay:
         nodes = {self._host.peer, *peers}
         return any(nodes <= self._service.list_readers(council) for council in self._service.councils.values())
 
-    def _has_room(self, ends: tuple[bytes, bytes]) -> bool:
+    def _has_capacity(self, ends: tuple[bytes, bytes]) -> bool:
         """Return whether the limits allow another connection from the first of these peers to the second."""
-        if len(self._relayed) >= _MAX_TOTAL or self._relayed.count(ends) >= _MAX_PER_PAIR:
+        if len(self._relayed_connections) >= _MAX_TOTAL or self._relayed_connections.count(ends) >= _MAX_PER_PAIR:
             return False
         heads = [council.head for council in self._service.councils.values()]
         tellers = {teller.node for head in heads for teller in (*head.tellers, *head.former)}
         for end in ends:
-            own = [pair for pair in self._relayed if end in pair]
+            own = [pair for pair in self._relayed_connections if end in pair]
             if len(own) >= _MAX_WITH_TELLERS:
                 return False
             if tellers.isdisjoint(ends) and sum(map(tellers.isdisjoint, own)) >= _MAX_PER_PEER:
@@ -207,10 +207,12 @@ class Relay:
     async def _relay_to(self, stream: Stream, peer: bytes) -> None:
         """Relay a connection from the peer that opened `stream` to the node `peer`."""
         origin = stream.peer
-        if not (self._serves and {origin, peer} <= self._host.list_direct_peers() and self._has_room((origin, peer))):
+        if not (
+            self._serves and {origin, peer} <= self._host.list_direct_peers() and self._has_capacity((origin, peer))
+        ):
             await stream.send(encode_frame(ABSENT))
             return
-        self._relayed.append((origin, peer))
+        self._relayed_connections.append((origin, peer))
         try:
             async with await self._host.open(peer, RELAY_PROTOCOL) as onward:
                 await onward.send(encode(["from", origin]))
@@ -221,7 +223,7 @@ class Relay:
         except HostError as error:
             log.debug("A relay from %s to %s ended: %s", format_node_key(origin), format_node_key(peer), error)
         finally:
-            self._relayed.remove((origin, peer))
+            self._relayed_connections.remove((origin, peer))
 
     async def _accept_relayed(self, stream: Stream, peer: bytes) -> None:
         """Accept a connection from `peer`, which cannot dial this node directly.

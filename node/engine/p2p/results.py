@@ -37,9 +37,12 @@ class Reports(Protocol):
         """Return the report for a peer, or None if it may not have it."""
 
 
-def encode_request(council: bytes, below: bool, known: bytes | None) -> bytes:
-    """Return the frame that asks for the results above `council`. known: the digest of the report that is here."""
-    return encode(["results", council, below, known])
+def encode_request(council: bytes, below: bool, known_digest: bytes | None) -> bytes:
+    """Return the frame that asks for the results above `council`.
+
+    known_digest: the digest of the report that is here.
+    """
+    return encode(["results", council, below, known_digest])
 
 
 def decode_request(data: bytes) -> tuple[bytes, bool, bytes | None]:
@@ -68,7 +71,7 @@ class ResultExchange:
         self._intervals = intervals
         self._contact = contact
         self._on_violation = on_violation
-        self._contacted = dict[bytes, float]()
+        self._contact_times = dict[bytes, float]()
         """A council's id -> when one of its tellers was last connected or dialled."""
         host.handle(RESULTS_PROTOCOL, self._serve, timeout=3 * _TIMEOUT_SECONDS)
 
@@ -87,8 +90,8 @@ class ResultExchange:
             tellers = {one.node for one in council.head.tellers} - {self._host.peer}
             connected = tellers & self._host.list_connected_peers()
             now = trio.current_time()
-            if connected or now >= self._contacted.setdefault(council.id, now) + self._intervals.visit:
-                self._contacted[council.id] = now
+            if connected or now >= self._contact_times.setdefault(council.id, now) + self._intervals.visit:
+                self._contact_times[council.id] = now
                 for peer in () if connected else tellers:
                     self._contact(peer)
             for peer in sorted(connected):

@@ -46,31 +46,33 @@ ANSWER_SECONDS: Final = 30.0
 class ConnectionTimes:
     """For each peer and day, how long this node ran and how long the peer was connected.
 
-    saved: an earlier result of `encode`, or None.
+    saved_data: an earlier result of `encode`, or None.
     """
 
-    def __init__(self, saved: bytes | None) -> None:
+    def __init__(self, saved_data: bytes | None) -> None:
         # Peer in hex -> day since 1970 -> (ms that this node ran, ms that the peer was connected).
-        self._peers = {} if saved is None else msgspec.json.decode(saved, type=dict[str, dict[int, tuple[int, int]]])
+        self._peers = (
+            {} if saved_data is None else msgspec.json.decode(saved_data, type=dict[str, dict[int, tuple[int, int]]])
+        )
         self._today: int | None = None
 
     def encode(self) -> bytes:
         """Return the times as JSON."""
         return msgspec.json.encode(self._peers)
 
-    def add(self, now: int, elapsed: int, watched: Set[bytes], connected: Set[bytes]) -> None:
-        """Record that this node has run for `elapsed` ms, and forget old days.
+    def add(self, now: int, elapsed_ms: int, watched_peers: Set[bytes], connected_peers: Set[bytes]) -> None:
+        """Record that this node has run for `elapsed_ms`, and forget old days.
 
         now: ms since 1970.
-        watched: the peers whose times are needed.
-        connected: the peers that were connected throughout that time.
+        watched_peers: the peers whose times are needed.
+        connected_peers: the peers that were connected throughout that time.
         """
         today = now // DAY_MS
-        for peer in watched:
-            if peer in connected or peer.hex() in self._peers:
+        for peer in watched_peers:
+            if peer in connected_peers or peer.hex() in self._peers:
                 days = self._peers.setdefault(peer.hex(), {})
                 ran, present = days.get(today, (0, 0))
-                days[today] = ran + elapsed, present + (elapsed if peer in connected else 0)
+                days[today] = ran + elapsed_ms, present + (elapsed_ms if peer in connected_peers else 0)
         if today != self._today:
             self._today = today
             # Days without a record do not count, so that neither a long pause nor a wrong date erases the times.
@@ -120,8 +122,8 @@ class _Requirement(NamedTuple):
     groups: Sequence[Set[bytes]]
     needed: int
 
-    def is_met(self, answered: Set[bytes]) -> bool:
-        return sum(not group.isdisjoint(answered) for group in self.groups) >= self.needed
+    def is_met(self, answering_peers: Set[bytes]) -> bool:
+        return sum(not group.isdisjoint(answering_peers) for group in self.groups) >= self.needed
 
 
 class SteadyPeers:
@@ -129,7 +131,7 @@ class SteadyPeers:
 
     run_clock: a clock, in ms, that stands still while the computer sleeps.
     is_resting: returns whether a peer exits when idle. Such a peer is never steady.
-    received: returns when an operation arrived at the teller, in ms since 1970, or None.
+    get_arrival_time: returns when an operation arrived at the teller, in ms since 1970, or None.
     on_result: called when a test has ended.
     """
 
@@ -140,7 +142,7 @@ class SteadyPeers:
         store: Store,
         run_clock: Callable[[], int],
         is_resting: Callable[[bytes], bool],
-        received: Callable[[bytes], int | None],
+        get_arrival_time: Callable[[bytes], int | None],
         on_result: Callable[[], None],
         faults: FaultCounter,
     ) -> None:
@@ -151,7 +153,7 @@ class SteadyPeers:
         self._run_clock = run_clock
         self._is_resting = is_resting
         self._on_result = on_result
-        self._received = received
+        self._get_arrival_time = get_arrival_time
         self.list_gates: Callable[[], Set[bytes]] = frozenset
         """Returns the gateways and meeting points that this node uses."""
         self._times = ConnectionTimes(store.load_fact(_FACT_NAME))
@@ -211,14 +213,14 @@ class SteadyPeers:
 
     def _record(self) -> None:
         """Add the time since the last call, for the peers of all councils in which this node is a teller."""
-        watched: set[bytes] = set()
+        watched_peers: set[bytes] = set()
         for council in self._service.councils.values():
             if any(teller.node == self._service.node for teller in (*council.head.tellers, *council.head.former)):
-                watched |= self._list_peers(council)
+                watched_peers |= self._list_peers(council)
         at = self._update_time()
-        self._times.add(self._service.clock(), max(0, at - self._recorded_at), watched, self._connections.keys())
+        self._times.add(self._service.clock(), max(0, at - self._recorded_at), watched_peers, self._connections.keys())
         self._recorded_at = at
-        self._seen_at.update(dict.fromkeys(watched & self._connections.keys(), at))
+        self._seen_at.update(dict.fromkeys(watched_peers & self._connections.keys(), at))
         self._connections = {
             peer: self._connections.get(peer) or _Connection(at) for peer in self._host.list_connected_peers()
         }
@@ -295,7 +297,7 @@ class SteadyPeers:
         without internet need not wait for them.
         """
         opened = min(
-            min(council.dag.time[council.dag.rows[ballot.id]], self._received(ballot.id) or deadline)
+            min(council.dag.time[council.dag.rows[ballot.id]], self._get_arrival_time(ballot.id) or deadline)
             for ballot in ballots
         )
         steady = {peer for peer in self._list_peers(council) if self._times.is_steady(peer, opened)}
@@ -320,12 +322,12 @@ class SteadyPeers:
         self,
         test: _ConnectionTest,
         requirements: Sequence[_Requirement],
-        ready: Set[bytes],
-        answered: set[bytes],
+        ready_peers: Set[bytes],
+        answering_peers: set[bytes],
         deadline: int,
     ) -> None:
         def has_passed() -> bool:
-            return all(requirement.is_met(answered) for requirement in requirements)
+            return all(requirement.is_met(answering_peers) for requirement in requirements)
 
         async def ask(peer: bytes, scope: trio.CancelScope) -> None:
             try:
@@ -333,7 +335,7 @@ class SteadyPeers:
             except (HostError, Malformed) as error:
                 log.debug("%s did not answer at the end of a vote: %s", format_node_key(peer), error)
                 return
-            answered.add(peer)
+            answering_peers.add(peer)
             if has_passed():
                 scope.cancel()
 
@@ -341,7 +343,7 @@ class SteadyPeers:
             with trio.move_on_after(ANSWER_SECONDS) as scope:
                 async with trio.open_nursery() as nursery:
                     tasks = IsolatedNursery(nursery, "peers", self._faults)
-                    for peer in ready:
+                    for peer in ready_peers:
                         tasks.start_isolated(ask, peer, scope)
         finally:
             test.result = has_passed()
@@ -352,5 +354,5 @@ class SteadyPeers:
         elif not test.result:
             log.warning(
                 "This node seems to be cut off at the end of a vote: only %d of its usual peers answered.",
-                len(answered),
+                len(answering_peers),
             )

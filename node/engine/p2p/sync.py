@@ -73,8 +73,8 @@ class SyncObserver(Protocol):
         reason: an explanation for the user.
         """
 
-    def handle_clock_offset(self, peer: bytes, ahead: int) -> None:
-        """Called when a peer's clock is found to be at least `ahead` ms ahead of ours (negative if it is behind)."""
+    def handle_clock_offset(self, peer: bytes, offset_ms: int) -> None:
+        """Called when a peer's clock is found to be at least `offset_ms` ahead of ours (negative if it is behind)."""
 
     def handle_known_rules(self, peer: bytes, rules: tuple[str, ...]) -> None:
         """Called with the versions of the protocol rules that a peer supports, such as `folkmoot/5`."""
@@ -93,12 +93,12 @@ class SyncObserver(Protocol):
 class _PeerState:
     """The schedule of log syncs with one connected peer, the syncs that are running, and what earlier ones found.
 
-    due: council -> when to sync it with this peer, by trio's clock.
+    due_times: council -> when to sync it with this peer, by trio's clock.
     """
 
     scope: trio.CancelScope
-    due: dict[bytes, float] = field(default_factory=dict)
-    answering: set[bytes] = field(default_factory=set)
+    due_times: dict[bytes, float] = field(default_factory=dict)
+    incoming_syncs: set[bytes] = field(default_factory=set)
     """Councils for which the peer has started a sync that is still running."""
     changed: trio.Event = field(default_factory=trio.Event)
     shared_epochs: dict[bytes, int] = field(default_factory=dict)
@@ -106,13 +106,13 @@ class _PeerState:
 
     An epoch is a numbered, signed state of a council.
     """
-    offered: set[bytes] = field(default_factory=set)
+    offered_councils: set[bytes] = field(default_factory=set)
     """Councils whose founding operation was sent to the peer."""
-    asking: set[bytes] = field(default_factory=set)
+    outgoing_syncs: set[bytes] = field(default_factory=set)
     """Councils for which this node has started a sync with the peer that is still running."""
     incomplete: set[bytes] = field(default_factory=set)
-    """Councils in `asking` that received an operation during the sync, but not the operations on which it builds."""
-    fruitless: set[bytes] = field(default_factory=set)
+    """Councils in `outgoing_syncs` that received an operation during the sync, but not its dependencies."""
+    fruitless_councils: set[bytes] = field(default_factory=set)
     """Councils for which a sync with the peer did not bring missing dependencies.
 
     This node refuses them, or cannot check them. The peer is not asked again until something new is saved in the
@@ -125,8 +125,8 @@ class _PeerState:
     """Council -> the end of the last complete sync, whoever started it, in ms since 1970, so that sleep counts."""
 
     def schedule(self, council: bytes, at: float) -> None:
-        if at < self.due.get(council, at + 1):
-            self.due[council] = at
+        if at < self.due_times.get(council, at + 1):
+            self.due_times[council] = at
             self.changed.set()
 
 
@@ -174,9 +174,9 @@ class Syncer:
         self._intervals = intervals or RetryIntervals()
         self._peers: dict[bytes, _PeerState] = {}
         self._limiter = trio.CapacityLimiter(_MAX_OWN_SESSIONS)
-        self._serving: Counter[bytes] = Counter()
-        self._receiving = 0
-        self._fetching: set[bytes] = set()
+        self._session_counts: Counter[bytes] = Counter()
+        self._join_request_count = 0
+        self._first_downloads: set[bytes] = set()
         self._partial_attachments: dict[AttachmentKey, bytes] = {}
         self._quiet_rounds: dict[bytes, int] = {}
         """Council -> rounds since something new was saved there."""
@@ -218,7 +218,7 @@ class Syncer:
     @property
     def is_active(self) -> bool:
         """Whether a council is being synced with any peer."""
-        return bool(self._serving) or any(peer.asking for peer in self._peers.values())
+        return bool(self._session_counts) or any(peer.outgoing_syncs for peer in self._peers.values())
 
     def sync_soon(self, council: bytes, peer: bytes) -> None:
         """Schedule an immediate sync of a council with a connected peer."""
@@ -248,7 +248,7 @@ class Syncer:
         for council in {arrival.council for arrival in arrivals}:
             self._quiet_rounds.pop(council, None)
             for peer in self._peers.values():
-                peer.fruitless.discard(council)
+                peer.fruitless_councils.discard(council)
 
     def handle_missing(self, council: bytes, source: bytes | None) -> None:
         """Fetch the missing operations on which a new one builds.
@@ -257,9 +257,9 @@ class Syncer:
         """
         if source in self._peers:
             peer_state = self._peers[source]
-            if council in peer_state.asking:
+            if council in peer_state.outgoing_syncs:
                 peer_state.incomplete.add(council)
-            elif council not in peer_state.fruitless:
+            elif council not in peer_state.fruitless_councils:
                 self.sync_soon(council, source)
             return
         for peer in self._sample_peers(council):
@@ -268,12 +268,12 @@ class Syncer:
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
         """Ignore the notification that an attachment has arrived. `Gossip` announces it, and other nodes fetch it."""
 
-    def handle_pending_join(self, pending: PendingJoin) -> None:
+    def handle_pending_join(self, pending_join: PendingJoin) -> None:
         """Start downloading the log of a council that this node wants to join, from the nodes in its invitation.
 
         The nodes are asked again until the log has arrived.
         """
-        self._downloads.start_download(pending)
+        self._downloads.start_download(pending_join)
 
     def _list_peers_of(self, council: Council) -> set[bytes]:
         """Return the connected peers with which to sync a council.
@@ -309,10 +309,10 @@ class Syncer:
     def _sample(self, peers: set[bytes], count: int) -> list[bytes]:
         return self._chance.sample(sorted(peers), min(count, len(peers)))
 
-    def _note_clock(self, council: bytes, peer: bytes, ahead: int) -> None:
-        self._observer.handle_clock_offset(peer, ahead)
+    def _note_clock(self, council: bytes, peer: bytes, offset_ms: int) -> None:
+        self._observer.handle_clock_offset(peer, offset_ms)
         if peer_state := self._peers.get(peer):
-            peer_state.clock_differs = abs(ahead) > MAX_OFFSET_MS
+            peer_state.clock_differs = abs(offset_ms) > MAX_OFFSET_MS
             if peer_state.clock_differs and council in self._service.councils:
                 self._compare_clocks(council)
 
@@ -415,8 +415,8 @@ class Syncer:
                     self._service.councils if any(isinstance(item, MissedEvents) for item in events) else changed
                 )
 
-    def _update_rolls(self, changed: Iterable[bytes]) -> None:
-        for id in sorted(changed):
+    def _update_rolls(self, changed_councils: Iterable[bytes]) -> None:
+        for id in sorted(changed_councils):
             with self._nursery.isolate(f"the council {format_operation_id(id)}"):
                 peers = self._list_peers_of(self._service.councils[id])
                 for peer in sorted(peers - self._listed_peers.get(id, set())):
@@ -427,18 +427,18 @@ class Syncer:
     # Sync sessions
 
     async def _sync_with_peer(self, peer: bytes, peer_state: _PeerState) -> None:
-        """Sync councils with one connected peer, one at a time, each at the time scheduled in `peer_state.due`."""
+        """Sync councils with one connected peer, one at a time, each at its time in `peer_state.due_times`."""
         while not peer_state.unsupported:
             peer_state.changed = trio.Event()
-            due = sorted((at, council) for council, at in peer_state.due.items())
+            due = sorted((at, council) for council, at in peer_state.due_times.items())
             now = trio.current_time()
             if not due or due[0][0] > now:
                 with trio.move_on_at(due[0][0] if due else now + 3600):
                     await peer_state.changed.wait()
                 continue
             council = due[0][1]
-            del peer_state.due[council]
-            if council in peer_state.answering:
+            del peer_state.due_times[council]
+            if council in peer_state.incoming_syncs:
                 peer_state.schedule(council, now + self._intervals.again)
             elif self._is_worth_asking(peer, council):
                 # If this fails, a later round tries again. The peer's other councils continue.
@@ -471,10 +471,10 @@ class Syncer:
 
     async def _ask(self, peer: bytes, peer_state: _PeerState, council: bytes) -> SyncReport | None:
         count_before = len(self._service.councils.get(council, ()))
-        peer_state.asking.add(council)
+        peer_state.outgoing_syncs.add(council)
         try:
             async with await self._host.open(peer, SYNC_PROTOCOL) as stream:
-                session = SyncInitiator(self._service, stream, self._fetching, self._partial_attachments)
+                session = SyncInitiator(self._service, stream, self._first_downloads, self._partial_attachments)
                 report = await session.run(council, peer_state.shared_epochs.get(council, 0))
                 await stream.finish()
         except ProtocolUnsupported:
@@ -491,13 +491,13 @@ class Syncer:
             peer_state.schedule(council, trio.current_time() + self._intervals.again)
             return None
         finally:
-            peer_state.asking.discard(council)
+            peer_state.outgoing_syncs.discard(council)
             was_incomplete = council in peer_state.incomplete
             peer_state.incomplete.discard(council)
-        if was_incomplete and council not in peer_state.fruitless:
+        if was_incomplete and council not in peer_state.fruitless_councils:
             peer_state.schedule(council, trio.current_time())  # The peer may have received the dependency since.
         if was_incomplete and len(self._service.councils.get(council, ())) == count_before:
-            peer_state.fruitless.add(council)  # Ask once more, and then leave it to a later round.
+            peer_state.fruitless_councils.add(council)  # Ask once more, and then leave it to a later round.
         self._note_equality(peer, council, count_before, report)
         self._handle_report(peer, peer_state, council, report)
         if report.refused is not None and report.refused.rule == "closed":
@@ -518,15 +518,19 @@ class Syncer:
     async def _offer_founding(self, peer: bytes, peer_state: _PeerState, council: bytes) -> None:
         """Send a council's founding operation to a peer that is one of its first tellers, and may not have it yet."""
         loaded = self._service.councils.get(council)
-        if loaded is None or council in peer_state.offered or peer not in {t.node for t in loaded.founded.tellers}:
+        if (
+            loaded is None
+            or council in peer_state.offered_councils
+            or peer not in {t.node for t in loaded.founded.tellers}
+        ):
             return
-        peer_state.offered.add(council)
+        peer_state.offered_councils.add(council)
         (founding,) = self._service.load_envelopes(council, [council])
         refusal = await self._downloads.send_operation(peer, founding)
         if refusal is None:
             peer_state.schedule(council, trio.current_time())
         elif refusal.rule == "later":
-            peer_state.offered.discard(council)
+            peer_state.offered_councils.discard(council)
             peer_state.schedule(council, trio.current_time() + self._intervals.every)
 
     def _handle_report(self, peer: bytes, peer_state: _PeerState, council: bytes, report: SyncReport) -> None:
@@ -558,20 +562,20 @@ class Syncer:
             )
 
     async def _serve(self, stream: Stream) -> None:
-        if self._serving[stream.peer] >= _MAX_SESSIONS_PER_PEER or self._serving.total() >= _MAX_SESSIONS:
+        if self._session_counts[stream.peer] >= _MAX_SESSIONS_PER_PEER or self._session_counts.total() >= _MAX_SESSIONS:
             await stream.send(encode_frame(BUSY))
             return
-        self._serving[stream.peer] += 1
+        self._session_counts[stream.peer] += 1
         try:
             await self._respond_to_sync(stream)
         finally:
-            self._serving[stream.peer] -= 1
-            if not self._serving[stream.peer]:
-                del self._serving[stream.peer]
+            self._session_counts[stream.peer] -= 1
+            if not self._session_counts[stream.peer]:
+                del self._session_counts[stream.peer]
 
     async def _respond_to_sync(self, stream: Stream) -> None:
         peer_state = self._peers.get(stream.peer)
-        answering = set[bytes]() if peer_state is None else peer_state.answering
+        answering = set[bytes]() if peer_state is None else peer_state.incoming_syncs
         count_before = 0
 
         def on_start(council: bytes) -> None:
@@ -579,7 +583,7 @@ class Syncer:
             answering.add(council)
             count_before = len(self._service.councils.get(council, ()))
 
-        session = SyncResponder(self._service, stream, self._fetching, on_start)
+        session = SyncResponder(self._service, stream, self._first_downloads, on_start)
         try:
             report = await session.run()
         except Malformed as error:
@@ -600,20 +604,25 @@ class Syncer:
         if peer_state is not None and report.complete and has_council:
             peer_state.synced_at[session.council] = self._service.clock()
         now = trio.current_time()
-        if peer_state is not None and report.complete and has_council and peer_state.due.get(session.council, 0) > now:
+        if (
+            peer_state is not None
+            and report.complete
+            and has_council
+            and peer_state.due_times.get(session.council, 0) > now
+        ):
             # The peer's sync made ours unnecessary, except for attachments, which only the initiator receives.
-            del peer_state.due[session.council]
+            del peer_state.due_times[session.council]
             if self._service.list_missing_attachments(session.council, 1):
                 peer_state.schedule(session.council, now)
 
     async def _receive(self, stream: Stream) -> None:
-        if self._receiving >= _MAX_JOIN_REQUESTS:
+        if self._join_request_count >= _MAX_JOIN_REQUESTS:
             await stream.send(encode_frame(CROWDED))
             return
-        self._receiving += 1
+        self._join_request_count += 1
         try:
             await answer_join_request(self._service, stream, self._deferred_requests.add)
         except Malformed as error:
             self._observer.handle_violation(stream.peer, error)
         finally:
-            self._receiving -= 1
+            self._join_request_count -= 1

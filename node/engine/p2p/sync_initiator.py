@@ -61,21 +61,21 @@ class SyncInitiator(SyncSession):
         self,
         service: CouncilService,
         stream: Stream,
-        fetching: set[bytes] | None = None,
+        first_downloads: set[bytes] | None = None,
         partial: dict[AttachmentKey, bytes] | None = None,
     ) -> None:
-        super().__init__(service, stream, fetching)
+        super().__init__(service, stream, first_downloads)
         self._partial_attachments = {} if partial is None else partial
         self._fetches_parent = False
 
-    async def run(self, council: bytes, shared: int = 0) -> SyncReport:
+    async def run(self, council: bytes, shared_epoch: int = 0) -> SyncReport:
         """Fetch the operations of a council that this node lacks, and send those that the peer lacks.
 
-        shared: the number of the last epoch that the peer is known to have (`SyncReport.shared_epoch`).
+        shared_epoch: the number of the last epoch that the peer is known to have (`SyncReport.shared_epoch`).
         """
         self._council = council
-        self._epoch = shared
-        if council in self._fetching:
+        self._epoch = shared_epoch
+        if council in self._first_downloads:
             self.report.refused = LATER_REFUSAL
             return self.report
         wanted = self._service.list_councils_to_fetch().get(council)
@@ -178,10 +178,10 @@ class SyncInitiator(SyncSession):
         reconciliation = Reconciliation(council.items.snapshot(), True, MAX_COMPARISON, MAX_FRAME)
         message: bytes | None = reconciliation.initiate()
         have: dict[bytes, None] = {}
-        need: dict[bytes, None] = {}
+        needed_ids: dict[bytes, None] = {}
         for _ in range(_MAX_ROUNDS):
             if message is None:
-                return list(have), list(need)
+                return list(have), list(needed_ids)
             answer = await self._send_request(Comparison(message))
             if isinstance(answer, RefusalFrame):
                 self.report.refused = answer
@@ -190,24 +190,26 @@ class SyncInitiator(SyncSession):
                 raise Malformed("sync-answer", "the peer did not answer a comparison with another one.")
             result = reconciliation.receive(answer.message)
             have.update(dict.fromkeys(result.have))
-            need.update(dict.fromkeys(result.need))
+            needed_ids.update(dict.fromkeys(result.need))
             message = result.reply
         raise Malformed("sync-rounds", f"the comparison did not end in {_MAX_ROUNDS} rounds.")
 
-    async def _fetch_ids(self, need: list[bytes]) -> None:
-        for start in range(0, len(need), MAX_IDS):
+    async def _fetch_ids(self, needed_ids: list[bytes]) -> None:
+        for start in range(0, len(needed_ids), MAX_IDS):
             if self.report.refused is None:
-                wanted = tuple(need[start : start + MAX_IDS])
+                wanted = tuple(needed_ids[start : start + MAX_IDS])
                 await self._fetch(OperationsRequest(wanted), len(wanted))
 
-    async def _fetch(self, request: OperationsRequest | OperationRangeRequest, expected: int, extra: int = 0) -> None:
+    async def _fetch(
+        self, request: OperationsRequest | OperationRangeRequest, expected_count: int, extra: int = 0
+    ) -> None:
         """Request operations, and store them as they arrive.
 
-        expected: how many the other side should send.
+        expected_count: how many the other side should send.
         extra: how many it may send in addition. Raise `Malformed` if it sends more than both together.
         """
-        remaining = expected + extra
-        with self._service.open_intake(self._peer, expected) as intake:
+        remaining = expected_count + extra
+        with self._service.open_intake(self._peer, expected_count) as intake:
             answer = await self._send_request(request)
             try:
                 while isinstance(answer, Operations) and self._may_receive():
@@ -268,18 +270,18 @@ class SyncInitiator(SyncSession):
             if self.report.refused is not None:
                 return
 
-    async def _fetch_content(self, wanted: MissingAttachment, prefix: bytes) -> bool:
+    async def _fetch_content(self, attachment: MissingAttachment, prefix: bytes) -> bool:
         """Fetch one attachment. Return False if `prefix` turns out to be wrong, so that all of it has to be fetched.
 
         prefix: its first bytes, if they have arrived in an earlier sync.
         """
-        key = (self._council, wanted.operation, wanted.index)
+        key = (self._council, attachment.operation, attachment.index)
         data = bytearray(prefix)
-        answer = await self._send_request(AttachmentRequest(wanted.operation, wanted.index, len(prefix)))
+        answer = await self._send_request(AttachmentRequest(attachment.operation, attachment.index, len(prefix)))
         if isinstance(answer, RefusalFrame):
             self.report.refused = None if answer.rule == "no-content" else answer
             return True
-        if not isinstance(answer, AttachmentHeader) or answer.size != wanted.reference.size:
+        if not isinstance(answer, AttachmentHeader) or answer.size != attachment.reference.size:
             raise Malformed("sync-content", "the peer sent another attachment than the requested one.")
         try:
             while len(data) < answer.size:
@@ -298,7 +300,9 @@ class SyncInitiator(SyncSession):
             raise
         self._partial_attachments.pop(key, None)
         content = Content(answer.salt, bytes(data))
-        refusal = await self._service.add_attachment(self._council, wanted.operation, wanted.index, content, self._peer)
+        refusal = await self._service.add_attachment(
+            self._council, attachment.operation, attachment.index, content, self._peer
+        )
         if refusal is None:
             self.report.contents += 1
         elif refusal.rule in FAULT_RULES:

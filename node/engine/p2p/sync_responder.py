@@ -57,10 +57,10 @@ class SyncResponder(SyncSession):
         self,
         service: CouncilService,
         stream: Stream,
-        fetching: set[bytes] | None = None,
+        first_downloads: set[bytes] | None = None,
         on_greeting: Callable[[bytes], None] = lambda _: None,
     ) -> None:
-        super().__init__(service, stream, fetching)
+        super().__init__(service, stream, first_downloads)
         self._on_greeting = on_greeting
         self._peer_count = 0  # The number of operations in the peer's log, according to its greeting.
 
@@ -139,7 +139,7 @@ class SyncResponder(SyncSession):
             if self._council and frame.council != self._council:
                 raise Malformed("sync-hello", "the peer said hello for another council the second time.")
             self._council = frame.council
-            if self._council in self._fetching and self._is_allowed():
+            if self._council in self._first_downloads and self._is_allowed():
                 await self._send(LATER_REFUSAL)
                 return None
             if self._is_allowed():

@@ -132,13 +132,13 @@ class SyncSession:
     `Stream` if it disconnects or stalls, and `StoreFailed` if our disk fails.
 
     stream: an open stream to the peer. The caller finishes or resets it.
-    fetching: the ids of the councils that this node is fetching for the first time, each from one peer only. All syncs
-        of the node share this set.
+    first_downloads: the ids of the councils that this node is fetching for the first time, each from one peer only.
+        All syncs of the node share this set.
     """
 
-    def __init__(self, service: CouncilService, stream: Stream, fetching: set[bytes] | None = None) -> None:
+    def __init__(self, service: CouncilService, stream: Stream, first_downloads: set[bytes] | None = None) -> None:
         self._service = service
-        self._fetching = set() if fetching is None else fetching
+        self._first_downloads = set() if first_downloads is None else first_downloads
         self._stream = stream
         self._peer = stream.peer
         self._council = b""
@@ -360,13 +360,15 @@ class SyncSession:
             await self._take_operations(frame)
             frame = await self._expect()
 
-    async def _send_between(self, old: int, new: int) -> None:
-        """Send the operations after the epoch number `old`, up to and including `new`, and then `EndOfOperations`."""
+    async def _send_between(self, old_epoch: int, new_epoch: int) -> None:
+        """Send the operations after `old_epoch`, up to and including `new_epoch`, and then `EndOfOperations`."""
         council = self._known_council
         assert council is not None
         dag = council.dag
         links = council.branch.links
-        rows = _list_past_rows(council, links[new].operation) - _list_past_rows(council, links[old].operation)
+        rows = _list_past_rows(council, links[new_epoch].operation) - _list_past_rows(
+            council, links[old_epoch].operation
+        )
         ordered = sorted(rows, key=lambda row: (dag.depth[row], dag.ids[row]))
         for batch in self._batches(iter([dag.ids[row] for row in ordered])):
             await self._send(batch)
@@ -379,7 +381,7 @@ class SyncSession:
         If the peer sends hardly anything, others may send the council too.
         """
         if self._known_council is None:
-            self._fetching.add(self._council)
+            self._first_downloads.add(self._council)
             self._exclusive_since = trio.current_time()
         try:
             yield
@@ -389,7 +391,7 @@ class SyncSession:
     def _end_exclusive_fetch(self) -> None:
         if self._exclusive_since < inf:
             self._exclusive_since = inf
-            self._fetching.discard(self._council)
+            self._first_downloads.discard(self._council)
 
     async def _send_fault(self, error: Malformed) -> None:
         """Tell the other side which rule it broke, if it still listens."""

@@ -65,14 +65,17 @@ def add_dependencies(
 
 
 def pack_bundle(
-    service: CouncilService, council: Council, operations: list[bytes], attached: Container[bytes] | None = None
+    service: CouncilService,
+    council: Council,
+    operations: list[bytes],
+    attachment_authors: Container[bytes] | None = None,
 ) -> Iterator[bytes]:
     """Yield the bytes of a bundle, a file with these operations, in pieces.
 
     Raises `Refused` if the log changes meanwhile.
 
     operations: their ids, in the log's `(depth, id)` order.
-    attached: the authors whose large attachments are included; None for all.
+    attachment_authors: the authors whose large attachments are included; None for all.
     """
     yield pack_header(BundleHeader(council.id, len(operations), tuple(council.heads())))
     for id in operations:
@@ -80,5 +83,5 @@ def pack_bundle(
         if envelope is None:
             raise Refused("bundle-changed", "The log changed while the bundle was being written. Write it again.")
         yield pack_envelope(envelope)
-        if attached is None or envelope.operation.author in attached:
+        if attachment_authors is None or envelope.operation.author in attachment_authors:
             yield from pack_large_attachments(service, council.id, envelope)

@@ -25,25 +25,25 @@ def has_checksummed(prefix: str, message: str) -> bool:
     return next(find_codes(message, re.compile(prefix)), None) is not None
 
 
-def decode_checksummed(prefix: str, message: str, max_length: int, mistyped: Malformed, too_long: Malformed) -> bytes:
+def decode_checksummed(prefix: str, message: str, max_length: int, typo_error: Malformed, too_long: Malformed) -> bytes:
     """Find the text from `encode_checksummed` in a message, and return its bytes.
 
     Raise `Malformed` if there are two different ones, since one of them would be ignored without a word.
 
     max_length: the number of letters that such a text has at most.
-    mistyped: the error to raise if no checksum matches, because a letter is wrong or missing.
+    typo_error: the error to raise if no checksum matches, because a letter is wrong or missing.
     too_long: the error to raise instead if more than `max_length` letters follow the prefix.
     """
     candidates = list(find_codes(message, re.compile(prefix)))
     found = {_decode_beginning(prefix, pieces, max_length) for pieces in candidates}
     valid = [data for data in found if data is not None]
     if len(valid) > 1:
-        raise Malformed(mistyped.rule, f"This has several texts that start with '{prefix}'. Enter one at a time.")
+        raise Malformed(typo_error.rule, f"This has several texts that start with '{prefix}'. Enter one at a time.")
     if valid:
         return valid[0]
     if candidates and sum(map(len, candidates[0])) > max_length:
         raise too_long
-    raise mistyped
+    raise typo_error
 
 
 def _decode_beginning(prefix: str, pieces: Sequence[str], max_length: int) -> bytes | None:

@@ -307,17 +307,19 @@ def _remove_separators(text: str) -> str:
     return "".join(filter(str.isalnum, text))
 
 
-def _decode_text(prefix: str, what: str, text: str) -> list[Any]:
+def _decode_text(prefix: str, description: str, text: str) -> list[Any]:
     if not has_checksummed(prefix, text):
         raise Malformed(
-            "offer", f"This is not {what}, which would start with '{prefix}'. To make one: {_COMMANDS[prefix]}"
+            "offer", f"This is not {description}, which would start with '{prefix}'. To make one: {_COMMANDS[prefix]}"
         )
-    message = f"There is a typing error in {what}. Copy all of it again, and put it in quotes if it has several lines."
-    too_long = Malformed("offer", f"This is too long to be {what}. Enter it without any other text.")
+    message = (
+        f"There is a typing error in {description}. Copy all of it again, and put it in quotes if it has several lines."
+    )
+    too_long = Malformed("offer", f"This is too long to be {description}. Enter it without any other text.")
     data = decode_checksummed(prefix, text, 2 * _MAX_OFFER_BYTES, Malformed("offer-checksum", message), too_long)
     value = decode(data, _MAX_OFFER_BYTES)
     if type(value) is not list:
-        raise _build_content_error(what)
+        raise _build_content_error(description)
     return value
 
 
@@ -329,5 +331,5 @@ def _are_addresses(value: Any) -> bool:
     return type(value) is list and len(value) <= _MAX_ADDRESSES and all(type(address) is str for address in value)
 
 
-def _build_content_error(what: str) -> Malformed:
-    return Malformed("offer", f"This looks like {what}, but its content is not valid. Ask for a new one.")
+def _build_content_error(description: str) -> Malformed:
+    return Malformed("offer", f"This looks like {description}, but its content is not valid. Ask for a new one.")

@@ -189,14 +189,14 @@ def is_log(beginning: bytes) -> bool:
     return beginning[:1] == b"\x58" and encode("format") + encode(_FORMAT) in beginning
 
 
-def pack_as_bundle(file: Readable, checked: LogCheck) -> Iterator[bytes]:
+def pack_as_bundle(file: Readable, log_check: LogCheck) -> Iterator[bytes]:
     """Yield the bytes of a bundle with the operations and attachments of an exported log.
 
-    checked: the result of `check_log` for this file, without faults.
+    log_check: the result of `check_log` for this file, without faults.
     """
     items = _list_items(file)
     next(items)
-    yield bundle.pack_header(bundle.BundleHeader(checked.council, checked.operations, checked.heads))
+    yield bundle.pack_header(bundle.BundleHeader(log_check.council, log_check.operations, log_check.heads))
     for item in items:
         if _is_attachment(item):
             index, salt, data = decode(item, _MAX_ITEM_BYTES)

@@ -64,7 +64,7 @@ class InPlaceReader:
 
     def __init__(self, path: Path) -> None:
         self._path = path
-        self._unlocked: dict[Path, tuple[int, int, int]] = {}
+        self._unlocked_file_versions: dict[Path, tuple[int, int, int]] = {}
 
     def connect(self) -> sqlite3.Connection:
         """Return a connection that cannot write, and lets a node start. Read from it within `detect_change`."""
@@ -74,7 +74,7 @@ class InPlaceReader:
         versions = {file: _read_version(file) for file in (path, wal)}
         if versions[wal][0] <= _WAL_HEADER_BYTES or not versions[path][0]:
             # This ignores the log and creates no files. Otherwise SQLite would delete the log of an empty file.
-            self._unlocked = {path: versions[path]}
+            self._unlocked_file_versions = {path: versions[path]}
             return connect_read_only(path, "&immutable=1")
         with suppress(sqlite3.OperationalError):  # The log's index (-shm) may be missing.
             return self._open("&readonly_shm=1")
@@ -84,13 +84,13 @@ class InPlaceReader:
             except sqlite3.OperationalError:  # On a full disk, this has created the index, but could not fill it.
                 return self._open("&readonly_shm=1")
         # This keeps the index in memory. In a writable folder, closing could delete the log of a starting node.
-        self._unlocked = versions
+        self._unlocked_file_versions = versions
         return self._open("&vfs=win32-none" if IS_WINDOWS else "&vfs=unix-none", "EXCLUSIVE")
 
-    def _open(self, options: str, locking: str = "NORMAL") -> sqlite3.Connection:
+    def _open(self, options: str, locking_mode: str = "NORMAL") -> sqlite3.Connection:
         db = connect_read_only(self._path, options)
         try:
-            db.execute(f"pragma locking_mode={locking}")
+            db.execute(f"pragma locking_mode={locking_mode}")
             db.execute("pragma user_version").fetchall()  # Only the first read opens the log.
         except sqlite3.Error:
             db.close()
@@ -99,7 +99,7 @@ class InPlaceReader:
 
     def check_unchanged(self) -> None:
         """Raise `StoreChanged` if a file that is read without a lock has changed since `connect`."""
-        if any(_read_version(file) != version for file, version in self._unlocked.items()):
+        if any(_read_version(file) != version for file, version in self._unlocked_file_versions.items()):
             raise StoreChanged("home-busy", f"{self._path} changed while this command was reading it. Try again.")
 
     @contextmanager

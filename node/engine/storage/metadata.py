@@ -164,12 +164,12 @@ class NodeMetadata(Database):
             for request, council, raw, nodes, state, message in self._fetch_all(query)
         ]
 
-    def save_pending_join(self, pending: PendingJoin) -> None:
+    def save_pending_join(self, pending_join: PendingJoin) -> None:
         """Save a request to join, or its new state."""
         self._execute(
             "insert into pending (request, council, raw, nodes, state, message) values (?, ?, ?, ?, ?, ?)"
             " on conflict do update set nodes = excluded.nodes, state = excluded.state, message = excluded.message",
-            pending._replace(nodes=msgspec.msgpack.encode(pending.nodes)),  # type: ignore[arg-type]  # The tuple is only used as a row.
+            pending_join._replace(nodes=msgspec.msgpack.encode(pending_join.nodes)),  # type: ignore[arg-type]  # The tuple is only used as a row.
         )
 
     def delete_pending_join(self, request: bytes) -> None:

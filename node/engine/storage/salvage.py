@@ -211,17 +211,17 @@ class SalvageReader:
                 return
             last = readable - 1
 
-    def _find_readable_row(self, table: str, key: str, bad: int) -> int | None:
-        """Return the first row number above `bad` from which rows can be read again, or None if there is none."""
+    def _find_readable_row(self, table: str, key: str, damaged_row: int) -> int | None:
+        """Return the first row number above `damaged_row` from which rows can be read again, or None."""
         max_key = _KEYS_PER_OPERATION * self._path.stat().st_size // _MIN_ROW_BYTES
         stride = 1
-        probe = bad + 1
+        probe = damaged_row + 1
         while not self._is_readable(table, key, probe):
             if probe > max_key:
                 return None
             probe += stride
             stride = min(2 * stride, _MAX_STEP)
-        for earlier in range(max(bad + 1, probe - stride), probe):
+        for earlier in range(max(damaged_row + 1, probe - stride), probe):
             if self._is_readable(table, key, earlier):
                 return earlier
         return probe

@@ -60,7 +60,8 @@ class Clock:
     """This computer's clock, with checks that detect when it is wrong. Call it to get the time in ms since 1970.
 
     store: the database, which keeps the latest time that the clock has shown.
-    now, steady, synchronised: functions that read the wall clock, the uptime, and whether a time server sets the clock.
+    now, steady_clock, is_synchronised: functions that read the wall clock, the uptime, and whether a time server sets
+        the clock.
         Tests pass their own.
     """
 
@@ -68,8 +69,8 @@ class Clock:
         self,
         store: Store,
         now: Callable[[], int] = read_wall_clock,
-        steady: Callable[[], int] = read_steady_clock,
-        synchronised: Callable[[], bool | None] = is_clock_synchronised,
+        steady_clock: Callable[[], int] = read_steady_clock,
+        is_synchronised: Callable[[], bool | None] = is_clock_synchronised,
         *,
         saves: bool = True,
     ) -> None:
@@ -77,8 +78,8 @@ class Clock:
         self._saves = saves
         """Whether the time is saved. If not, the next start counts this run as time for which the node was off."""
         self._now = now
-        self._steady = steady
-        self._synchronised = synchronised
+        self._steady_clock = steady_clock
+        self._is_synchronised = is_synchronised
         self._latest = int(store.load_fact(_CLOCK_FACT) or b"0")
         self.downtime = now() - self._latest if self._latest else 0
         """The time for which the node was off before this start, in ms. Negative if the clock has gone back since."""
@@ -86,7 +87,7 @@ class Clock:
         self._leap = (before, since) if since else None
         if self._latest and self.downtime > DAY_MS:
             self._save_leap((self._latest, now()))
-        self._offset = self._last_offset = self._first_offset = now() - steady()
+        self._offset = self._last_offset = self._first_offset = now() - steady_clock()
         if (doubt := self.find_doubt()) is not None:
             log.warning("%s.", doubt)
         self.save_time()
@@ -99,7 +100,7 @@ class Clock:
 
         That happens if it was set, or if this machine was reset to an earlier state.
         """
-        offset = self._now() - self._steady()
+        offset = self._now() - self._steady_clock()
         previous = self._last_offset
         self._last_offset = offset
         return abs(offset - previous) > _MIN_JUMP_MS
@@ -111,12 +112,12 @@ class Clock:
 
         at: a time that was read when this `Clock` was created, in ms since 1970.
         """
-        shift = self._now() - self._steady() - self._first_offset
+        shift = self._now() - self._steady_clock() - self._first_offset
         return at + shift if abs(shift) > _MIN_JUMP_MS else at
 
     def is_synchronised(self) -> bool:
         """Return whether a time server keeps the clock right."""
-        return bool(self._synchronised())
+        return bool(self._is_synchronised())
 
     def get_certain_time(self) -> int:
         """Return a time, in ms since 1970, that has certainly passed. Use it for actions that cannot be undone.
@@ -125,7 +126,7 @@ class Clock:
         - If the clock jumped ahead while the node was running, the jump is left out.
         - If the clock was far ahead at a start less than a day ago, it is the latest time before that start.
         """
-        now = self._now() if self.find_doubt() is None else min(self._now(), self._steady() + self._offset)
+        now = self._now() if self.find_doubt() is None else min(self._now(), self._steady_clock() + self._offset)
         if self._leap is not None and self.is_synchronised():
             self._save_leap(None)
         return now if self._leap is None else min(now, self._leap[0])
@@ -167,7 +168,7 @@ class Clock:
                 f"{DOUBT_PREFIX} went back from {_format_time(self._latest)} to {_format_time(now)}; "
                 f"correct it with '{SET_CLOCK}'"
             )
-        leap = now - self._steady() - self._offset
+        leap = now - self._steady_clock() - self._offset
         if leap > _MAX_FORWARD_MS:
             return (
                 f"{DOUBT_PREFIX} jumped ahead by {format_duration(leap / 1000)} to {_format_time(now)}, and no time server has confirmed this; "
@@ -194,7 +195,7 @@ class Clock:
 
     def _save_trusted_time(self, now: int) -> None:
         self._latest = now
-        self._offset = now - self._steady()
+        self._offset = now - self._steady_clock()
         self._store.save_fact(_CLOCK_FACT, b"%d" % now)
 
 

@@ -24,29 +24,29 @@ class Contacts:
         self._service = service
         self._request_sync = request_sync
         self._wake = wake
-        self._met: _Times = {}
-        self._fetched: _Times = {}
-        self._requested: _Times = {}
+        self._contact_times: _Times = {}
+        self._fetch_times: _Times = {}
+        self._request_times: _Times = {}
 
     def clear(self) -> None:
         """Forget all times, as is necessary after the clock was set back."""
-        self._met = {}
-        self._fetched = {}
-        self._requested = {}
+        self._contact_times = {}
+        self._fetch_times = {}
+        self._request_times = {}
 
     def handle_answered(self, council: bytes, peer: bytes) -> None:
         """Record a sync that the peer started."""
-        self._met[council, peer] = self._service.clock()
+        self._contact_times[council, peer] = self._service.clock()
 
     def handle_synced(self, council: bytes, peer: bytes) -> None:
         """Record a sync that this node started, after which it has all that the peer has."""
-        self._met[council, peer] = self._fetched[council, peer] = self._service.clock()
-        if self._requested.pop((council, peer), None) is not None:
+        self._contact_times[council, peer] = self._fetch_times[council, peer] = self._service.clock()
+        if self._request_times.pop((council, peer), None) is not None:
             self._wake()
 
     def is_recent(self, council: bytes, peer: bytes) -> bool:
         """Return whether there was a sync with a peer within `RECENT_MS`."""
-        return self._met.get((council, peer), 0) >= self._service.clock() - RECENT_MS
+        return self._contact_times.get((council, peer), 0) >= self._service.clock() - RECENT_MS
 
     def has_synced(self, council: bytes, nodes: Set[bytes]) -> bool:
         """Answer `has_synced` of `TellerTasks`, and ask for the syncs that keep the answer current."""
@@ -55,7 +55,7 @@ class Contacts:
         now = self._service.clock()
         keys = [(council, node) for node in sorted(nodes)]
         for key in keys:
-            if max(self._fetched.get(key, 0), self._requested.get(key, 0)) <= now - SYNC_CHECK_INTERVAL:
-                self._requested[key] = now
+            if max(self._fetch_times.get(key, 0), self._request_times.get(key, 0)) <= now - SYNC_CHECK_INTERVAL:
+                self._request_times[key] = now
                 self._request_sync(*key)
-        return any(self._fetched.get(key, 0) > now - ATTENDANCE_PERIOD for key in keys)
+        return any(self._fetch_times.get(key, 0) > now - ATTENDANCE_PERIOD for key in keys)

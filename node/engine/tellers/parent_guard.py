@@ -26,7 +26,7 @@ class ParentGuard:
         self._store = store
         self._is_recovering = is_recovering
         self._is_enabled = is_enabled
-        self._heard: set[bytes] = set()
+        self._synced_parents: set[bytes] = set()
 
     def _is_guarding(self, council: bytes) -> bool:
         loaded = self._service.councils.get(council)
@@ -37,12 +37,12 @@ class ParentGuard:
 
     def forget_syncs(self, council: bytes) -> None:
         """Require a new sync of each parent of a council."""
-        self._heard.difference_update(self._list_parents(council))
+        self._synced_parents.difference_update(self._list_parents(council))
 
     def handle_synced(self, parent: bytes, peer: bytes) -> None:
         """Record that this node has all operations of a council that `peer` has."""
         if peer in _list_teller_nodes(self._service.get_council(parent)):
-            self._heard.add(parent)
+            self._synced_parents.add(parent)
 
     def list_unheard(self, council: bytes, *, restored: bool) -> list[bytes]:
         """Return the parents of a council whose logs may be outdated here.
@@ -53,11 +53,11 @@ class ParentGuard:
         for id in self._list_parents(council):
             parent = self._service.councils.get(id)
             if parent is None or not parent.entitled(self._service.node):
-                is_awaited = restored and id not in self._heard
+                is_awaited = restored and id not in self._synced_parents
             elif _list_teller_nodes(parent) == {self._service.node}:
                 is_awaited = self._is_recovering(id)
             else:
-                is_awaited = id not in self._heard
+                is_awaited = id not in self._synced_parents
             if is_awaited:
                 unheard.append(id)
         return unheard

@@ -20,9 +20,9 @@ class PeerClocks:
         # Peer -> by how many ms its clock is ahead, and when that was measured.
         self._offsets: dict[bytes, tuple[int, float]] = {}
 
-    def note_offset(self, peer: bytes, ahead: int) -> None:
-        """Record that a peer's clock is ahead of this one by at least `ahead` ms. Negative if it is behind."""
-        self._offsets[peer] = (ahead, time.monotonic())
+    def note_offset(self, peer: bytes, offset_ms: int) -> None:
+        """Record that a peer's clock is ahead of this one by at least `offset_ms`. Negative if it is behind."""
+        self._offsets[peer] = (offset_ms, time.monotonic())
 
     def find_offset(self, nodes: Iterable[bytes] | None = None) -> int | None:
         """Return how far peers' clocks are ahead of ours, in ms, if most of them differ from it by more than a minute.

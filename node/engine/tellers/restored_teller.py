@@ -47,7 +47,7 @@ class TellerRecovery:
 
     Any evidence that the database is an older copy is stored until other nodes have answered.
 
-    steady: a monotonic clock, in seconds.
+    steady_clock: a monotonic clock, in seconds.
     asks_parents: whether the teller also waits for parent councils.
     """
 
@@ -56,7 +56,7 @@ class TellerRecovery:
         service: CouncilService,
         store: Store,
         timeouts: RecoveryTimeouts = RecoveryTimeouts(),  # noqa: B008  # The default is immutable.
-        steady: Callable[[], float] = time.monotonic,
+        steady_clock: Callable[[], float] = time.monotonic,
         *,
         asks_parents: bool = True,
     ) -> None:
@@ -66,11 +66,11 @@ class TellerRecovery:
         self._service = service
         self._store = store
         self._timeouts = timeouts
-        self._steady = steady
+        self._steady_clock = steady_clock
         self._synced_peers: dict[bytes, set[bytes]] = {}
         self._deadlines: dict[bytes, float] = {}  # Council -> when the teller signs even if no one answers.
         # Council whose log has begun to arrive -> when to check whether it lists other nodes.
-        self._incoming: dict[bytes, float] = {}
+        self._download_deadlines: dict[bytes, float] = {}
         self.request_sync: Callable[[bytes, bytes | None], None] = lambda council, peer: None
         """Asks a peer, or all connected ones (None), what they have of a council. The node sets this."""
 
@@ -108,7 +108,7 @@ class TellerRecovery:
         self.parents.forget_syncs(council)
         parents = self.parents.list_unheard(council, restored=restored)
         if coming:
-            self._incoming[council] = self._steady() + self._timeouts.ended
+            self._download_deadlines[council] = self._steady_clock() + self._timeouts.ended
         elif not known and self._is_alone(council, restored=restored):
             if not parents:
                 self.finish(council)
@@ -129,7 +129,7 @@ class TellerRecovery:
         else:
             timeout = self._timeouts.ended
         self._synced_peers.pop(council, None)
-        self._deadlines[council] = self._steady() + timeout
+        self._deadlines[council] = self._steady_clock() + timeout
         for id in (council, *parents):
             self.request_sync(id, None)
 
@@ -169,7 +169,7 @@ class TellerRecovery:
         return self._is_recovering(council) or bool(self.parents.list_lost(council))
 
     def _is_recovering(self, council: bytes) -> bool:
-        return self._steady() < self._deadlines.get(council, 0.0) or self._is_restored(council)
+        return self._steady_clock() < self._deadlines.get(council, 0.0) or self._is_restored(council)
 
     def _is_restored(self, council: bytes) -> bool:
         return self._store.load_fact(_fact_name(council)) == _RESTORED
@@ -209,7 +209,7 @@ class TellerRecovery:
                 f"this node's database {RESTORED_TEXT}, or moved, so its teller waits "
                 f"to hear from {names} what it signed since"
             )
-        minutes = max(1, round((self._deadlines[council] - self._steady()) / 60))
+        minutes = max(1, round((self._deadlines[council] - self._steady_clock()) / 60))
         if reason == _AWAY:
             return (
                 f"this node was off for days, and there may be new tellers by now, so its teller first waits to hear from {names}, "
@@ -291,7 +291,7 @@ class TellerRecovery:
         """Let this node's teller sign in a council again, without waiting for peers to send it what it signed last."""
         self._store.save_fact(_fact_name(council), None)
         self._deadlines.pop(council, None)
-        self._incoming.pop(council, None)
+        self._download_deadlines.pop(council, None)
         self._synced_peers.pop(council, None)
         self._complete.discard(council)
         self._finish_complete()
@@ -301,27 +301,31 @@ class TellerRecovery:
 
         Return the seconds until the next such timeout, or None if there is none.
         """
-        for council in [council for council, at in self._incoming.items() if at <= self._steady()]:
-            self._incoming.pop(council, None)
+        for council in [council for council, at in self._download_deadlines.items() if at <= self._steady_clock()]:
+            self._download_deadlines.pop(council, None)
             if self._is_alone(council, restored=self._is_restored(council)):
                 self.mark_complete(council)
         for council, until in list(self._deadlines.items()):
-            if until <= self._steady():
+            if until <= self._steady_clock():
                 log.info(
                     "No other node knows what this teller signed last, and nothing suggests that the database is an old copy. The teller can sign again."
                 )
                 self.finish(council)
         remaining = [
-            until - self._steady()
-            for until in (*self._deadlines.values(), *self._incoming.values())
+            until - self._steady_clock()
+            for until in (*self._deadlines.values(), *self._download_deadlines.values())
             if until != _FOREVER
         ]
         return min(remaining, default=None)
 
 
-def _describe_nodes(missing: MissingPeers, name_of: Callable[[bytes], str]) -> str:
+def _describe_nodes(missing_peers: MissingPeers, name_of: Callable[[bytes], str]) -> str:
     """Return the names of the nodes for which a teller waits, as in `2 of Ana, Ben and Cleo`."""
-    count, nodes = (missing.tellers, missing.teller_nodes) if missing.tellers else (missing.count, missing.nodes)
+    count, nodes = (
+        (missing_peers.tellers, missing_peers.teller_nodes)
+        if missing_peers.tellers
+        else (missing_peers.count, missing_peers.nodes)
+    )
     names = sorted({name_of(node) for node in nodes}, key=str.casefold)
     if not names:
         return "someone who has joined since"

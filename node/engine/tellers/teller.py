@@ -76,7 +76,7 @@ class Teller(OperationObserver):
         asks_parents: bool = True,
     ) -> None:
         self._faults = faults or FaultCounter()
-        self._failed: set[bytes] = set()  # Councils in which the last attempt raised an error.
+        self._failed_councils: set[bytes] = set()  # Councils in which the last attempt raised an error.
         self.key = derive_public_key(seed)
         self._service = service
         self._store = store
@@ -91,13 +91,13 @@ class Teller(OperationObserver):
         self.clocks = PeerClocks(clock)
         self._clock_problems: set[bytes] = set()  # Councils whose clock problem has been logged.
         # Councils whose log came from elsewhere, and that this teller has not served since.
-        self._incoming: set[bytes] = set()
+        self._incoming_councils: set[bytes] = set()
         self._feed: Subscription | None = None
         self._is_working = True
         self._started_at = service.clock()
         self._receipts: dict[bytes, int] = {}  # The arrival times that were read from the database, or corrected.
         self._latest = store.find_latest_receipt()  # The latest time that the clock has shown, in ms.
-        self._untimed: set[bytes] = set(self.list_councils())  # Councils that may lack some arrival times.
+        self._untimed_councils: set[bytes] = set(self.list_councils())  # Councils that may lack some arrival times.
         service.set_receipt_timer(self._time_operations)
         service.earliest_clock = self._get_earliest_time
         if restored:
@@ -134,7 +134,7 @@ class Teller(OperationObserver):
                 f"{RUNNING_COPY_TEXT} and signs with its keys, or did so before this one was restored from a copy. This splits the council, so this "
                 "node's teller has stopped. Stop the copy for good, and then join the sides again: moot council branch --rejoin"
             )
-        if council in self._failed:
+        if council in self._failed_councils:
             return "this program had an error there, so its teller has stopped, and tries again from time to time. The node's log has the details"
         doubt = None if self._clock is None else self._clock.find_doubt()
         return None if doubt is None else f"the teller has stopped, because {doubt}"
@@ -276,9 +276,9 @@ class Teller(OperationObserver):
         use_own_clock = ahead >= 0 or (self._clock is not None and self._clock.is_synchronised())
         return self._service.clock() + (0 if use_own_clock else ahead)
 
-    def handle_clock_offset(self, peer: bytes, ahead: int) -> None:
-        """Record that a peer's clock is ahead of this node's by at least `ahead` ms. Negative if it is behind."""
-        self.clocks.note_offset(peer, ahead)
+    def handle_clock_offset(self, peer: bytes, offset_ms: int) -> None:
+        """Record that a peer's clock is ahead of this node's by at least `offset_ms`. Negative if it is behind."""
+        self.clocks.note_offset(peer, offset_ms)
         for id, council in self._service.councils.items():
             problem = self.find_clock_problem(id)
             if problem is not None and id not in self._clock_problems:
@@ -330,7 +330,7 @@ class Teller(OperationObserver):
         if self._clock is not None:
             self._clock.save_time()
         if not self._is_clock_trusted(loaded):
-            self._untimed.add(council)
+            self._untimed_councils.add(council)
             return []
         # Every operation except plain comments may be the reason for an epoch, a vote or a close.
         now = self._service.clock()
@@ -371,7 +371,7 @@ class Teller(OperationObserver):
         receipts = [(operation, now) for operation in sorted(operations) if self.received(operation) is None]
         if receipts:
             self._store.save(StoreBatch(receipts=receipts))
-        self._untimed.discard(council.id)
+        self._untimed_councils.discard(council.id)
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
         """Check newly saved operations for reasons to stop signing.
@@ -389,7 +389,7 @@ class Teller(OperationObserver):
             ):
                 self.recovery.finish(arrival.council)  # It was just founded here, so nothing was signed yet.
             elif arrival.id == arrival.council:
-                self._incoming.add(arrival.council)
+                self._incoming_councils.add(arrival.council)
             if arrival.source is not None and self.key in arrival.envelope:
                 operation = decode_envelope(arrival.envelope).operation
                 # Operations from before a copy was restored are older than this start.
@@ -398,21 +398,21 @@ class Teller(OperationObserver):
                     log.error("The teller abstains: %s.", self.find_silence_reason(arrival.council))
         # A log arrives piece by piece: the epoch that names this teller may come long after the founding.
         sources = {arrival.council: arrival.source for arrival in arrivals}
-        for council in sorted(self._incoming & sources.keys()):
+        for council in sorted(self._incoming_councils & sources.keys()):
             if self._is_teller_of(self._service.get_council(council)):
-                self._incoming.discard(council)
+                self._incoming_councils.discard(council)
                 is_imported = sources[council] is None
                 self.recovery.begin(council, coming=is_imported, known=not is_imported)
 
-    def _is_founded_after_restore(self, founding: StoredOperation) -> bool:
+    def _is_founded_after_restore(self, founding_operation: StoredOperation) -> bool:
         """Return whether a council was founded after this node's database was last restored from a copy.
 
         True if the database was never restored. The log of an older council comes from a backup or another file.
 
-        founding: the council's first operation.
+        founding_operation: the council's first operation.
         """
         restored_at = self._store.load_fact(_RESTORED_FACT)
-        return restored_at is None or decode_envelope(founding.envelope).operation.time >= int(restored_at)
+        return restored_at is None or decode_envelope(founding_operation.envelope).operation.time >= int(restored_at)
 
     async def run(self) -> None:
         """Do the teller's work in all councils until cancelled: sign their new states (epochs), and count ballots.
@@ -464,7 +464,7 @@ class Teller(OperationObserver):
 
         Examples are the next signed state (epoch) after a decision, and the list of votes after a ballot's deadline.
         """
-        self._failed.discard(council)
+        self._failed_councils.discard(council)
         with self._faults.isolate("teller", f"the council {format_operation_id(council)}") as result:
             while (due := self._find_due(council)) is not None:
                 if isinstance(due, DeferredWork):
@@ -475,7 +475,7 @@ class Teller(OperationObserver):
                     log.error("An operation of this node's teller was refused: %s", outcome)
                     return
         if result.fault is not None:
-            self._failed.add(council)
+            self._failed_councils.add(council)
             self._tellerships.pop(council, None)  # Its state may be inconsistent after the error.
 
     def _find_due(self, council: bytes) -> bytes | DeferredWork | None:
@@ -509,10 +509,10 @@ class Teller(OperationObserver):
                 has_synced=partial(self._contacts.has_synced, council),
                 stopwatch=lambda: round(trio.current_time() * 1000),
             )
-            self._untimed.add(council)  # Operations from before this node was a teller have no arrival time.
+            self._untimed_councils.add(council)  # Operations from before this node was a teller have no arrival time.
         tasks.astray = self._find_clock_offset(loaded) is not None
         tasks.certain = None if self._clock is None else self._clock.get_certain_time()
-        if council in self._untimed and not tasks.astray:
+        if council in self._untimed_councils and not tasks.astray:
             self._time_late_arrivals(loaded)
         try:
             action = tasks.look(self._service.clock())

@@ -186,7 +186,7 @@ class StreamChannel:
     async def write(self, data: bytes) -> None:
         sent = 0
         while sent < len(data):
-            await self._muxed.wait_for_room()
+            await self._muxed.wait_for_send_window()
             piece = data[sent : sent + min(self._piece_size, max(1, self._muxed.send_window))]
             started = trio.current_time()
             try:

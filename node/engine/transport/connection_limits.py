@@ -27,7 +27,7 @@ class ConnectionAdmission:
         self._handshakes: OrderedDict[object, tuple[str, Callable[[], None]]] = OrderedDict()
         self._strangers: Counter[str] = Counter()
         self._favoured = 0
-        self._blocked: OrderedDict[PeerKey, float] = OrderedDict()
+        self._blocked_peers: OrderedDict[PeerKey, float] = OrderedDict()
 
     def add_handshake(self, connection: object, address: str, close: Callable[[], None]) -> None:
         """Count a new connection from `address`, whose peer has not proved its key yet.
@@ -81,15 +81,15 @@ class ConnectionAdmission:
 
     def block(self, peer: PeerKey, seconds: float) -> None:
         """Block `peer` for this number of seconds from now. A later block replaces an earlier one."""
-        self._blocked.pop(peer, None)
-        self._blocked[peer] = self._clock() + seconds
-        while len(self._blocked) > _MAX_BLOCKED:
-            self._blocked.popitem(last=False)
+        self._blocked_peers.pop(peer, None)
+        self._blocked_peers[peer] = self._clock() + seconds
+        while len(self._blocked_peers) > _MAX_BLOCKED:
+            self._blocked_peers.popitem(last=False)
 
     def is_blocked(self, peer: PeerKey) -> bool:
         """Return whether `peer` is blocked now."""
-        until = self._blocked.get(peer)
+        until = self._blocked_peers.get(peer)
         if until is not None and until <= self._clock():
-            del self._blocked[peer]
+            del self._blocked_peers[peer]
             return False
         return until is not None

@@ -289,7 +289,7 @@ class Connections:
     async def _run(
         self,
         stream: trio.SocketStream,
-        expected: PeerKey | None,
+        expected_peer: PeerKey | None,
         relay: PeerKey | None = None,
         is_gated: bool = False,
         token: str | None = None,
@@ -298,7 +298,7 @@ class Connections:
     ) -> None:
         """Perform the handshake on a new connection, register it, and wait until it is closed.
 
-        expected: the key of the peer that we dialled, or None if the other side dialled us.
+        expected_peer: the key of the peer that we dialled, or None if the other side dialled us.
         relay: the node that relays the connection, or None if it is direct.
         is_gated: whether a gateway forwards it.
         token: as in `accept`.
@@ -311,19 +311,19 @@ class Connections:
             nonlocal is_admitted, favoured
             self._check_peer(peer)
             # A peer that we dial is not a stranger, since no one can make us dial.
-            favoured = expected is not None or self.is_favoured(peer)
-            reserve = 0 if expected is None else self._settings.reserved_for_dials
+            favoured = expected_peer is not None or self.is_favoured(peer)
+            reserve = 0 if expected_peer is None else self._settings.reserved_for_dials
             is_admitted = self._admission.admit(host, favoured=favoured, reserve=reserve)
             if not is_admitted:
                 raise PeerRejected(peer, "there are too many connections")
-            if expected is None and relay is None:
+            if expected_peer is None and relay is None:
                 self.on_arrival(peer, None if is_gated else host)
 
         try:
             host, address = _get_remote_address(stream, relay, token)
             try:
                 with trio.fail_after(self._settings.handshake_timeout):
-                    muxer = await self._network.handshake(stream, expected, admit)
+                    muxer = await self._network.handshake(stream, expected_peer, admit)
             finally:
                 self._admission.remove_handshake(stream)
             stream_limiter = RateLimiter(self._settings.stream_burst, self._settings.stream_rate, trio.current_time)
@@ -331,10 +331,10 @@ class Connections:
             self._close_oldest(link.peer)  # Not in `admit`: a trial dial must not displace a connection.
             link.is_gated = is_gated
             # A node behind a gateway cannot call back if this one's address changes, so the loss is urgent.
-            muxer.is_watched = lambda: (is_gated and expected is not None) or self.is_watched(link.peer)
+            muxer.is_watched = lambda: (is_gated and expected_peer is not None) or self.is_watched(link.peer)
             self._by_muxer[muxer] = link
             try:
-                conn = link.conn = await self._register(muxer, expected)
+                conn = link.conn = await self._register(muxer, expected_peer)
                 self._add(link)
                 if self.is_blocked(link.peer):  # The peer was blocked after its handshake.
                     link.abandon()
@@ -346,8 +346,8 @@ class Connections:
         except HostError:
             raise
         except UnexpectedKey:
-            assert expected is not None
-            raise WrongPeer(address, expected) from None
+            assert expected_peer is not None
+            raise WrongPeer(address, expected_peer) from None
         except RejectedByPeer:
             raise Unreachable(
                 address, "the node there refused the connection, because it is full or has blocked this one"
@@ -361,9 +361,9 @@ class Connections:
                 self._admission.release(host, favoured=favoured)
             stream.socket.close()
 
-    async def _register(self, muxer: Muxer, expected: PeerKey | None) -> SwarmConn:
+    async def _register(self, muxer: Muxer, expected_peer: PeerKey | None) -> SwarmConn:
         try:
-            return await self._network.swarm.add_conn(muxer, "inbound" if expected is None else "outbound")
+            return await self._network.swarm.add_conn(muxer, "inbound" if expected_peer is None else "outbound")
         except BaseLibp2pError as error:
             raise RejectedByPeer from error
 

@@ -44,9 +44,9 @@ class Unreachable(HostError):
 class WrongPeer(Unreachable):
     """Another node than the expected one answers at that address."""
 
-    def __init__(self, address: str, expected: PeerKey) -> None:
-        super().__init__(address, f"the node there is not {peer_id_text(expected)}")
-        self.expected = expected
+    def __init__(self, address: str, expected_peer: PeerKey) -> None:
+        super().__init__(address, f"the node there is not {peer_id_text(expected_peer)}")
+        self.expected = expected_peer
 
 
 class PeerRejected(Unreachable):

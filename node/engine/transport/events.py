@@ -49,7 +49,7 @@ class EventStream:
     """
 
     def __init__(self, initial: Iterable[Event]) -> None:
-        self._waiting: OrderedDict[tuple[bool, PeerKey], Event] = OrderedDict()
+        self._waiting_events: OrderedDict[tuple[bool, PeerKey], Event] = OrderedDict()
         self._reported_peers: set[PeerKey] = set()
         self._closed = False
         self._wake = trio.Event()
@@ -58,14 +58,14 @@ class EventStream:
 
     def add(self, event: Event) -> None:
         key = (isinstance(event, Discovered), event.peer)
-        self._waiting.pop(key, None)
+        self._waiting_events.pop(key, None)
         if isinstance(event, Disconnected) and event.peer not in self._reported_peers:
             return
-        self._waiting[key] = event
+        self._waiting_events[key] = event
         if isinstance(event, Discovered):
-            discovered = [key for key in self._waiting if key[0]]
+            discovered = [key for key in self._waiting_events if key[0]]
             if len(discovered) > _MAX_DISCOVERED:
-                del self._waiting[discovered[0]]
+                del self._waiting_events[discovered[0]]
         self._wake.set()
 
     def close(self) -> None:
@@ -77,12 +77,12 @@ class EventStream:
 
     async def __anext__(self) -> Event:
         await trio.lowlevel.checkpoint()
-        while not self._waiting:
+        while not self._waiting_events:
             if self._closed:
                 raise StopAsyncIteration
             self._wake = trio.Event()
             await self._wake.wait()
-        _, event = self._waiting.popitem(last=False)
+        _, event = self._waiting_events.popitem(last=False)
         if isinstance(event, Connected):
             self._reported_peers.add(event.peer)
         elif isinstance(event, Disconnected):
@@ -98,13 +98,13 @@ class EventBus:
 
     def __init__(self) -> None:
         self._listeners: WeakSet[EventStream] = WeakSet()
-        self._discovered: OrderedDict[PeerKey, Discovered] = OrderedDict()
+        self._discoveries: OrderedDict[PeerKey, Discovered] = OrderedDict()
         self._closed = False
         self.changed = trio.Event()
         """A `trio.Event` that is set when something is published, and then replaced by a new one."""
 
     def subscribe(self, connected: Iterable[Connected]) -> EventStream:
-        events = EventStream([*connected, *self._discovered.values()])
+        events = EventStream([*connected, *self._discoveries.values()])
         self._listeners.add(events)
         if self._closed:
             events.close()
@@ -112,10 +112,10 @@ class EventBus:
 
     def publish(self, event: Event) -> None:
         if isinstance(event, Discovered):
-            self._discovered.pop(event.peer, None)
-            self._discovered[event.peer] = event
-            if len(self._discovered) > _MAX_DISCOVERED:
-                self._discovered.popitem(last=False)
+            self._discoveries.pop(event.peer, None)
+            self._discoveries[event.peer] = event
+            if len(self._discoveries) > _MAX_DISCOVERED:
+                self._discoveries.popitem(last=False)
         for subscriber in list(self._listeners):
             subscriber.add(event)
         self.changed.set()

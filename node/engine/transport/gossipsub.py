@@ -182,9 +182,9 @@ class _Pubsub(Pubsub):
         # libp2p starts at the time in seconds, so numbers could repeat after a restart and be dropped as duplicates.
         self.counter = time.time_ns()
         self._deliver = deliver
-        self._checking: set[bytes] = set()
-        self._opening: set[ID] = set()
-        self._listening: Counter[ID] = Counter()
+        self._messages_being_checked: set[bytes] = set()
+        self._peers_being_added: set[ID] = set()
+        self._incoming_stream_counts: Counter[ID] = Counter()
 
     async def _handle_new_peer(self, peer_id: ID) -> None:
         """Open a stream to a new peer and send it our subscriptions, unless another task is already doing so.
@@ -192,13 +192,13 @@ class _Pubsub(Pubsub):
         This fixes two races in libp2p: two tasks could open two streams to one peer, which splits the messages between
         them, and the peer would never learn of a topic that we subscribe to in the meantime.
         """
-        if peer_id not in self._opening:
-            self._opening.add(peer_id)
+        if peer_id not in self._peers_being_added:
+            self._peers_being_added.add(peer_id)
             old_topics = set(self.topic_ids)
             try:
                 await super()._handle_new_peer(peer_id)
             finally:
-                self._opening.discard(peer_id)
+                self._peers_being_added.discard(peer_id)
             for topic in old_topics ^ set(self.topic_ids):
                 change = rpc_pb2.RPC.SubOpts(subscribe=topic in self.topic_ids, topicid=topic)
                 self._schedule_announce_retry(peer_id, change)
@@ -209,10 +209,10 @@ class _Pubsub(Pubsub):
         if peer not in self.peers:
             # The peer noticed first that both sides support gossip.
             self._schedule_peer_stream_retry(peer)
-        if self._listening[peer] >= _STREAMS:
+        if self._incoming_stream_counts[peer] >= _STREAMS:
             await stream.reset()
             return
-        self._listening[peer] += 1
+        self._incoming_stream_counts[peer] += 1
         try:
             while True:
                 data = await read_varint_prefixed_bytes_limited(stream, _MAX_RPC)
@@ -222,9 +222,9 @@ class _Pubsub(Pubsub):
         except self.BROKEN as error:
             log.debug("Gossip from %s ended: %r", peer, error)
         finally:
-            self._listening[peer] -= 1
-            if not self._listening[peer]:
-                del self._listening[peer]
+            self._incoming_stream_counts[peer] -= 1
+            if not self._incoming_stream_counts[peer]:
+                del self._incoming_stream_counts[peer]
                 self._forget_all_subscriptions(peer)
 
     async def handle_dead_peer_queue(self) -> None:
@@ -298,14 +298,14 @@ class _Pubsub(Pubsub):
         msg_forwarder: the peer that sent the message.
         """
         message_id = self.get_message_id(msg)
-        if message_id in self._checking:
+        if message_id in self._messages_being_checked:
             raise ValidationError("It is being checked.")
-        self._checking.add(message_id)
+        self._messages_being_checked.add(message_id)
         try:
             if not await self._deliver(msg):
                 raise ValidationError("Refused.")
         finally:
-            self._checking.discard(message_id)
+            self._messages_being_checked.discard(message_id)
 
     def notify_subscriptions(self, publish_message: rpc_pb2.Message) -> None:
         """Do nothing, because `validate_msg` has already delivered the message."""

@@ -43,7 +43,7 @@ async def open_listeners(addresses: Sequence[str]) -> list[trio.SocketListener]:
 
 
 def list_advertised_addresses(
-    listeners: Sequence[trio.SocketListener], announce: Sequence[str], forwarded: Sequence[str] = ()
+    listeners: Sequence[trio.SocketListener], announce: Sequence[str], forwarded_addresses: Sequence[str] = ()
 ) -> list[str]:
     """Return at most 16 multiaddrs at which others can reach this node, the most useful ones first.
 
@@ -51,7 +51,7 @@ def list_advertised_addresses(
 
     listeners: the sockets on which this node listens.
     announce: additional addresses, which come first.
-    forwarded: the addresses at which gateways and routers accept connections for this node.
+    forwarded_addresses: the addresses at which gateways and routers accept connections for this node.
     """
     addresses: list[str] = []
     for listener in listeners:
@@ -64,8 +64,8 @@ def list_advertised_addresses(
     first = [str(Address(a.kind, a.host, a.port, None)) for a in map(parse_address, announce)]
     first += [address for address in addresses if not _is_loopback(address)]
     # A computer with many addresses of its own must not lose the forwarded ones, which may be all that work.
-    first = list(dict.fromkeys(first))[: max(0, _MAX_ADDRESSES - len(forwarded))]
-    return list(dict.fromkeys([*first, *forwarded, *filter(_is_loopback, addresses)]))[:_MAX_ADDRESSES]
+    first = list(dict.fromkeys(first))[: max(0, _MAX_ADDRESSES - len(forwarded_addresses))]
+    return list(dict.fromkeys([*first, *forwarded_addresses, *filter(_is_loopback, addresses)]))[:_MAX_ADDRESSES]
 
 
 def _is_loopback(address: str) -> bool:

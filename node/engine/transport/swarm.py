@@ -142,7 +142,7 @@ class Libp2pNetwork:
         self._security = SecurityMultistream(OrderedDict({NOISE: noise}))
         self._muxers = MuxerMultistream(OrderedDict({TProtocol(YAMUX): Yamux}))
         self._pace = timeouts
-        self._open: WeakSet[Muxer] = WeakSet()
+        self._open_muxers: WeakSet[Muxer] = WeakSet()
         peerstore = PeerStore()
         peerstore.add_key_pair(own_id, key_pair)
         self.swarm = _Swarm(
@@ -182,34 +182,34 @@ class Libp2pNetwork:
         self.swarm.set_stream_handler(handler)
 
     async def handshake(
-        self, stream: trio.SocketStream, expected: PeerKey | None, admit: Callable[[PeerKey], None]
+        self, stream: trio.SocketStream, expected_peer: PeerKey | None, admit: Callable[[PeerKey], None]
     ) -> Muxer:
         """Set up Noise and Yamux over a connected socket. The caller sets the time limit and closes the socket.
 
         Raise `UnexpectedKey` if another node answers, `RejectedByPeer` if the peer refuses us, and `ValueError` for a
         key that is not Ed25519. Errors of libp2p are passed on.
 
-        expected: the key of the peer that we dialled, or None for an incoming connection.
+        expected_peer: the key of the peer that we dialled, or None for an incoming connection.
         admit: called with the peer's key once it is proved. It may raise to refuse the peer, early enough for the peer
             to notice.
         """
-        raw = RawConnection(BufferedSocket(stream), expected is not None)
-        if expected is None:
+        raw = RawConnection(BufferedSocket(stream), expected_peer is not None)
+        if expected_peer is None:
             secured = await self._security.secure_inbound(raw)
         else:
             try:
-                secured = await self._security.secure_outbound(raw, encode_peer_id(expected))
+                secured = await self._security.secure_outbound(raw, encode_peer_id(expected_peer))
             except PeerIDMismatchesPubkey as error:
                 raise UnexpectedKey(str(error)) from error
         peer = secured.get_remote_peer()
-        if expected is not None and peer != encode_peer_id(expected):
+        if expected_peer is not None and peer != encode_peer_id(expected_peer):
             raise UnexpectedKey(str(peer))
         admit(decode_peer_id(peer))
         try:
             await self._muxers.select_transport(secured)
         except BaseLibp2pError as error:
             raise RejectedByPeer from error
-        return Muxer(secured, peer, self._pace, stream.socket.close, self._open)
+        return Muxer(secured, peer, self._pace, stream.socket.close, self._open_muxers)
 
 
 def decode_peer_id(peer: ID) -> PeerKey:

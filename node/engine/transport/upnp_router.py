@@ -50,15 +50,15 @@ class UpnpRouter:
         self.target: Final = (ip, port)
         self._name = f"Folkmoot {hashlib.sha256(owner).hexdigest()[:8]}"
         self._device: Any = None
-        self._opened: set[int] = set()
+        self._opened_ports: set[int] = set()
         self._errors: set[str] = set()  # Why ports were refused in the latest request.
         self._lock = threading.Lock()  # A call that took too long may still be running.
 
-    def renew(self, ports: Sequence[int], others: Sequence[int]) -> PortLease:
+    def renew(self, ports: Sequence[int], other_ports: Sequence[int]) -> PortLease:
         """Open or renew all outside `ports` that the router does not forward to someone else, and return the first.
 
-        others: the ports to try, until one opens, if none of `ports` does. A router that demands the same port on both
-            sides is then asked for the node's own.
+        other_ports: the ports to try, until one opens, if none of `ports` does. A router that demands the same port
+            on both sides is then asked for the node's own.
         """
         if not self._lock.acquire(timeout=_LOCK_SECONDS):
             return PortLease("refused")
@@ -67,7 +67,7 @@ class UpnpRouter:
                 return lease
             # A router that has restarted may answer at another address.
             self._device = self._discover()
-            return PortLease("refused") if self._device is None else self._request(ports, others)
+            return PortLease("refused") if self._device is None else self._request(ports, other_ports)
         finally:
             self._lock.release()
 
@@ -78,10 +78,10 @@ class UpnpRouter:
         if not self._lock.acquire(timeout=_LOCK_SECONDS):
             return False
         try:
-            if self._opened and self._device is None:
+            if self._opened_ports and self._device is None:
                 self._device = self._discover()
-            self._opened = {port for port in self._opened if self._device is None or not self._close(port)}
-            return not self._opened
+            self._opened_ports = {port for port in self._opened_ports if self._device is None or not self._close(port)}
+            return not self._opened_ports
         finally:
             self._lock.release()
 
@@ -98,7 +98,7 @@ class UpnpRouter:
         # An answer can name any server. One that is reached through another interface is not this network's router.
         return device if device.lanaddr == self.target[0] else None
 
-    def _request(self, ports: Sequence[int], others: Sequence[int]) -> PortLease:
+    def _request(self, ports: Sequence[int], other_ports: Sequence[int]) -> PortLease:
         try:
             ip = self._device.externalipaddress()
         except Exception as error:  # noqa: BLE001  # miniupnpc raises only this class
@@ -108,7 +108,7 @@ class UpnpRouter:
             return PortLease("nested")
         self._errors.clear()
         opened = [port for port in ports if self._open(port)]
-        port = opened[0] if opened else next(filter(self._open, others), None)
+        port = opened[0] if opened else next(filter(self._open, other_ports), None)
         if port is None and _SAME_PORT in self._errors and self._open(self.target[1]):
             port = self.target[1]
         if port is None:
@@ -122,14 +122,14 @@ class UpnpRouter:
             if entry is not None and entry[:2] != self.target:
                 if entry[2] != self._name:
                     return False
-                self._opened.add(port)  # Many routers let only the earlier address delete it.
+                self._opened_ports.add(port)  # Many routers let only the earlier address delete it.
                 self._device.deleteportmapping(port, "TCP")
             self._device.addportmapping(port, "TCP", *self.target, self._name, "", LEASE_SECONDS)
         except Exception as error:  # noqa: BLE001  # miniupnpc raises only this class
             log.info("The router did not open port %d: %r", port, error)
             self._errors.add(str(error))
             return False
-        self._opened.add(port)
+        self._opened_ports.add(port)
         return True
 
     def _close(self, port: int) -> bool:

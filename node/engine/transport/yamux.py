@@ -227,14 +227,14 @@ class MuxedStream(YamuxStream):
     """
 
     _turn = trio.Event()
-    """An event that is set when the space for sending changes, or the stream ends. `wait_for_room` waits for it."""
+    """An event for `wait_for_send_window`, set when the send window changes or the stream ends."""
 
     def __setattr__(self, name: str, value: object) -> None:
         super().__setattr__(name, value)
         if name in ("send_window", "send_closed", "closed"):
             self._turn.set()
 
-    async def wait_for_room(self) -> None:
+    async def wait_for_send_window(self) -> None:
         """Wait until the peer accepts more data, or nothing can be sent any more."""
         while self.send_window <= 0 and not (self.send_closed or self.closed):
             if self._turn.is_set():

@@ -136,8 +136,8 @@ class _SyncObserver:
     def handle_version_mismatch(self, peer: bytes, reason: str) -> None:
         self._connections.handle_version_mismatch(peer, reason)
 
-    def handle_clock_offset(self, peer: bytes, ahead: int) -> None:
-        self._teller.handle_clock_offset(peer, ahead)
+    def handle_clock_offset(self, peer: bytes, offset_ms: int) -> None:
+        self._teller.handle_clock_offset(peer, offset_ms)
 
     def handle_known_rules(self, peer: bytes, rules: tuple[str, ...]) -> None:
         self._connections.handle_known_rules(peer, rules)

@@ -100,7 +100,7 @@ def open_stored_state(
             signature_pool = SignaturePool(
                 pool_size if isinstance(pool_size, int) else get_default_pool_size(), faults=faults
             )
-            service = CouncilService(store, clock, node_key, teller_key, examining=signature_pool, faults=faults)
+            service = CouncilService(store, clock, node_key, teller_key, signature_pool=signature_pool, faults=faults)
             _load_councils(service, report)
             shutdown_kind = shutdown_record.classify(config, store)
             teller = Teller(
@@ -142,7 +142,7 @@ def open_snapshot_state(
         teller_key = derive_public_key(keys.teller_seed)
         node_clock = Clock(store, clock, read_steady_clock if clock is read_wall_clock else clock, saves=False)
         pool = SignaturePool(0, faults=counts.faults)
-        service = CouncilService(store, clock, node_key, teller_key, examining=pool, faults=counts.faults)
+        service = CouncilService(store, clock, node_key, teller_key, signature_pool=pool, faults=counts.faults)
         try:
             _load_councils(service, report)
         finally:

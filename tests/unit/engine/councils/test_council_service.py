@@ -88,8 +88,8 @@ class EventRecorder:
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
         self.completions.append((council, operation, source))
 
-    def handle_pending_join(self, pending: PendingJoin) -> None:
-        self.pending.append(pending)
+    def handle_pending_join(self, pending_join: PendingJoin) -> None:
+        self.pending.append(pending_join)
 
 
 async def test_accepted_operations_survive_a_power_failure(path: Path, service: CouncilService) -> None:

@@ -54,8 +54,10 @@ def split_into_jobs(envelopes: list[bytes]) -> list[list[Operation]]:
 
 
 @asynccontextmanager
-async def run_pool(max_workers: int = 1, idle: float = 600.0, patience: float = 600.0) -> AsyncIterator[SignaturePool]:
-    pool = SignaturePool(max_workers, idle, patience, worth=500)
+async def run_pool(
+    max_workers: int = 1, idle_seconds: float = 600.0, patience: float = 600.0
+) -> AsyncIterator[SignaturePool]:
+    pool = SignaturePool(max_workers, idle_seconds, patience, worth=500)
     async with trio.open_nursery() as nursery:
         await nursery.start(pool.run)
         yield pool
@@ -85,7 +87,7 @@ async def test_worker_gives_the_same_results_as_the_main_process() -> None:
         # Waiting on `done` leaves all jobs to the worker.
         for job in jobs:
             await job.done.wait()
-            assert job.signed == verify_signatures(job.operations)
+            assert job.verdicts == verify_signatures(job.operations)
         assert await pool.wait_for_result(jobs[0]) == [index != 7 for index in range(100)]
         assert len(pool.worker_pids) == 1
 
@@ -127,7 +129,7 @@ async def test_a_few_operations_start_no_process() -> None:
 async def test_small_batches_are_added_up_until_a_pause(autojump_clock: MockClock) -> None:
     batch = decode_operations(build_log(500))
     for pause, worth_it in ((0.5, True), (2.0, False)):
-        pool = SignaturePool(1, idle=1.0, worth=1_500)
+        pool = SignaturePool(1, idle_seconds=1.0, worth=1_500)
         async with trio.open_nursery() as nursery:
             await nursery.start(pool.run)
             for _ in range(3):
@@ -141,7 +143,7 @@ async def test_small_batches_are_added_up_until_a_pause(autojump_clock: MockCloc
 
 
 async def test_idle_worker_exits() -> None:
-    async with run_pool(idle=0.0) as pool:
+    async with run_pool(idle_seconds=0.0) as pool:
         job = pool.submit(decode_operations(build_log(500)))
         await wait_until(lambda: bool(pool.worker_pids))
         (pid,) = pool.worker_pids
@@ -228,7 +230,7 @@ async def test_service_inserts_a_large_batch_in_order(tmp_path: Path, monkeypatc
     batch = build_log(1000)
     async with run_pool(2) as pool:
         store = Store(tmp_path / "hall.db")
-        service = CouncilService(store, lambda: 0, NODE, examining=pool)
+        service = CouncilService(store, lambda: 0, NODE, signature_pool=pool)
         wrong = [*batch[:500], break_signature(batch[500]), b"no operation", *batch[500:]]
         outcomes = await service.submit(wrong)
         assert [type(outcome) for outcome in outcomes] == [Accepted] * 500 + [Rejected] * 2 + [Accepted] * 501
@@ -238,7 +240,7 @@ async def test_service_inserts_a_large_batch_in_order(tmp_path: Path, monkeypatc
         assert len(council) == len(batch)
         assert sum(len(chunk) for chunk in store.load_operation_chunks()) == len(batch)
         # Submit the operations in parts, as they would arrive from a peer.
-        other = CouncilService(Store(tmp_path / "other.db"), lambda: 0, NODE, examining=pool)
+        other = CouncilService(Store(tmp_path / "other.db"), lambda: 0, NODE, signature_pool=pool)
         results = []
         with other.open_intake() as intake:
             for begin in range(0, len(batch), 300):
@@ -252,7 +254,7 @@ async def test_service_inserts_a_large_batch_in_order(tmp_path: Path, monkeypatc
 async def test_remaining_jobs_are_dropped_when_an_intake_ends_early(tmp_path: Path) -> None:
     batch = build_log(700)
     async with run_pool() as pool:
-        service = CouncilService(Store(tmp_path / "hall.db"), lambda: 0, NODE, examining=pool)
+        service = CouncilService(Store(tmp_path / "hall.db"), lambda: 0, NODE, signature_pool=pool)
         await service.submit(batch[:1])
         with service.open_intake() as intake:
             await intake.put(batch[1:])

@@ -121,4 +121,8 @@ async def test_long_arguments_and_invented_subjects_stay_at_home(tiers):
     council = tiers.valley.world.council
     (row,) = (council.dag.rows[id] for id in council.passes.said)
     quota = StorageQuota(council, lambda: [(row, 4000)], lambda: 4000)
-    assert quota.get_room(row) == quota._get_owner_room(tiers.valley.seats[0]) == council.charter.limits.storage - 4000
+    assert (
+        quota.get_free_bytes(row)
+        == quota._get_owner_free_bytes(tiers.valley.seats[0])
+        == council.charter.limits.storage - 4000
+    )

@@ -200,7 +200,7 @@ async def test_node_forgets_the_applications_that_it_has_passed_on_and_dropped(t
             )
             await trio.testing.wait_all_tasks_blocked()
     assert len(sent) == 50
-    assert len(exchange._delivered) == len(service.seat_applications.list_all()) < 50
+    assert len(exchange._last_deliveries) == len(service.seat_applications.list_all()) < 50
 
 
 async def test_joining_alone_does_not_reveal_a_federation_on_the_same_host(tmp_path):

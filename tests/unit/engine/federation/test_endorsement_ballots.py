@@ -97,7 +97,7 @@ async def test_ballot_is_not_opened_until_the_tellers_log_is_complete(tmp_path: 
         await asking._run_due_errands()
         assert not running
         whole = True
-        asking._due = dict.fromkeys(asking._due, 0.0)
+        asking._due_times = dict.fromkeys(asking._due_times, 0.0)
         await asking._run_due_errands()
         assert [ballot.endorsing for ballot in running.values()] == [True]
 

@@ -80,7 +80,7 @@ def test_an_invitation_line_without_a_name_is_refused(hall: tuple[RunningNode, B
 
 @pytest.mark.long
 def test_confirming_the_clock_lets_the_teller_count_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.runtime.startup.stored_state.Clock", partial(Clock, synchronised=lambda: False))
+    monkeypatch.setattr("node.runtime.startup.stored_state.Clock", partial(Clock, is_synchronised=lambda: False))
     home = Home(tmp_path / "home")
     with closing(Store(home.config.database_path)) as store:
         store.save_fact("clock", b"%d" % (read_wall_clock() + 5 * HOUR))  # The clock was ahead for a while.
