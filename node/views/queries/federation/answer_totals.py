@@ -138,5 +138,5 @@ def _add_up(question: BallotQuestion, ballot: Ballot, answers: Mapping[bytes, An
 def _add_up_encoded(data: bytes, is_ticked: bool, choices: tuple[bytes, ...], seed: bytes) -> tuple[int, Advice]:
     question = msgpack.decode(data, type=TickedElection if is_ticked else BallotQuestion)
     normal = {one: normalize_choice(question, decode(one, len(one))) for one in set(choices)}
-    valid = [normal[one] for one in choices if normal[one] is not None]
+    valid = [choice for one in choices if (choice := normal[one]) is not None]
     return len(valid), compute_advice(question, valid, seed)
