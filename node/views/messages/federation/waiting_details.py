@@ -1,4 +1,8 @@
-"""Tell the members of the councils below what follows if they endorse a waiting effect."""
+"""Tell the members of the councils below what follows if they endorse a waiting effect.
+
+There are two wordings. The one for people may be improved. The frozen one must not change, since scripts read it and
+tellers sign it in ballots. Both use `_CONSEQUENCES` and `_list_warnings`, and they are the same for a charter.
+"""
 
 from collections.abc import Iterator
 from typing import Final
@@ -48,34 +52,55 @@ def word_asked_effect(asked: AskedEffect, language: Language) -> EffectWording:
     return word_effect(service, council, PeopleNames(service, council), asked.sheet.effect, id, elsewhere=True)
 
 
-def describe_asked_effect(asked: AskedEffect, language: Language, *, is_frozen: bool = False) -> str:
-    """Describe what a waiting effect does, in one paragraph for each note or row.
-
-    is_frozen: whether programs read it, as they do whatever is in the terminal's language.
-    """
-    sheet = asked.sheet
-    variant = get_variant(asked.sheet.effect.data())
-    lines = [language.gettext("What the delegates proposed:")]
-    if (is_frozen or language.is_precise) and variant != "charter":
-        lines.append(fill_in((_CONSEQUENCES | SHEET_TEXTS)[variant], sheet, language))
-        lines += [*list_sheet_lines(sheet, language), *_list_warnings(sheet, language)]
-    else:
-        lines += [fill_in(_CONSEQUENCES[variant], sheet, language)] if variant in _CONSEQUENCES else []
-        lines += [*_list_warnings(sheet, language), *list_row_lines(word_asked_effect(asked, language).rows, language)]
-    lines += _list_local_notes(asked)
-    lines += [language.gettext(COPY_NOTE)] if asked.is_copy else []
-    return "\n\n".join(" ".join(line.split()) for line in lines)
+def describe_asked_effect(asked: AskedEffect, language: Language) -> str:
+    """Describe what a waiting effect does, in one paragraph for each note or row. The terminal's wording is frozen."""
+    list_lines = _list_frozen_lines if language.is_precise else _list_lines_for_people
+    return _format_description([*list_lines(asked, language), *_list_source_notes(asked, language)], language)
 
 
 def list_asked_notes(asked: AskedEffect, language: Language) -> list[str]:
-    """List what `describe_asked_effect` says apart from the rows."""
-    consequence = _CONSEQUENCES.get(get_variant(asked.sheet.effect.data()))
-    return [
-        *([fill_in(consequence, asked.sheet, language)] if consequence else []),
-        *_list_warnings(asked.sheet, language),
-        *_list_local_notes(asked),
-        *([language.gettext(COPY_NOTE)] if asked.is_copy else []),
-    ]
+    """List what `describe_asked_effect` tells people apart from the rows."""
+    return [*_list_consequences(asked.sheet, language), *_list_source_notes(asked, language)]
+
+
+def _word_signed_question(sheet: EffectSheet, language: Language) -> tuple[str, str]:
+    """Return the title and text that a teller signs. They depend on the sheet alone, never on this node's logs."""
+    text = _format_description(_list_frozen_lines(AskedEffect(sheet), language), language)
+    title = fill_in(SHEET_TITLES[get_variant(sheet.effect.data())], sheet, language)
+    return title, f"{text}\n\n{format_sheet(sheet)}"
+
+
+def _format_description(lines: list[str], language: Language) -> str:
+    heading = language.gettext("What the delegates proposed:")
+    return "\n\n".join(" ".join(line.split()) for line in (heading, *lines))
+
+
+def _list_lines_for_people(asked: AskedEffect, language: Language) -> list[str]:
+    rows = word_asked_effect(asked, language).rows
+    return [*_list_consequences(asked.sheet, language), *list_row_lines(rows, language)]
+
+
+def _list_frozen_lines(asked: AskedEffect, language: Language) -> list[str]:
+    sheet = asked.sheet
+    variant = get_variant(sheet.effect.data())
+    if variant == "charter":
+        return _list_lines_for_people(asked, language)
+    summary = fill_in((_CONSEQUENCES | SHEET_TEXTS)[variant], sheet, language)
+    return [summary, *list_sheet_lines(sheet, language), *_list_warnings(sheet, language)]
+
+
+def _list_consequences(sheet: EffectSheet, language: Language) -> Iterator[str]:
+    variant = get_variant(sheet.effect.data())
+    if variant in _CONSEQUENCES:
+        yield fill_in(_CONSEQUENCES[variant], sheet, language)
+    yield from _list_warnings(sheet, language)
+
+
+def _list_source_notes(asked: AskedEffect, language: Language) -> Iterator[str]:
+    """Yield the notes that depend on where this node found the effect: in a log, or in a copy."""
+    yield from _list_local_notes(asked)
+    if asked.is_copy:
+        yield language.gettext(COPY_NOTE)
 
 
 def _list_local_notes(asked: AskedEffect) -> Iterator[str]:
@@ -141,6 +166,4 @@ def word_question(
         asked = None if referral is None else AskedEffect(build_sheet(view, council, referral.effect))
     if asked is None:
         return None
-    text = describe_asked_effect(AskedEffect(asked.sheet), view.language, is_frozen=True)
-    title = fill_in(SHEET_TITLES[get_variant(asked.sheet.effect.data())], asked.sheet, view.language)
-    return title, f"{text}\n\n{format_sheet(asked.sheet)}"
+    return _word_signed_question(asked.sheet, view.language)
