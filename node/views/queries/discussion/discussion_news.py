@@ -105,55 +105,115 @@ def list_discussion_events(
     followed: the topics whose messages concern the member, even if they did not write there.
     keep_known: keep what precedes their last comment, which a phone may have sent without showing anything.
     """
-    suggestions, blocks = _list_suggestions(council), _find_blocks(council, since)
-    if after is None:
-        others = [*(one for one, _ in suggestions), *_list_statements(council)]
-        ids = [*(one.id for one in others), *council.talks.said, *blocks]
-        recent = [*council.talk.since(since), *(id for id in ids if council.time_of(id) > since)]
-    else:
-        recent = [*council.dag.ids[after + 1 :]]
-    get_finder = cache(lambda: build_mention_finder(council, names))
+    finder = _EventFinder(service, council, names, me, since)
+    recent: Iterable[bytes] = finder.list_recent_operations() if after is None else council.dag.ids[after + 1 :]
     by_subject = defaultdict[bytes, list[DiscussionEvent]](list)
     for operation in (*also, *recent):
-        id = (draft := _find_shared_draft(council, operation)) or operation
-        on = draft or blocks.get(id) or _find_target(council, id)
-        remark = council.talk.remarks.get(id)
-        if on is None or (author := get_writer(council, id)) == me:
-            continue
-        if remark is not None or id in council.talks.said or council.beside.suggestion(id):
-            text = read_announced_text(service, council, id)
-        else:
-            text = None if is_hidden(council, id) else read_words(service, council, id)
-        if text is None:
-            continue
-        kind: EventKind = "talk" if on == id else "commented"
-        # The first text counts too, so that an edit alerts no one.
-        first = attachment_text(service, council, id, remark.text) if remark and text else text
-        if is_personal := bool(text) and all(get_finder().is_mentioned(me, one) for one in {text, first}):
-            kind = "mentioned"
-        elif on not in council.anchors.said and me in (
-            get_writer(council, on),
-            get_writer(council, find_comment_target(council, on)),
-        ):
-            is_topic = on in council.talks.said or on in council.talk.proposal_of or on in council.box.ballots
-            is_plain = is_topic and remark and parse_objection(comment_text(service, council, id)) is None
-            kind = "answered"
-            is_personal = not is_plain
-        if is_personal or not personal:
-            subject = find_discussion(council, on)
-            by_subject[subject].append(DiscussionEvent(kind, id, subject, author, council.time_of(id), is_personal))
-    events = [
-        event
-        for subject, found in by_subject.items()
-        for event in _select_unknown(council, me, subject, found, followed, keep_known)
-    ]
-    own = [entry for entry in suggestions if entry[0].author == me][:_MAX_MERGED]
-    for annotation, body in own:
-        version = _find_taking_version(service, council, annotation, body, since if after is None else 0)
-        if version is not None and version.author != me and council.dag.rows[version.id] > (after or 0):
-            proposal = council.talk.proposal_of[version.id]
-            events.append(DiscussionEvent("taken", version.id, proposal, version.author, version.time))
+        event = finder.find_event(operation, only_personal=personal)
+        if event is not None:
+            by_subject[event.subject].append(event)
+    events: list[DiscussionEvent] = []
+    for subject, found in by_subject.items():
+        events += _select_unknown(council, me, subject, found, followed, keep_known)
+    if after is None:
+        events += _list_taken_suggestions(service, council, me, since=since)
+    else:
+        events += _list_taken_suggestions(service, council, me, after=after)
     return events
+
+
+class _EventFinder:
+    """Works out what operations mean for the member `me`. It ignores blocks in ballots that ended by `since` (ms)."""
+
+    def __init__(self, service: CouncilSource, council: Council, names: PeopleNames, me: bytes, since: int) -> None:
+        self._service = service
+        self._council = council
+        self._me = me
+        self._since = since
+        self._blocks = _find_blocks(council, since)
+        self._get_mention_finder = cache(lambda: build_mention_finder(council, names))
+
+    def list_recent_operations(self) -> list[bytes]:
+        """List the operations that may be events, and are dated after `since`."""
+        council = self._council
+        ids: list[bytes] = [suggestion.id for suggestion, _ in _list_suggestions(council)]
+        ids += [statement.id for statement in _list_statements(council)]
+        ids += [*council.talks.said, *self._blocks]
+        return [*council.talk.since(self._since), *(id for id in ids if council.time_of(id) > self._since)]
+
+    def find_event(self, operation: bytes, *, only_personal: bool) -> DiscussionEvent | None:
+        """Return the event for an operation. None if it is not part of a discussion, is hidden, or is by the member."""
+        council = self._council
+        draft = _find_shared_draft(council, operation)
+        id = draft or operation
+        target = draft or self._blocks.get(id) or _find_target(council, id)
+        if target is None:
+            return None
+        author = get_writer(council, id)
+        if author == self._me:
+            return None
+        text = self._read_text(id)
+        if text is None:
+            return None
+        kind, is_personal = self._classify(id, target, text)
+        if only_personal and not is_personal:
+            return None
+        return DiscussionEvent(kind, id, find_discussion(council, target), author, council.time_of(id), is_personal)
+
+    def _read_text(self, id: bytes) -> str | None:
+        council = self._council
+        if id in council.talk.remarks or id in council.talks.said or council.beside.suggestion(id):
+            return read_announced_text(self._service, council, id)
+        if is_hidden(council, id):
+            return None
+        return read_words(self._service, council, id)
+
+    def _classify(self, id: bytes, target: bytes, text: str) -> tuple[EventKind, bool]:
+        """Return the kind of an event, and whether it is addressed to the member."""
+        if self._is_mentioned(id, text):
+            return "mentioned", True
+        if self._is_answered(target):
+            return "answered", not self._is_plain_message(id, target)
+        if target == id:
+            return "talk", False
+        return "commented", False
+
+    def _is_mentioned(self, id: bytes, text: str) -> bool:
+        if not text:
+            return False
+        texts: set[str | None] = {text}
+        remark = self._council.talk.remarks.get(id)
+        if remark is not None:
+            # The first text must mention the member too, so that an edit alerts no one.
+            texts.add(attachment_text(self._service, self._council, id, remark.text))
+        return all(self._get_mention_finder().is_mentioned(self._me, one) for one in texts)
+
+    def _is_answered(self, target: bytes) -> bool:
+        """Return whether a message on `target` answers something that the member wrote."""
+        council = self._council
+        if target in council.anchors.said:
+            return False
+        return self._me in (get_writer(council, target), get_writer(council, find_comment_target(council, target)))
+
+    def _is_plain_message(self, id: bytes, target: bytes) -> bool:
+        """Return whether `id` is a comment on a topic as a whole, and not an objection."""
+        council = self._council
+        is_topic = target in council.talks.said or target in council.talk.proposal_of or target in council.box.ballots
+        if not is_topic or id not in council.talk.remarks:
+            return False
+        return parse_objection(comment_text(self._service, council, id)) is None
+
+
+def _list_taken_suggestions(
+    service: CouncilSource, council: Council, me: bytes, *, since: int = 0, after: int = 0
+) -> Iterator[DiscussionEvent]:
+    """Yield an event for each of the member's latest suggestions that someone else took into the text."""
+    own = [(annotation, body) for annotation, body in _list_suggestions(council) if annotation.author == me]
+    for annotation, body in own[:_MAX_MERGED]:
+        version = _find_taking_version(service, council, annotation, body, since)
+        if version is not None and version.author != me and council.dag.rows[version.id] > after:
+            proposal = council.talk.proposal_of[version.id]
+            yield DiscussionEvent("taken", version.id, proposal, version.author, version.time)
 
 
 def _find_target(council: Council, id: bytes) -> bytes | None:
@@ -176,13 +236,14 @@ def _find_shared_draft(council: Council, id: bytes) -> bytes | None:
 
 def _find_blocks(council: Council, since: int) -> dict[bytes, bytes]:
     """Map each open block that its voter has not replaced to its ballot, if that ends after `since` (ms)."""
-    return {
-        cast.id: ballot.id
-        for ballot in council.box.ballots.values()
-        if ballot.casts and ballot.current.deadline > since
-        for cast in ballot.casts.values()
-        if cast.choice == "block" and cast in ballot.latest(Membership(cast.voter))
-    }
+    blocks: dict[bytes, bytes] = {}
+    for ballot in council.box.ballots.values():
+        if not ballot.casts or ballot.current.deadline <= since:
+            continue
+        for cast in ballot.casts.values():
+            if cast.choice == "block" and cast in ballot.latest(Membership(cast.voter)):
+                blocks[cast.id] = ballot.id
+    return blocks
 
 
 def read_words(service: CouncilSource, council: Council, id: bytes) -> str:
@@ -234,7 +295,9 @@ def _select_unknown(
     own = [id for id in written if id in council.talk.remarks and not keep_known]
     known = find_known(council, list_contributions(council, subject), own)
     for event in events:
-        if event.id not in known and not (own and event.id == subject) and (follows or event.kind != "commented"):
+        is_known = event.id in known or (own and event.id == subject)
+        is_relevant = follows or event.kind != "commented"
+        if is_relevant and not is_known:
             yield event
 
 
@@ -258,27 +321,30 @@ def _find_taking_version(
 
 
 def _has_suggestion(service: CouncilSource, council: Council, annotation: Annotation, version: Version) -> bool:
-    """Return whether a version has all changes of a suggestion. False if one of the texts is missing,
-    erased or long.
-    """
+    """Return whether a version has all changes of a suggestion. False if a text is missing, erased or long."""
     body = annotation.body
     known = _CACHES.setdefault(council, _Cache()).contained
     assert isinstance(body, Suggest)
     proposal = council.talk.proposals[council.talk.proposal_of[version.id]]
     suggested = read_suggested_text(service, council, annotation.id)
-    if suggested is not None and (annotation.id, version.id) not in known:
-        base = attachment_text(service, council, body.on, proposal.versions[body.on].body.text)
-        text = attachment_text(service, council, version.id, version.body.text)
-        if base is None or text is None or max(map(len, (base, text, suggested))) > _MAX_MERGED_LENGTH:
-            return False
-        title = load_title(service, council, annotation.id, body.title)
-        is_renamed = title not in (None, proposal_title(service, council, proposal, proposal.versions[body.on]))
-        if len(known) > _MAX_CACHED:
-            known.clear()
-        known[annotation.id, version.id] = (
-            title == proposal_title(service, council, proposal, version) if is_renamed else suggested != base
-        ) and is_contained(base, text, suggested)
-    return suggested is not None and known[annotation.id, version.id]
+    if suggested is None:
+        return False
+    key = (annotation.id, version.id)
+    if key in known:
+        return known[key]
+    base = attachment_text(service, council, body.on, proposal.versions[body.on].body.text)
+    text = attachment_text(service, council, version.id, version.body.text)
+    if base is None or text is None or max(map(len, (base, text, suggested))) > _MAX_MERGED_LENGTH:
+        return False
+    title = load_title(service, council, annotation.id, body.title)
+    if title in (None, proposal_title(service, council, proposal, proposal.versions[body.on])):
+        may_be_taken = suggested != base  # A suggestion that changes nothing would be in every version.
+    else:
+        may_be_taken = title == proposal_title(service, council, proposal, version)
+    if len(known) > _MAX_CACHED:
+        known.clear()
+    known[key] = may_be_taken and is_contained(base, text, suggested)
+    return known[key]
 
 
 def summarize_events(
