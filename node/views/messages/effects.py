@@ -191,8 +191,10 @@ def build_effects(
 
     Each has the kind of change, a sentence that describes it, and the id of the operation that caused it, if any.
     """
-    return [
-        EffectAnswer(
+    answers: list[EffectAnswer] = []
+    for effect in effects:
+        data = {name: value for name, value in effect.items() if name not in ("kind", "reason", "assents")}
+        answer = EffectAnswer(
             kind=str(effect["kind"]),
             words=describe_effect(service, council, names, effect),
             reason=format_operation_id(effect["reason"]) if "reason" in effect else None,
@@ -200,6 +202,5 @@ def build_effects(
             details=effect_data(data),
             fields=format_ids(council, data),
         )
-        for effect in effects
-        for data in [{name: value for name, value in effect.items() if name not in ("kind", "reason", "assents")}]
-    ]
+        answers.append(answer)
+    return answers

@@ -26,12 +26,15 @@ def list_unknown_nodes(nodes: Sequence[ListedNode]) -> list[ListedNode]:
 
 def describe_node_owners(nodes: Sequence[ListedNode]) -> str:
     """Describe whose nodes these are: `Ben's node and the teller 12D3KooW...`."""
-    return join_english_names(
-        [
-            f"{node.name}'s node" if node.name else f"{'the teller' if node.teller else 'the node'} {node.peer}"
-            for node in nodes
-        ]
-    )
+    phrases: list[str] = []
+    for node in nodes:
+        if node.name:
+            phrases.append(f"{node.name}'s node")
+        elif node.teller:
+            phrases.append(f"the teller {node.peer}")
+        else:
+            phrases.append(f"the node {node.peer}")
+    return join_english_names(phrases)
 
 
 def join_english_names(names: Sequence[str]) -> str:

@@ -45,7 +45,10 @@ def describe_majority(settings: MajoritySettings, language: Language) -> str:
 
 
 def _describe_threshold(settings: MajoritySettings, language: Language) -> str:
-    (kind, a, b), base = (settings.threshold.sort, settings.threshold.a, settings.threshold.b), settings.base
+    kind = settings.threshold.sort
+    a = settings.threshold.a
+    b = settings.threshold.b
+    base = settings.base
     if a == b:
         return language.gettext(_ALL[base])
     if kind == "more_than" and a * 2 == b:

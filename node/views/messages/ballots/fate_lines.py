@@ -67,9 +67,15 @@ class FateSetting(NamedTuple):
 def describe_fate(last: LastAnswer, ballot: BallotAnswer | FateSetting, reader: Reader) -> StatusText:
     """Return a voter's line. Its name is the fate, and its action `vote-again`, `change-vote`, `see-count` or none."""
     setting = FateSetting.of(ballot) if isinstance(ballot, BallotAnswer) else ballot
-    actions = ("vote-again",) if last.asked else ("change-vote",) if last.can_change else ()
+    actions: tuple[str, ...] = ()
+    if last.fate == "omitted":
+        actions = ("see-count",)
+    elif last.asked:
+        actions = ("vote-again",)
+    elif last.can_change:
+        actions = ("change-vote",)
     words = " ".join(list_fate_sentences(last, setting, reader))
-    return StatusText(last.fate, words, ("see-count",) if last.fate == "omitted" else actions)
+    return StatusText(last.fate, words, actions)
 
 
 def list_fate_sentences(last: LastAnswer, setting: FateSetting, reader: Reader) -> Iterator[str]:

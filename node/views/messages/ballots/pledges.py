@@ -187,7 +187,8 @@ def suggest_proposal_texts(result: ResultLine, member_amounts: AmountsByName, la
 
     member_amounts: each current member's name and pledged amounts; empty for a secret ballot.
     """
-    pledges, closing = list_effective_pledges(result), list[str]()
+    pledges = list_effective_pledges(result)
+    closing = list[str]()
     if not member_amounts:
         note = language.gettext(
             "Each of us sets this up today, while we know our amounts: no one can look them up for us."

@@ -54,9 +54,14 @@ def describe_affected_votes(ballot: BallotAnswer, reader: Reader, *, is_page: bo
     answers: dict[str | None, list[str]] = {}
     for declaration in ballot.touched:
         cast = casts.get(declaration.member.membership)
-        answer = None if cast is None else cast.choice if cast.counted else "uncounted"
-        is_known = isinstance(answer, str) and answer in _VOTE_TEXTS and ballot.question.answers
-        if cast is not None and cast.counted and not is_known:
+        answer: str | None
+        if cast is None:
+            answer = None
+        elif not cast.counted:
+            answer = "uncounted"
+        elif isinstance(cast.choice, str) and cast.choice in _VOTE_TEXTS and ballot.question.answers:
+            answer = cast.choice
+        else:
             # The vote is secret, or is a choice among options, so only the names are given.
             names = join_names([item.member.name for item in ballot.touched], language)
             return language.gettext("This strongly affected %(people)s.", people=names)

@@ -196,7 +196,9 @@ def list_quorum_warnings(council: Council, names: PeopleNames) -> list[Consequen
 
 def list_lot_consequences(council: Council, names: PeopleNames, effect: Mapping[str, Any]) -> list[ConsequenceAnswer]:
     """Return a warning if a lot would not have its effect by itself. effect: plain data, with ids in hex."""
-    state, office, candidates = council.coming(), effect.get("office"), effect.get("candidates")
+    state = council.coming()
+    office = effect.get("office")
+    candidates = effect.get("candidates")
     if not isinstance(office, str) or not isinstance(candidates, list):
         return []
     pool = frozenset(member for member in state.members if member.hex() in candidates)

@@ -39,7 +39,8 @@ def list_charter_warnings(
     before, after: charters as plain data. An invalid one cannot take effect, and gets no warning.
     """
     try:
-        old, new = parse_charter(before), parse_charter(after)
+        old = parse_charter(before)
+        new = parse_charter(after)
     except (Malformed, UnknownRules):
         return []
     warnings = []

@@ -212,7 +212,8 @@ class CouncilFormats(EffectFormats):
         ballot = self._council.box.ballots.get(id)
         if ballot is None or ballot.final is None:
             return None
-        record, options = read_decision(ballot.final.record), build_shown_question(self._names, ballot).options
+        record = read_decision(ballot.final.record)
+        options = build_shown_question(self._names, ballot).options
         if not options:
             return super().label_choice("yes" if is_decision_adopted(record) else "no")
         return self.join(self.quote(options[one]) for one in record.get("result", {}).get("elected", ()))
@@ -354,7 +355,8 @@ class CouncilFormats(EffectFormats):
 
     def format_question(self, id: bytes) -> str:
         """Quote the reviewer's question."""
-        subject, seats = self.effect["subject"], (*self._before.link.seats.values(), *self._council.head.seats.values())
+        subject = self.effect["subject"]
+        seats = (*self._before.link.seats.values(), *self._council.head.seats.values())
         reviews = filter(None, (seat.scrutiny.get((self._council.id, subject)) for seat in seats))
         texts = (text for review in reviews for text in review.questions if compute_question_id(subject, text) == id)
         return self._quote_found(next(texts, None), id)

@@ -16,7 +16,7 @@ import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, Literal, NamedTuple
 
 from node.formats.i18n.english import Language
 from node.support.own_files import read_own_text
@@ -90,13 +90,16 @@ def word_rows(kind: str, lookup: Lookup, language: Language) -> Iterator[EffectR
             label, before, after = (
                 _word_cell(plan.get(cell, ""), item, lookup, language) for cell in ("label", "before", "after")
             )
-            if after is not None:
-                yield EffectRow(
-                    label=label or "",
-                    before="" if before == after else before or "",
-                    after=after,
-                    sort="rule" if "section" in item else "code" if plan["after"] == "code" else "value",
-                )
+            if after is None:
+                continue
+            if before == after:
+                before = ""
+            sort: Literal["value", "rule", "code"] = "value"
+            if "section" in item:
+                sort = "rule"
+            elif plan["after"] == "code":
+                sort = "code"
+            yield EffectRow(label=label or "", before=before or "", after=after, sort=sort)
 
 
 def _word_cell(name: str, item: Mapping[str, Any], lookup: Lookup, language: Language) -> str | None:

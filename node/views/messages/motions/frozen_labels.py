@@ -47,7 +47,9 @@ def find_rule_label(council: Council, subject: bytes) -> RuleLabel:
     author = council.membership_of(subject)
     labels = [one for one in council.beside.about(subject) if isinstance(one.body, Classify)]
     proposal = council.talk.proposals.get(subject)
-    answers = _list_first_answers(council, subject, [] if proposal is None else proposal.versions) if labels else []
+    answers: list[int] = []
+    if labels:
+        answers = _list_first_answers(council, subject, [] if proposal is None else proposal.versions)
     frozen = council.beside.classification(subject, author, _select_seen(council, labels, answers))
     label = frozen or council.beside.classification(subject, author)
     return RuleLabel(None) if label is None else RuleLabel(label[1], label[0].author, frozen is not None)
@@ -70,7 +72,8 @@ def _list_first_answers(council: Council, subject: bytes, versions: Iterable[byt
 
     Once an epoch includes some of them, only those are returned, since nothing can be backdated into an epoch.
     """
-    dag, author = council.dag, council.membership_of(subject)
+    dag = council.dag
+    author = council.membership_of(subject)
     cache = _DECISIONS.setdefault(council, CachedValue())
     decisions = cache.of((len(dag.ids), len(dag), council.head), lambda: _map_decisions(council))
     answers: list[bytes] = []

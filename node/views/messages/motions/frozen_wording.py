@@ -147,7 +147,9 @@ def _map_values(
         title = title_of(service, council, council.box.ballots[id]) if id in council.box.ballots else None
         return "a vote" if title is None else f"the vote '{' '.join(title.split())}'"
 
-    language, matter, count = names.language, format_one_line(effect.get("matter", "")), len(effect.get("tellers", ()))
+    language = names.language
+    matter = format_one_line(effect.get("matter", ""))
+    count = len(effect.get("tellers", ()))
     spare = 0 if (profile := TELLER_PROFILES.get(effect.get("profile", ""))) is None else profile.n - profile.q
     return {
         "applicant": lambda: name_applicant(effect["request"]),

@@ -37,7 +37,8 @@ def list_objections(service: CouncilSource, council: Council, operations: Iterab
 
     operations: their ids.
     """
-    talk, objections = council.talk, _load_objections(service, council)
+    talk = council.talk
+    objections = _load_objections(service, council)
     comments = sorted((talk.remarks[id].depth, id) for operation in operations for id in objections.get(operation, ()))
     return {talk.remarks[id].author: id for _, id in comments}
 

@@ -60,7 +60,8 @@ def describe_teller_quorum(profile: str) -> str | None:
 
     profile: the charter's setting for the tellers, a key of `TELLER_PROFILES`.
     """
-    n = (limits := TELLER_PROFILES[profile]).n
+    limits = TELLER_PROFILES[profile]
+    n = limits.n
     f = limits.f
     q = limits.q
     if n == 1:
@@ -70,11 +71,12 @@ def describe_teller_quorum(profile: str) -> str | None:
             f"All {n} have to be on. While one is off, no decision takes effect, and if one is lost, no one can find out the result of a "
             "secret vote. A dishonest one cannot decide anything alone."
         )
-    dishonesty = (
-        f"and {'a dishonest one' if f == 1 else f'{f} dishonest ones'} can do no harm"
-        if f
-        else "but a dishonest one could leave out votes, or split the council"
-    )
+    if f == 0:
+        dishonesty = "but a dishonest one could leave out votes, or split the council"
+    elif f == 1:
+        dishonesty = "and a dishonest one can do no harm"
+    else:
+        dishonesty = f"and {f} dishonest ones can do no harm"
     return f"{q} of the {n} have to be on and reach each other, {dishonesty}."
 
 
