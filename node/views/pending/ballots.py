@@ -173,33 +173,41 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             yield _build_lost_item(snapshot, ballot)._replace(title=title)
         if snapshot.has_vote_ended(until) or standing.phase != "open":
             continue
-        time, asked = signed_at(service, council, ballot.id), ballot.roll.keys() & snapshot.members
-        facts = BallotFacts(service, council, ballot)
-        voters, proxies = _get_voter_statuses(facts, *asked), list(_list_proxy_requests(facts))
-        requests = {who: status.ask for who, status in voters.items() if status.ask is not None}
-        first_time_voters = [who for who, request in requests.items() if request == ActionRequest("vote", [who])]
-        others = [request for who, request in requests.items() if request != ActionRequest("vote", [who])]
-        yield PendingItem(
-            format_operation_id(ballot.id),
-            tuple(
-                request._replace(time=time, by=ballot.opener if request.by is None else request.by)
-                for request in (*proxies, ActionRequest("vote", first_time_voters), *others)
-            ),
-            title,
-            until,
-            can={"ballot.cast": frozenset(who for who, status in voters.items() if status.can)},
-            undoable={
-                "ballot.open": snapshot.members & {ballot.opener} if _is_unused_by_others(ballot) else NO_MEMBERS
-            },
-            answered=frozenset(asked - requests.keys()).difference(*(request.members for request in proxies)),
-            participants=frozenset(cast.voter for cast in ballot.casts.values()) & snapshot.members,
-            page=f"assembly/{format_operation_id(ballot.body.call)}" if isinstance(ballot, ItemBallot) else "",
-            has_own_command=isinstance(ballot, ItemBallot),
-            warning=describe_reversal(council, ballot, snapshot.names.language),
-            how=None
-            if ballot.secret
-            else describe_answer_format(build_shown_question(snapshot.names, ballot), len(ballot.roll)),
-        )
+        yield _build_open_item(snapshot, ballot, title, until)
+
+
+def _build_open_item(snapshot: CouncilSnapshot, ballot: Ballot, title: str | None, until: int) -> PendingItem:
+    service = snapshot.service
+    council = snapshot.council
+    time = signed_at(service, council, ballot.id)
+    asked = ballot.roll.keys() & snapshot.members
+    facts = BallotFacts(service, council, ballot)
+    voters = _get_voter_statuses(facts, *asked)
+    proxies = list(_list_proxy_requests(facts))
+    requests = {who: status.ask for who, status in voters.items() if status.ask is not None}
+    first_time_voters = [who for who, request in requests.items() if request == ActionRequest("vote", [who])]
+    others = [request for who, request in requests.items() if request != ActionRequest("vote", [who])]
+    dated_requests = tuple(
+        request._replace(time=time, by=ballot.opener if request.by is None else request.by)
+        for request in (*proxies, ActionRequest("vote", first_time_voters), *others)
+    )
+    answer_format: str | None = None
+    if not ballot.secret:
+        answer_format = describe_answer_format(build_shown_question(snapshot.names, ballot), len(ballot.roll))
+    return PendingItem(
+        format_operation_id(ballot.id),
+        dated_requests,
+        title,
+        until,
+        can={"ballot.cast": frozenset(who for who, status in voters.items() if status.can)},
+        undoable={"ballot.open": snapshot.members & {ballot.opener} if _is_unused_by_others(ballot) else NO_MEMBERS},
+        answered=frozenset(asked - requests.keys()).difference(*(request.members for request in proxies)),
+        participants=frozenset(cast.voter for cast in ballot.casts.values()) & snapshot.members,
+        page=f"assembly/{format_operation_id(ballot.body.call)}" if isinstance(ballot, ItemBallot) else "",
+        has_own_command=isinstance(ballot, ItemBallot),
+        warning=describe_reversal(council, ballot, snapshot.names.language),
+        how=answer_format,
+    )
 
 
 def _is_unused_by_others(ballot: Ballot) -> bool:

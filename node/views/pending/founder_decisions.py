@@ -41,13 +41,12 @@ def _is_founding_seat(parent: Council, seat: bytes) -> bool:
 
 def _find_joining(commune: Council, parent: Council) -> int:
     """Return when a commune last decided to join `parent`, in ms, by the latest clock of its signers and its teller."""
-    return max(
-        commune.dag.time[commune.dag.rows[id]]
-        for link in commune.branch.links
-        for entry in link.effects
-        if entry["kind"] == "join" and entry["parent"] == parent.id
-        for id in (link.operation, *entry.get("assents", ()))
-    )
+    operations: list[bytes] = []
+    for link in commune.branch.links:
+        for entry in link.effects:
+            if entry["kind"] == "join" and entry["parent"] == parent.id:
+                operations += [link.operation, *entry.get("assents", ())]
+    return max(commune.dag.time[commune.dag.rows[id]] for id in operations)
 
 
 def _find_first_signature(parent: Council, seat: bytes) -> int | None:

@@ -121,5 +121,10 @@ def _build_inbox_item(
 
 def _get_item_page(council: Council, id: bytes) -> str:
     """Return the path of the page of a ballot, proposal or motion, relative to the council's URL, such as `b/ID`."""
-    prefix = "b" if id in council.box.ballots else "p" if id in council.talk.proposals else "m"
+    if id in council.box.ballots:
+        prefix = "b"
+    elif id in council.talk.proposals:
+        prefix = "p"
+    else:
+        prefix = "m"
     return f"{prefix}/{format_operation_id(id)}"

@@ -18,7 +18,8 @@ _BEFORE_START: Final = gettext_noop("%(words)s has applied. You can start once a
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    council, motions = snapshot.council, snapshot.council.pending().motions
+    council = snapshot.council
+    motions = council.pending().motions
     requests = councils.list_join_requests(snapshot.service, council)
     prior_votes = PriorVotes(council, min((join.time for join in requests), default=snapshot.now))
     for join in requests:
@@ -33,19 +34,20 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         if best is not None and not best.idle:
             # Add those who agreed at the same time to another motion for the same person.
             answered |= best.yes
-        awaited = NO_MEMBERS if best is not None and best.met else snapshot.voters - answered
-        too_few = not awaited and not (best is not None and best.met) and not council.head.forming
+        is_met = best is not None and best.met
+        awaited = NO_MEMBERS if is_met else snapshot.voters - answered
+        too_few = not awaited and not is_met and not council.head.forming
         inviter = snapshot.members & {council.membership_of(parse_operation_id(join.invitation)) or b""}
         # Members who agreed to any of several motions to admit the person can withdraw that.
         supporters = NO_MEMBERS.union(*(count.yes for motion, count in counts.items() if not council.passed(motion)))
         person = PersonAnswer(name=join.name, person=join.person, membership=None, petname=None, own_name=None)
+        if too_few:
+            action = ActionRequest("stuck", inviter or answered, join.time, person)
+        else:
+            action = ActionRequest("join", awaited, join.time, person)
         yield PendingItem(
             join.request,
-            (
-                ActionRequest("stuck", inviter or answered, join.time, person)
-                if too_few
-                else ActionRequest("join", awaited, join.time, person),
-            ),
+            (action,),
             can={
                 "motion.assent": snapshot.voters if best is None else snapshot.voters - best.done,
                 "comment.write": snapshot.members,

@@ -165,16 +165,14 @@ def _build_item(
         if not too_few:
             again = awaited & list_supporters(snapshot.service, council, overtaken)
             notices.append(ActionRequest(kind, again, motion.time, by, description, says=STILL_AGREE))
+    if too_few:
+        explanation = _explain_stuck(snapshot, motion, count)
+        request = ActionRequest("stuck", count.yes, motion.time, by, description, says=explanation)
+    else:
+        request = ActionRequest(kind, awaited, motion.time, by, description, says=_STEPS_DOWN if steps_down else None)
     return PendingItem(
         format_operation_id(motion.id),
-        (
-            *notices,
-            ActionRequest(
-                "stuck", count.yes, motion.time, by, description, says=_explain_stuck(snapshot, motion, count)
-            )
-            if too_few
-            else ActionRequest(kind, awaited, motion.time, by, description, says=_STEPS_DOWN if steps_down else None),
-        ),
+        (*notices, request),
         can={"motion.assent": NO_MEMBERS if has_passed else eligible - count.done, "comment.write": snapshot.members},
         undoable={"motion.assent": NO_MEMBERS if has_passed else count.yes | alike.apart},
         answered=frozenset(answered) & snapshot.members,

@@ -257,18 +257,19 @@ def _build_item(
         for one in wordings
         if one.version.replaces is not None and statuses.find_ballot(proposal, one) is None
     }
+    undoable: dict[str, MemberSet] = {}
+    if not is_final:
+        undoable = {
+            "motion.assent": NO_MEMBERS.union(*(one.yes for one in wordings)),
+            "proposal.open": NO_MEMBERS if is_in_force else snapshot.members & {proposal.author},
+            "proposal.amend": snapshot.members & editors,
+        }
     item = PendingItem(
         format_operation_id(proposal.id),
         title=proposal_title(snapshot.service, council, proposal)
         or proposal_title(snapshot.service, council, proposal, asked.version),
         can=can,
-        undoable={}
-        if is_final
-        else {
-            "motion.assent": NO_MEMBERS.union(*(one.yes for one in wordings)),
-            "proposal.open": NO_MEMBERS if is_in_force else snapshot.members & {proposal.author},
-            "proposal.amend": snapshot.members & editors,
-        },
+        undoable=undoable,
         answered=answered & snapshot.members,
         participants=frozenset() if best is None else best.yes,
         agree=asked.agree,
@@ -338,7 +339,8 @@ def _list_done(wording: Wording) -> MemberSet:
 
 def _list_answered(snapshot: CouncilSnapshot, wording: Wording) -> MemberSet:
     """Return the members who agree to a wording, objected to it, or voted on it."""
-    box, yes = snapshot.council.box, _list_agreed(wording)
+    box = snapshot.council.box
+    yes = _list_agreed(wording)
     ballots = (box.ballots[id] for version in wording.ids for id in box.adopting.get(version, ()))
     return yes | _list_objectors(snapshot, wording) | {cast.voter for one in ballots for cast in one.casts.values()}
 

@@ -15,7 +15,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     for row in list_readings(snapshot.service, None, council.id) if council.head.mandates else ():
         if row.state in ("outdated", "refused") or (row.state == "needed" and _is_worth_asking(snapshot, row)):
-            snapshot.has_passed(row.until)
+            snapshot.has_passed(row.until)  # This makes the snapshot expire with the pass.
             person = parse_did_key(row.person)
             asked = [who for who in snapshot.members if find_acting_person(council, who, snapshot.now) == person]
             request = ActionRequest("reading-pass", asked, words=row.name)
@@ -24,7 +24,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 def _is_worth_asking(snapshot: CouncilSnapshot, row: ReadingAnswer) -> bool:
     """Return False if she has withdrawn her pass, or if the log may well come without one."""
-    service, id = snapshot.service, parse_operation_id(row.council)
+    service = snapshot.service
+    id = parse_operation_id(row.council)
     if (own := service.own_passes.find(id, parse_did_key(row.device))) is not None:
         return bool(own.until)
     if (parent := service.councils.get(id)) is not None:  # If it never listed this node, people bring it in files.

@@ -124,12 +124,15 @@ def get_member_actions(
     me: the id of the membership.
     """
     cached = _load_items(service, council, zone)
-    items = [cached.open[index] for index in cached.by_id.get(id, ())]
-    return MemberActions(
-        frozenset(action for item in items for action, members in item.can.items() if me in members),
-        frozenset(action for item in items for action, members in item.undoable.items() if me in members),
-        tuple(request.kind for item in items for request in item.requests if me in request.members),
-    )
+    allowed: set[str] = set()
+    undoable: set[str] = set()
+    request_kinds: list[str] = []
+    for index in cached.by_id.get(id, ()):
+        item = cached.open[index]
+        allowed.update(action for action, members in item.can.items() if me in members)
+        undoable.update(action for action, members in item.undoable.items() if me in members)
+        request_kinds.extend(request.kind for request in item.requests if me in request.members)
+    return MemberActions(frozenset(allowed), frozenset(undoable), tuple(request_kinds))
 
 
 def find_open_requests(

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
+from node.engine.councils.history_index import get_epoch_time
 from node.formats.i18n.languages import gettext_noop
 from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.views.queries.federation.reviews import list_reviews
@@ -41,7 +42,7 @@ def _build_answered_item(snapshot: CouncilSnapshot, review: ReviewAnswer) -> Pen
     """Tell the reviewer's members the latest answer. It is only news if they have no step left to begin."""
     latest = max(review.questions, key=lambda question: question.epoch or 0)
     reviewed = snapshot.service.councils[parse_operation_id(review.council)]
-    time = reviewed.time_of(reviewed.branch.links[latest.epoch or 0].operation)
+    time = get_epoch_time(reviewed, latest.epoch or 0)
     request = ActionRequest("review-answer", snapshot.voters, time, words=latest.answer or "")
     can_send_back = review.state in ("waiting", "endorsed") and review.again is None
     if can_send_back and not _is_step_proposed(snapshot, review):

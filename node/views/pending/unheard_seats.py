@@ -69,7 +69,8 @@ def _list_shortages(snapshot: CouncilSnapshot, margins: Iterable[FederationMargi
 def _list_own_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     names = snapshot.names
-    repair, unbelieving = find_repair(snapshot.service, council), list_unbelieving_parents(snapshot.service, council)
+    repair = find_repair(snapshot.service, council)
+    unbelieving = list_unbelieving_parents(snapshot.service, council)
     if repair is not None and (repair.effects or repair.obstacle or not unbelieving):
         snapshot.has_passed(repair.quiet_at)
         asked = [member for member in snapshot.voters if list_effects_to_sign(council, repair, member)]

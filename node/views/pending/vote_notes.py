@@ -148,7 +148,8 @@ def _list_own_doubts(snapshot: CouncilSnapshot, me: Membership, expiry: NoticeEx
         owners = [owner for owner, proxy in list_proxy_pairs(ballot) if proxy == me]
         if not owners and (not votes or _is_plain(ballot, votes)):
             continue
-        facts, id = BallotFacts(service, council, ballot), format_operation_id(ballot.id)
+        facts = BallotFacts(service, council, ballot)
+        id = format_operation_id(ballot.id)
         own = build_last_answer(facts, me, facts.select_present(me, votes)) if votes else None
         for owner, last in [(None, own), *((owner, build_proxy_answer(facts, owner, me)) for owner in owners)]:
             # A ballot that belongs to a federation's question makes no requests of its own.
