@@ -31,12 +31,13 @@ _NOT_FINAL: Final = ("extended", "sealed")
 
 def list_own_councils(service: CouncilSource, people: Collection[bytes]) -> set[bytes]:
     """Return the ids of the councils in which one of these people is a member. A borrowed log shows no membership."""
-    return {
-        id
-        for id, council in service.councils.items()
-        if id not in service.own_passes.list_borrowed()
-        and any(member.seat is None and member.person in people for member in council.head.members.values())
-    }
+    own: set[bytes] = set()
+    for id, council in service.councils.items():
+        if id in service.own_passes.list_borrowed():
+            continue
+        if any(member.seat is None and member.person in people for member in council.head.members.values()):
+            own.add(id)
+    return own
 
 
 def compare_claims(

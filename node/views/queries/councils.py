@@ -114,7 +114,8 @@ def build_council_answer(
     waiting: how many received operations are still missing their dependencies.
     digest: whether to include the digest of the council's state.
     """
-    head, names = council.head, PeopleNames(service, council)
+    head = council.head
+    names = PeopleNames(service, council)
     suspended = [member for member in head.members.values() if member.seat is not None and member.seat.suspended]
     teller_nodes = {teller.node for teller in head.tellers}
     former = tuple(teller for teller in head.former if teller.node not in teller_nodes)
@@ -250,6 +251,7 @@ def list_nodes(service: CouncilSource, council: Council, network: Network) -> li
     for _, member in sorted(head.members.items()):
         for key, listing in sorted(member.nodes.items()):
             listed[key] = (*listed.get(key, ()), *listing.addresses)
+    others = [key for key in listed if key not in tellers]
     return [
         ListedNode(
             peer=format_node_key(key),
@@ -258,7 +260,7 @@ def list_nodes(service: CouncilSource, council: Council, network: Network) -> li
             name=names.person(owners[key]).name if key in owners else None,
             rules=None if (supported := rules.get(key)) is None else list(supported),
         )
-        for key in [*sorted(tellers), *(key for key in listed if key not in tellers)]
+        for key in [*sorted(tellers), *others]
     ]
 
 

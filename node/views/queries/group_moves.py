@@ -140,13 +140,12 @@ def skips_groups(service: CouncilSource, council: Council, tellers: set[bytes]) 
     tellers: the keys of the nodes that would count the council's votes.
     """
     move = find_planned_move(service)
-    return (
-        service.node not in tellers
-        and (move is None or move.node not in tellers)
-        and any(teller.node == service.node for teller in council.head.tellers)
-        and any(member.seat is None for member in council.head.members.values())
-        and any(other.charter.chooses for other in service.councils.values())
-    )
+    if service.node in tellers or (move is not None and move.node in tellers):
+        return False
+    if not any(teller.node == service.node for teller in council.head.tellers):
+        return False
+    has_people = any(member.seat is None for member in council.head.members.values())
+    return has_people and any(other.charter.chooses for other in service.councils.values())
 
 
 def has_lost_its_server(service: CouncilSource, group: Council) -> bool:

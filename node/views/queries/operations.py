@@ -273,7 +273,11 @@ def _match_titles(titles: list[tuple[bytes, str]], query: str) -> set[bytes]:
 
 
 def _get_titled_kind(council: Council, id: bytes) -> str:
-    return "ballot.open" if id in council.box.ballots else "talk.open" if id in council.talks.said else "proposal.open"
+    if id in council.box.ballots:
+        return "ballot.open"
+    if id in council.talks.said:
+        return "talk.open"
+    return "proposal.open"
 
 
 def find_title(service: CouncilSource, council: Council, id: bytes) -> str | None:

@@ -94,7 +94,8 @@ def _follow_request(council: Council, id: bytes) -> ProgressAnswer:
 
 def _follow_motion(service: CouncilSource, council: Council, id: bytes) -> ProgressAnswer:
     """Return the progress of a motion, or of another motion or a ballot that has since decided the same."""
-    fact, settled = council.motions[id], council.settled.get(group_twins(council).get_lead(id))
+    fact = council.motions[id]
+    settled = council.settled.get(group_twins(council).get_lead(id))
     if settled is not None and settled[1]["kind"] != "lapse":
         return _follow_decision(service, council, *settled)
 

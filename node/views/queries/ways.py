@@ -39,15 +39,13 @@ async def survey_ways(local: NodeContext, council: Council, names: PeopleNames, 
         state = "local"
     elif tellers == present and len(tellers - absent) < quorum:
         state = "stopped"
-    points = [
-        SinglePointLine(
-            "gate" if isinstance(place, str) else "home",
-            place if isinstance(place, str) else labels[place],
-            stops,
-            sorted(labels[home] for home in cut_off - {_NEWCOMER}),
-        )
-        for place, stops, cut_off in find_single_points(layout)
-    ]
+    points: list[SinglePointLine] = []
+    for place, stops, cut_off in find_single_points(layout):
+        cut_off_names = sorted(labels[home] for home in cut_off - {_NEWCOMER})
+        if isinstance(place, str):
+            points.append(SinglePointLine("gate", place, stops, cut_off_names))
+        else:
+            points.append(SinglePointLine("home", labels[place], stops, cut_off_names))
     lines = [
         WayLine(labels[homes[way.node]], format_node_key(way.node), way.host, way.gate, works=True, answers=True)
         for way in ways

@@ -171,13 +171,15 @@ def _list_supports(local: NodeContext, council: Council, opener: Membership, bod
 def _map_assents(local: NodeContext, council: Council, body: OpenBallot) -> dict[bytes, bytes]:
     """Map the members who agree to an open motion with the ballot's effect to their assents."""
     effect = effect_data(body.effect or {})
-    return {
-        parse_operation_id(assent.member.membership or ""): parse_operation_id(assent.assent)
-        for motion in list_motions(local.service, council)
-        if motion.state == "open" and motion.effect == effect
-        for assent in motion.assents
-        if assent.counts
-    }
+    assents: dict[bytes, bytes] = {}
+    for motion in list_motions(local.service, council):
+        if motion.state != "open" or motion.effect != effect:
+            continue
+        for assent in motion.assents:
+            if assent.counts:
+                member = parse_operation_id(assent.member.membership or "")
+                assents[member] = parse_operation_id(assent.assent)
+    return assents
 
 
 def _check_office(local: NodeContext, council: Council, opener: Membership) -> None:

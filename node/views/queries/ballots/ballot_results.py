@@ -223,11 +223,10 @@ def _describe_count(
     dropped = _list_dropped_options(council, ballot, fields)
     data = _remove_winners(fields["result"], dropped)
     winners = [] if "refused" in data else list_winners(question, data)
-    caveat = (
-        _describe_no_effect(council, names, ballot, certified, epoch_effect)
-        if _is_adopted(ballot, fields) and (winners or not (is_election(question) or dropped))
-        else None
-    )
+    elects_no_one = not winners and (is_election(question) or dropped)
+    caveat: str | None = None
+    if _is_adopted(ballot, fields) and not elects_no_one:
+        caveat = _describe_no_effect(council, names, ballot, certified, epoch_effect)
     summary = describe_outcome(question, data, fields.get("classes", []), get_required_result_by_heads(fields))
     headline = format_result_headline(summary, winners, drawn=ballot.drawn, but=caveat)
     if caveat is None and lapsed:
@@ -249,7 +248,8 @@ def _list_dropped_options(council: Council, ballot: Ballot, fields: dict[str, An
     has_no_winner = entry.get("why") == lapse_reasons.NO_WINNER_BACKED
     if not has_no_winner and "dropped" not in entry:
         return []
-    candidates, dropped = list_candidates(ballot.body), set(entry.get("dropped", ()))
+    candidates = list_candidates(ballot.body)
+    dropped = set(entry.get("dropped", ()))
     if isinstance(read_effect(ballot.body.effect), Elect):  # A candidate may have left and joined again.
         first = council.branch.persons.first
         candidates = [one and first(Membership(one)) for one in candidates]

@@ -104,7 +104,8 @@ def _list_undone(state: EpochState, effect: object, deadline: int) -> Iterator[E
             if mandate.until > deadline and effect.person in dict(mandate.delegates):
                 yield from list_subjects(effect)
         case Mandated() | ElectDelegates():
-            possible, mandate = _list_possible_delegates(effect), state.mandates.get(effect.parent)
+            possible = _list_possible_delegates(effect)
+            mandate = state.mandates.get(effect.parent)
             for delegate in effect.delegates if isinstance(effect, Mandated) else possible:
                 subjects = list_subjects(Recall(effect.parent, delegate.person))
                 yield from (one for one in subjects if _read_decision(state, one).get("kind") == "recall")

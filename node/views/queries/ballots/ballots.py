@@ -90,7 +90,8 @@ def find_ballot_title(service: CouncilSource, council: Council, ballot: Ballot) 
 
 
 def _build_head(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot) -> BallotHead:
-    now, standing = service.earliest_clock(), find_standing(service, council, ballot)
+    now = service.earliest_clock()
+    standing = find_standing(service, council, ballot)
     state = standing.state
     voted = count_voters(council, ballot)
     return BallotHead(

@@ -44,9 +44,10 @@ def build_election(
 
 
 def _find_candidate(roll: Sequence[MemberAnswer], text: str) -> MemberAnswer:
-    found = [one for one in roll if text in (one.person, one.membership)] or [
-        one for one in roll if normalized_name(text) in map(normalized_name, (one.name, one.own_name or one.name))
-    ]
+    found = [one for one in roll if text in (one.person, one.membership)]
+    if not found:
+        name = normalized_name(text)
+        found = [one for one in roll if name in map(normalized_name, (one.name, one.own_name or one.name))]
     if not found:
         raise Refused("member-unknown", f"No member has the exact name, key or membership {text!r}.")
     if len(found) > 1:

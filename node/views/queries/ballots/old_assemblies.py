@@ -15,13 +15,16 @@ _ALARM_MS = 30 * DAY_MS
 @cached_by_epochs
 def map_outdated_results(council: Council) -> dict[bytes, int]:
     """Map each ballot that counted under abandoned terms for assemblies to the epoch that applied it."""
-    return {
-        ballot.id: settled[0]
-        for assembly in council.assemblies.values()
-        for ballot in assembly.votes.values()
-        if (settled := find_epoch_effect(council, ballot)) and settled[1]["kind"] != "lapse"
-        if _is_outdated(council, ballot, settled[0])
-    }
+    outdated: dict[bytes, int] = {}
+    for assembly in council.assemblies.values():
+        for ballot in assembly.votes.values():
+            settled = find_epoch_effect(council, ballot)
+            if settled is None:
+                continue
+            epoch, entry = settled
+            if entry["kind"] != "lapse" and _is_outdated(council, ballot, epoch):
+                outdated[ballot.id] = epoch
+    return outdated
 
 
 def _is_outdated(council: Council, ballot: Ballot, applied: int) -> bool:

@@ -29,7 +29,8 @@ def count_share_turnout(ballot: Ballot, voters: Iterable[bytes]) -> ShareTurnout
     if not by_quorum and not by_round:
         return None
     shares = ballot.list_shares()
-    voted, total = {ballot.place(Membership(voter)) for voter in voters} & shares.keys(), int(sum(shares.values()))
+    voted = {ballot.place(Membership(voter)) for voter in voters} & shares.keys()
+    total = int(sum(shares.values()))
     needed = max(by_round, ballot.quorum.needed(total) if by_quorum else 0)
     return ShareTurnout(int(sum(shares[voter] for voter in voted)), total, needed)
 

@@ -227,12 +227,10 @@ def _judge(facts: BallotFacts, votes: Sequence[CastVote], allowed: Sequence[Cast
         return _judge_clear(facts, votes[0])
     standing = choose_casts(candidates)[0] if candidates else None
     last = list_last_votes(council, _drop_disowned(facts, votes, choose_casts(valid)[0]) if valid else votes)
+    rivals = [vote for vote in last if vote is not standing]
     # Sealed votes always differ, so that a request reveals nothing about them.
-    rivals = [
-        vote
-        for vote in last
-        if not standing or (vote is not standing and (facts.is_sealed or vote.choice != standing.choice))
-    ]
+    if standing is not None and not facts.is_sealed:
+        rivals = [vote for vote in rivals if vote.choice != standing.choice]
     if standing is not None and not rivals:
         return _judge_clear(facts, standing)
     is_unsettled = not (
@@ -248,9 +246,11 @@ def _judge(facts: BallotFacts, votes: Sequence[CastVote], allowed: Sequence[Cast
 
 
 def _judge_clear(facts: BallotFacts, vote: CastVote) -> _Verdict:
-    return _Verdict(
-        "counted" if facts.counted is not None else "confirmed" if facts.is_received(vote) else "sent", vote, vote
-    )
+    if facts.counted is not None:
+        return _Verdict("counted", vote, vote)
+    if facts.is_received(vote):
+        return _Verdict("confirmed", vote, vote)
+    return _Verdict("sent", vote, vote)
 
 
 def _drop_disowned(facts: BallotFacts, votes: Sequence[CastVote], best: CastVote) -> Sequence[CastVote]:

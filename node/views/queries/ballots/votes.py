@@ -45,7 +45,8 @@ def list_votes(
     only: a membership, to list just this voter.
     """
     facts = BallotFacts(service, council, ballot)
-    counted, proxy_votes = facts.counted, ballot.proxy_votes if isinstance(ballot, ItemBallot) else {}
+    counted = facts.counted
+    proxy_votes = ballot.proxy_votes if isinstance(ballot, ItemBallot) else {}
     result = build_ballot_result(service, council, ballot)
     class_of = {} if ballot.drawn else {id: name for name, members in ballot.division.items() for id in members}
     answers = []
@@ -144,7 +145,8 @@ def _find_reason(service: CouncilSource, council: Council, cast: bytes) -> str |
 
 def count_voters(council: Council, ballot: Ballot) -> int:
     """Return how many of those who are asked have voted. Member councils that have decided how to vote count too."""
-    compliance, roll = ballot.obedience(), ballot.roll.keys()
+    compliance = ballot.obedience()
+    roll = ballot.roll.keys()
     revoked = list_revoked_devices(council, ballot)
     signers = {Membership(cast.voter) for cast in ballot.casts.values() if (cast.voter, cast.device) not in revoked}
     former = signers.difference(council.head.members)

@@ -72,7 +72,8 @@ def is_result_far(ballot: Ballot, now: int) -> bool:
 
 def find_answer_limit(service: CouncilSource, ballot: Ballot) -> int | None:
     """Return until when an answer in an endorsement counts, ms. None if it or a vote that it leads to has stopped."""
-    chain, now = list_answer_chain(service.councils, ballot), service.earliest_clock()
+    chain = list_answer_chain(service.councils, ballot)
+    now = service.earliest_clock()
     if not chain or any(map(has_stopped, chain)):
         return None
     limit = min(one.get_end(one.current, now) for one in chain)

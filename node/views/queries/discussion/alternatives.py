@@ -98,12 +98,12 @@ def arrange_versions(
     text, *rest = (_build_wording(group, support) for group in groups)
     rest.sort(key=lambda wording: (-wording.agree, -wording.version.depth, wording.version.id))
     return ProposalVersions(
-        current,
-        text,
-        [wording for wording in rest if not earlier.issuperset(wording.ids)],
-        [wording for wording in rest if wording.yes and earlier.issuperset(wording.ids)],
-        [_build_wording([proposal.versions[id]], support) for id in sorted(erased & supported)],
-        support,
+        current=current,
+        text=text,
+        alternatives=[wording for wording in rest if not earlier.issuperset(wording.ids)],
+        earlier=[wording for wording in rest if wording.yes and earlier.issuperset(wording.ids)],
+        deleted=[_build_wording([proposal.versions[id]], support) for id in sorted(erased & supported)],
+        support=support,
     )
 
 

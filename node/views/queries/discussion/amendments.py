@@ -231,4 +231,8 @@ class AmendmentTracer:
 
 def _choose(base: _T, ours: _T, theirs: _T) -> _T | None:
     """Return the value of the side that changed it, or None if both changed it differently."""
-    return ours if theirs in (base, ours) else theirs if ours == base else None
+    if theirs in (base, ours):
+        return ours
+    if ours == base:
+        return theirs
+    return None

@@ -45,7 +45,9 @@ async def summarize_change(service: CouncilSource, council: Council, id: bytes, 
 
 
 async def _describe_version(service: CouncilSource, council: Council, id: bytes, me: bytes | None) -> list[str]:
-    (proposal, version), names, lines = locate_version(council, id), PeopleNames(service, council), list[str]()
+    proposal, version = locate_version(council, id)
+    names = PeopleNames(service, council)
+    lines = list[str]()
     basis = find_basis(service, council, id, me, latest=True)
     headings = {basis.id: _HEADINGS[basis.why]} if basis and basis.why in _HEADINGS else {}
     if decided := find_discarded(council, id):

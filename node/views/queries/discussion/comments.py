@@ -22,7 +22,9 @@ def list_comments(
     on: the id of the operation.
     """
     # Return a flat list with levels, because a nested one could be deeper than a parser's stack.
-    talk, replies, edits = council.talk, dict[bytes, bytes](), dict[bytes, Annotation]()
+    talk = council.talk
+    replies = dict[bytes, bytes]()
+    edits = dict[bytes, Annotation]()
     comments = list[tuple[bytes, int]]()
     todo = [(on, -1)]
     while todo:

@@ -140,7 +140,8 @@ def find_known(council: Council, contributions: Sequence[bytes], own: Collection
     """Return those of all `contributions` to a discussion that are in the past of the last of the comments `own`."""
     if not own:
         return frozenset()
-    dag, pasts = council.dag, _get_cache(council).pasts
+    dag = council.dag
+    pasts = _get_cache(council).pasts
     depth, last = max((council.talk.remarks[id].depth, id) for id in own)
     if last not in pasts:
         if len(pasts) > _MAX_CACHED_PASTS:

@@ -11,11 +11,12 @@ def is_draft(council: Council, proposal: bytes) -> bool:
         return False
     if not [one.body.draft for one in council.beside.about(proposal) if isinstance(one.body, MarkDraft)][-1]:
         return False
+    if proposal in council.head.adopted:
+        return False
     effects = (motion.body.effect for motion in council.motions.values() if isinstance(motion.body, Move))
+    if any(isinstance(effect, Adopt) and effect.proposal == proposal for effect in effects):
+        return False
     versions = council.talk.proposals[proposal].versions.keys()
-    return not (
-        proposal in council.head.adopted
-        or any(isinstance(effect, Adopt) and effect.proposal == proposal for effect in effects)
-        or any(versions & {one.adopts, one.body.proposal, *one.body.pins} for one in council.box.ballots.values())
-        or any(item.version in versions for assembly in council.assemblies.values() for item in assembly.agenda)
-    )
+    if any(versions & {one.adopts, one.body.proposal, *one.body.pins} for one in council.box.ballots.values()):
+        return False
+    return not any(item.version in versions for assembly in council.assemblies.values() for item in assembly.agenda)

@@ -73,7 +73,8 @@ def map_proposed_matters(council: Council, proposal: Proposal) -> dict[bytes, st
     Correcting a word must not change who is bound. So a version that no one has moved to adopt inherits the subject of
     the adopted version, or else that of the nearest one on which it is based, or else that of the latest earlier one.
     """
-    versions, adopted = proposal.versions, council.adopted(proposal.id)
+    versions = proposal.versions
+    adopted = council.adopted(proposal.id)
     motions = [
         motion
         for motion in council.pending().motions.values()
@@ -221,12 +222,15 @@ class ProposalStatuses:
 
     def list_carried(self, proposal: Proposal) -> list[Carried]:
         """List the amendments that were open when another was decided, unless a vote has rejected them."""
-        return [
-            one
-            for one in self._trace(proposal).carried
-            if not is_reserved(self._council, proposal.id)
-            and (one.wording or not any(self.find_rejecting_vote(Wording(proposal.versions[id])) for id in one.ids))
-        ]
+        carried = self._trace(proposal).carried
+        if not carried or is_reserved(self._council, proposal.id):
+            return []
+        remaining: list[Carried] = []
+        for amendment in carried:
+            rejections = (self.find_rejecting_vote(Wording(proposal.versions[id])) for id in amendment.ids)
+            if amendment.wording or not any(rejections):
+                remaining.append(amendment)
+        return remaining
 
     def find_carried(self, proposal: Proposal, version: bytes) -> Carried | None:
         """Return the surviving amendment for which a version stood, or whose merge it equals."""
@@ -273,7 +277,8 @@ class ProposalStatuses:
         """Build the API's answer about how close the text of a proposal, or another wording, is to adoption."""
         council = self._council
         head = self._council.head
-        motions, versions = self.adoptions.get(proposal.id, []), self.arrange(proposal)
+        motions = self.adoptions.get(proposal.id, [])
+        versions = self.arrange(proposal)
         text = wording or versions.text
         best = text.best
         ballot = self.find_ballot(proposal, text)

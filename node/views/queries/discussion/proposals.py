@@ -266,13 +266,15 @@ def _map_vote_warnings(
     has_no_ballot = map_version_ballots(council).keys().isdisjoint(proposal.versions)
     if has_no_ballot and find_deciding_committee(service, council, proposal) is None:
         return {}
-    return {
-        format_operation_id(id): lines
-        for wording in statuses.list_open(proposal)
-        if (lines := format_vote_warnings(service, council, statuses.names, wording.version.id))
-        for id in proposal.versions
-        if is_same_wording(service, council, wording.version.id, id)
-    }
+    warnings: dict[str, list[str]] = {}
+    for wording in statuses.list_open(proposal):
+        lines = format_vote_warnings(service, council, statuses.names, wording.version.id)
+        if not lines:
+            continue
+        for id in proposal.versions:
+            if is_same_wording(service, council, wording.version.id, id):
+                warnings[format_operation_id(id)] = lines
+    return warnings
 
 
 def _build_version(

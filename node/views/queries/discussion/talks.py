@@ -20,7 +20,8 @@ def list_talk_proposals(service: CouncilSource, council: Council, talk: bytes) -
 
 def _is_announced(service: CouncilSource, council: Council, proposal: Proposal, talk: bytes) -> bool:
     """Return whether a comment on a talk, written by the author of a proposal, contains the proposal's id."""
-    remarks, name = council.talk.remarks, format_operation_id(proposal.id)
+    remarks = council.talk.remarks
+    name = format_operation_id(proposal.id)
     own = (id for id in council.talk.thread.get(talk, ()) if remarks[id].author == proposal.author)
     return any(name in (comment_text(service, council, id) or "") for id in own)
 

@@ -26,7 +26,8 @@ def plan_answer_votes(local: NodeContext, council: Council, question: bytes, ask
 
     An abstention only replaces a vote. Otherwise it would fill the quorum, and one yes could answer for everyone.
     """
-    service, me = local.service, Membership(parse_operation_id(asked.membership))
+    service = local.service
+    me = Membership(parse_operation_id(asked.membership))
     above = next((one for _, one in list_questions(service, council) if one.id == question), None)
     if above is None or not above.endorsing or find_answer_window(service, council, above) is None:
         raise Refused("unknown-endorsement", "No federation is asking this council about that now.")

@@ -106,7 +106,8 @@ def find_item_above(service: CouncilSource, home: Council, id: bytes) -> ItemAbo
 
     While their council is asked about its subject, that question takes its place.
     """
-    councils, paths = service.councils, list_readable_paths(service, home)
+    councils = service.councils
+    paths = list_readable_paths(service, home)
 
     def build(council: Council, id: bytes, *, asks: bool) -> ItemAbove:
         about = find_subject(councils, council.id, id)

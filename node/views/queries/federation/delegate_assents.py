@@ -16,21 +16,25 @@ from protocol.ids import format_operation_id
 def list_delegate_assents(service: CouncilSource, home: Council) -> list[DelegateAssentAnswer]:
     """List the assents in the parent councils whose logs are here, as far as the members of `home` may read them."""
     names = PeopleNames(service, home)
-    return [
-        DelegateAssentAnswer(
-            council=format_operation_id(home.id),
-            council_name=names.council(home.id),
-            parent=format_operation_id(parent.id),
-            parent_name=names.council(parent.id),
-            question=format_operation_id(get_lasting_id(question)),
-            title=find_question_title(service, parent, question),
-            delegate=assent.name,
-            time=assent.time,
-            changed=question.time,
-            stage=question.stage,
-            open=question.is_open,
-        )
-        for parent in (service.councils[id] for id in sorted(home.head.parents & service.councils.keys()))
-        for question in list_federation_questions(service, parent, home)
-        if (assent := find_delegate_assent(service, parent, home, question)) is not None
-    ]
+    answers: list[DelegateAssentAnswer] = []
+    for id in sorted(home.head.parents & service.councils.keys()):
+        parent = service.councils[id]
+        for question in list_federation_questions(service, parent, home):
+            assent = find_delegate_assent(service, parent, home, question)
+            if assent is None:
+                continue
+            answer = DelegateAssentAnswer(
+                council=format_operation_id(home.id),
+                council_name=names.council(home.id),
+                parent=format_operation_id(parent.id),
+                parent_name=names.council(parent.id),
+                question=format_operation_id(get_lasting_id(question)),
+                title=find_question_title(service, parent, question),
+                delegate=assent.name,
+                time=assent.time,
+                changed=question.time,
+                stage=question.stage,
+                open=question.is_open,
+            )
+            answers.append(answer)
+    return answers

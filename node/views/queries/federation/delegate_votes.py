@@ -119,6 +119,9 @@ def _build_vote(council: Council, votes: _BallotVotes, seat: Membership) -> Dele
     counted = _find_counted_vote(votes, seat, device)
     # Prefer a vote that was on time to a later one that was not.
     on_time = [*(() if compliance is None else compliance.said), *(() if counted is None else (counted,))]
+    own = _find_latest(cast for cast in on_time if cast.device == device)
+    if own is None:
+        own = _find_latest(cast for cast in casts if cast.device == device)
     recorded = council.head.seats.get(seat)
     latest = _find_latest_state(council, seat)
     is_running = not has_stopped(ballot)
@@ -127,8 +130,7 @@ def _build_vote(council: Council, votes: _BallotVotes, seat: Membership) -> Dele
         instruction=instruction,
         undelivered=None if latest is None else _find_undelivered(ballot, latest, compliance),
         has_delegate=device is not None,
-        own=_find_latest(cast for cast in on_time if cast.device == device)
-        or _find_latest(cast for cast in casts if cast.device == device),
+        own=own,
         former=_find_latest(cast for cast in casts if cast.device != device),
         counted=counted,
         is_replaced=not ballot.endorsing and _is_replaced(council, ballot, votes.opening[seat], device),

@@ -224,7 +224,8 @@ class _Histories:
         self._add_open_texts()
         for referral in list_referrals(council):
             question = self._by_reason[referral.reason]
-            question.referral, question.subject = referral, referral.subject
+            question.referral = referral
+            question.subject = referral.subject
         for ballot in council.box.ballots.values():
             if ballot.endorsing:
                 self._add_asking(ballot)
@@ -268,7 +269,8 @@ class _Histories:
             id = effect.version if isinstance(effect, Adopt) and is_text else groups.get_lead(fact.id)
             question = self._by_reason[fact.id] = self._note(id, fact.id)
             question.motions.append(fact.id)
-            question.effect, question.needs_communes = effect, needs_endorsement(council, effect)
+            question.effect = effect
+            question.needs_communes = needs_endorsement(council, effect)
             assents: tuple[bytes, ...] = ()
             if fact.id in council.settled:
                 entry = council.settled[fact.id][1]
@@ -292,9 +294,11 @@ class _Histories:
         self._by_reason |= dict.fromkeys(ballot.certificates, question)
         settled = find_epoch_effect(council, ballot)
         if settled is not None and settled[1]["kind"] not in ("lapse", "decision"):
-            question.vote, question.entry = ballot, settled[1]
+            question.vote = ballot
+            question.entry = settled[1]
         elif question.entry is None and question.stage != "voting":
-            question.vote, question.stage = ballot, self._find_vote_stage(ballot, settled and settled[1])
+            question.vote = ballot
+            question.stage = self._find_vote_stage(ballot, settled and settled[1])
 
     def _find_vote_stage(self, ballot: Ballot, entry: EpochEntry | None) -> Stage:
         if (result := build_result_line(self._council, self._names, ballot)) is None:
@@ -314,7 +318,9 @@ class _Histories:
                 question.needed = needed
 
     def _add_asking(self, ballot: Ballot) -> None:
-        council, subject, effect = self._council, ballot.body.endorses, read_effect(ballot.body.effect)
+        council = self._council
+        subject = ballot.body.endorses
+        effect = read_effect(ballot.body.effect)
         if isinstance(effect, Instruct):
             same = (
                 one.id for one in self._questions.values() if one.subject == subject and self._continues(ballot, one)

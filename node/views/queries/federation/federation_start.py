@@ -98,17 +98,27 @@ def plan_start(
     connected = local.network.list_connected_peers() | {local.service.node}
     offers = _find_offers(local, council, seated, connected)
     tellers = _choose_tellers([offer.teller for offer in offers if offer.teller.node in connected])
-    computers: dict[bytes, _Computer] = {
-        id: "counts" if teller in tellers else "spare" if teller.node in connected else "unreachable"
-        for id, _, teller, _ in reversed(offers)
-    }
+    computers: dict[bytes, _Computer] = {}
+    for offer in reversed(offers):  # A council's first offer decides.
+        if offer.teller in tellers:
+            computers[offer.council] = "counts"
+        elif offer.teller.node in connected:
+            computers[offer.council] = "spare"
+        else:
+            computers[offer.council] = "unreachable"
     absent = {offer.council for offer in offers if offer.teller.node not in connected}
     answers = [
         _describe_applicant(local, council, one, one in seated, computers.get(one.link.council, "none"))
         for one in applicants
     ]
     could_have_more = len(_choose_tellers([offer.teller for offer in offers])) > len(tellers)
-    least, most = max(1, council.charter.size.min), council.charter.size.max - 1  # The founder leaves last.
+    least = max(1, council.charter.size.min)
+    most = council.charter.size.max - 1  # The founder leaves last.
+    obstacle: Literal["too-few", "too-many"] | None = None
+    if len(seated) < least:
+        obstacle = "too-few"
+    elif len(seated) > most:
+        obstacle = "too-many"
     terms = [sorted([one.link.council, one.code.encode()] for one in seated), [teller.key for teller in tellers]]
     return StartPlan(
         applicants=answers,
@@ -117,7 +127,7 @@ def plan_start(
         endorsement=council.charter.endorsement is not None,
         minimum=least,
         maximum=most,
-        obstacle="too-few" if len(seated) < least else "too-many" if len(seated) > most else None,
+        obstacle=obstacle,
         decided_alone=describe_lone_decisions(local.service, council),
         terms=digest(encode(terms)).hex(),
         effects=[encode(effect.data()).hex() for effect in _list_effects(council, seated, tellers)],

@@ -28,7 +28,8 @@ from protocol.ids import Membership, format_operation_id
 
 def map_seat_tellers(local: NodeContext, parent: Council) -> dict[bytes, Literal["on", "off"]]:
     """Map each seat that supplies tellers to whether this node reaches all of them."""
-    seen, states = get_last_seen(local, parent), dict[bytes, Literal["on", "off"]]()
+    seen = get_last_seen(local, parent)
+    states = dict[bytes, Literal["on", "off"]]()
     for seat, link in parent.head.seats.items():
         if own := seen.keys() & {*link.nodes, *(node for _, node in link.tellers)}:
             states[seat] = "on" if all(seen[node] is None for node in own) else "off"

@@ -29,7 +29,8 @@ class Verdict(NamedTuple):
 
 def list_own_tiers(local: NodeContext, homes: Iterable[Council]) -> set[bytes]:
     """Return the ids of these councils, and of all above them whose logs are here."""
-    councils, reached = local.service.councils, list(homes)
+    councils = local.service.councils
+    reached = list(homes)
     for child in reached:
         for parent in (councils[id] for id in child.head.parents & councils.keys()):
             if parent not in reached and any(link.council == child.id for link in parent.head.seats.values()):

@@ -167,11 +167,8 @@ def _group_by_host(local: NodeContext, margin: FederationMargin) -> dict[Seats, 
     groups = {frozenset(seats) for seats in by_host.values() if len(seats) > 1}
     # An IP address tells members nothing, and may be that of someone's home.
     domains = sorted(host for host in by_host if isinstance(host, str) and ":" not in host and not host[-1].isdigit())
-    return {
-        seats: next((domain for domain in domains if by_host[domain] == seats), "")
-        for seats in sorted(groups, key=sorted)
-        if not any(seats < other for other in groups)
-    }
+    largest = [seats for seats in sorted(groups, key=sorted) if not any(seats < other for other in groups)]
+    return {seats: next((domain for domain in domains if by_host[domain] == seats), "") for seats in largest}
 
 
 def describe_replacement_risk(local: NodeContext, names: PeopleNames, margin: FederationMargin, child: bytes) -> str:

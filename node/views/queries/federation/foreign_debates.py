@@ -106,14 +106,16 @@ class SubjectReader:
 
     def _build(self, id: bytes, author: str, text: str | None, length: int) -> ForeignComment:
         folding = build_hiding_answer(self._service, self.council, self.names, id)
-        reasons = (one.reason for one in (folding.words if folding else ()) if one.hidden and one.reason)
+        hiding_reason: str | None = None
+        if folding and folding.folded:
+            hiding_reason = next((one.reason for one in folding.words if one.hidden and one.reason), "")
         return ForeignComment(
             id=format_operation_id(id),
             author=author,
             time=min(self.council.time_of(id), self._service.clock()),
             text=text if text is None or len(text) <= length else f"{text[:length]} …",
             erased=text is None and bool(self.council.erased(id)),
-            hidden=next(reasons, "") if folding and folding.folded else None,
+            hidden=hiding_reason,
         )
 
     def group_arguments(self, passes: list[Argument], only: bytes | None = None) -> Iterator[CommuneArguments]:
@@ -121,13 +123,15 @@ class SubjectReader:
 
         only: the one seat to include.
         """
-        council, groups = self.council, dict[tuple[bytes, str | None], list[Argument]]()
+        council = self.council
+        groups = dict[tuple[bytes, str | None], list[Argument]]()
         for one in passes:
             if one.body.seat is not None:
                 name = attachment_text(self._service, council, one.id, one.body.name) or "…"
                 below = None if one.body.name is None else " ".join(name.split())[:_MAX_NAME_LENGTH] or "…"
                 groups.setdefault((one.body.seat, below), []).append(one)
-        ballots, reasons = self._list_ballots(), dict[bytes, list[str]]()
+        ballots = self._list_ballots()
+        reasons = dict[bytes, list[str]]()
         for seat, link in council.head.seats.items():
             instructions = (link.instructions.get((council.id, id)) for id in ballots)
             if whys := [one.why for one in instructions if one and one.why]:

@@ -37,13 +37,14 @@ def is_delegate_key_lost(service: CouncilSource, council: Council, parent: bytes
 def _map_latest_losses(council: Council) -> dict[bytes, int]:
     """Map each delegate who is a member in person to the latest epoch that removed a device of hers, if one did."""
     delegates = {mandate.delegates[0][0] for mandate in council.head.mandates.values()}
-    return {
-        person: link.number
-        for person, me in council.head.persons().items()
-        if person in delegates
-        for before, link in pairwise(council.branch.links)
-        if me in before.members and me in link.members and before.members[me].devices - link.members[me].devices
-    }
+    losses: dict[bytes, int] = {}
+    for person, me in council.head.persons().items():
+        if person not in delegates:
+            continue
+        for before, link in pairwise(council.branch.links):
+            if me in before.members and me in link.members and before.members[me].devices - link.members[me].devices:
+                losses[person] = link.number
+    return losses
 
 
 def _add_mentions(mentions: dict[tuple[bytes, bytes], int], _: Council, link: BranchEpoch) -> None:

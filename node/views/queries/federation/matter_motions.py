@@ -66,10 +66,8 @@ def draft_matter_motion(
     handed_up = sorted(matter for target, matter in council.head.matters if target == parent)
     motions = [motion for motion in list_matter_motions(council, parent) if motion.get_effect(HandUp).handed == handed]
     others = [] if above is None else [*group_seats_by_matter(above), *group_texts_by_matter(above)]
-    known, name = (
-        [*handed_up, *others, *(motion.get_effect(HandUp).matter for motion in motions)],
-        normalized_name(typed),
-    )
+    known = [*handed_up, *others, *(motion.get_effect(HandUp).matter for motion in motions)]
+    name = normalized_name(typed)
     matter = (
         typed
         if typed in handed_up

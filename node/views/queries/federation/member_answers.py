@@ -18,7 +18,9 @@ def map_member_answers(service: CouncilSource, council: Council, ballot: Ballot,
     Dates decide only between devices that had not heard from each other. A proposal to split the vote, or to leave the
     delegate several choices, is no answer. The choices are unchecked.
     """
-    links, dag, groups = council.branch.links, council.dag, group_instructions(council)
+    links = council.branch.links
+    dag = council.dag
+    groups = group_instructions(council)
     epoch = links[bisect_right(links, until, lo=1, key=lambda link: council.time_of(link.operation)) - 1]
 
     def is_in_time(id: bytes) -> bool:

@@ -25,13 +25,15 @@ def find_matching_ballot(service: CouncilSource, source: Council, ballot: Ballot
     title = find_ballot_title(service, source, ballot)
     if wanted is None or title is None:
         return None
-    matches = [
-        other
-        for other in target.box.ballots.values()
-        if (question := find_pledge_question(other)) is not None
-        and [need.name for need in question.needs] == [need.name for need in wanted.needs]
-        and (find_ballot_title(service, target, other) or "").casefold() == title.casefold()
-    ]
+    needs = [need.name for need in wanted.needs]
+    matches: list[Ballot] = []
+    for other in target.box.ballots.values():
+        question = find_pledge_question(other)
+        if question is None or [need.name for need in question.needs] != needs:
+            continue
+        other_title = find_ballot_title(service, target, other) or ""
+        if other_title.casefold() == title.casefold():
+            matches.append(other)
     return max(matches, key=lambda other: (other.body.deadline, other.id), default=None)
 
 

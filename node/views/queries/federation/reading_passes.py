@@ -18,7 +18,8 @@ def list_readings(service: CouncilSource, person: bytes | None, only: bytes | No
     for child, id, mandate in service.own_passes.list_mandates():
         if only not in (None, child.id):
             continue
-        (delegate, device), parent = mandate.delegates[0], service.councils.get(id)
+        delegate, device = mandate.delegates[0]
+        parent = service.councils.get(id)
         # A seat's tellers are listed there as soon as it is granted.
         is_teller = any(teller.node == service.node for teller in child.head.tellers)
         if person not in (None, delegate) or is_teller or (parent is not None and parent.entitled(service.node)):

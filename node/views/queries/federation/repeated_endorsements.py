@@ -30,7 +30,8 @@ def list_answers(service: CouncilSource, council: Council, ballot: Ballot) -> tu
 
     endorsers = list_endorsers(service, council, ballot)
     same = list_same_questions(council, ballot)
-    order, latest_first = get_order(ballot), sorted(same, key=get_order, reverse=True)
+    order = get_order(ballot)
+    latest_first = sorted(same, key=get_order, reverse=True)
     previous = next((one for one in latest_first if get_order(one) < order and one.accepted()), None)
     if previous is None or (cause := find_void_cause(council, previous)) is None:
         return None, endorsers

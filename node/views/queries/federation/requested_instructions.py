@@ -83,13 +83,12 @@ def _count_support(council: Council, fact: GoverningOperation) -> tuple[set[Memb
         return people, len(people), bool(settled[1]["kind"] != "lapse")
     if motion is None:
         return set(), 0, False
-    # Include assents that ended because the council decided something else.
-    supporters: set[Membership | None] = {
-        member
-        for twin in council.twins(motion) or [motion]
-        for id, (member, _) in twin.assents.items()
-        if id not in twin.withdrawn or council.ended(twin, id)
-    }
+    supporters: set[Membership | None] = set()
+    for twin in council.twins(motion) or [motion]:
+        for id, (member, _) in twin.assents.items():
+            # Include assents that ended because the council decided something else.
+            if id not in twin.withdrawn or council.ended(twin, id):
+                supporters.add(member)
     count = council.count(motion)
     return supporters, count.needed, False
 

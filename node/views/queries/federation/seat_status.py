@@ -30,9 +30,23 @@ def _iterate_standings(
         if parent.id in seen:  # Councils could have seats in each other, which forms a cycle.
             continue
         seen.add(parent.id)
-        names = PeopleNames(service, parent)
-        answers = [
-            StandAnswer(
+        yield from sorted(
+            _list_standings_in_parent(service, council, parent, running),
+            key=lambda row: (row.ballot.phase in ("decided", "failed"), -row.ballot.deadline, row.ballot.ballot),
+        )
+        yield from _iterate_standings(service, parent, seen, running)
+
+
+def _list_standings_in_parent(
+    service: CouncilSource, council: Council, parent: Council, running: bool
+) -> Iterator[StandAnswer]:
+    names = PeopleNames(service, parent)
+    ballots = parent.box.running if running else parent.box.ballots
+    for ballot in ballots.values():
+        for membership, member in ballot.roll.items():
+            if member.seat is None or member.person != council.id or ballot.drawn:
+                continue
+            yield StandAnswer(
                 council=format_operation_id(council.id),
                 council_name=names.council(council.id),
                 parent=format_operation_id(parent.id),
@@ -41,12 +55,3 @@ def _iterate_standings(
                 seat=build_seat_vote(service, parent, ballot, membership),
                 title=(get_endorsement_title if ballot.endorsing else find_ballot_title)(service, parent, ballot),
             )
-            for ballot in (parent.box.running if running else parent.box.ballots).values()
-            for membership, member in ballot.roll.items()
-            if member.seat is not None and member.person == council.id and not ballot.drawn
-        ]
-        yield from sorted(
-            answers,
-            key=lambda row: (row.ballot.phase in ("decided", "failed"), -row.ballot.deadline, row.ballot.ballot),
-        )
-        yield from _iterate_standings(service, parent, seen, running)

@@ -145,7 +145,9 @@ class SeatVotes:
         parent = self._parent
         ballot = self._ballot
         question = self._question
-        child, compliance, is_over = self._roll[seat].person, self._obedience.get(seat), self._is_over
+        child = self._roll[seat].person
+        compliance = self._obedience.get(seat)
+        is_over = self._is_over
         (received, later, binding), device, own_votes, former_votes, is_asked = self.find_position(seat, casts)
         delegates = list_seat_delegates(parent, seat)
 
@@ -165,6 +167,12 @@ class SeatVotes:
         later_words = None if later is None else describe_instruction(question, later)
         binding_words = received_words if binding is received else later_words
         counted = self._find_counted_vote(seat, casts, device)
+        if compliance is not None:
+            verdict = compliance.verdict
+        elif own_votes:
+            verdict = "free"
+        else:
+            verdict = "silent"
         answer = SeatVote(
             told=received_words,
             discretion=received is not None and bool(received.allowed),
@@ -172,7 +180,7 @@ class SeatVotes:
             late=later is not None and is_over,
             delegate=None if device is None else get_name(device),
             said=_describe_choice(ballot, question, own_votes[0]) if own_votes else None,
-            verdict=("free" if own_votes else "silent") if compliance is None else compliance.verdict,
+            verdict=verdict,
             lapsed=[f"{one.delegate} voted {one.said}" for one in former],
             vote=None if counted is None else _describe_choice(ballot, question, counted),
             words=[],
@@ -391,17 +399,15 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
     instruction = vote.told
     choice = vote.said
     no_vote = "did not vote" if over else "has not voted"
-    own_vote = (
-        ""
-        if choice is None
-        else f"{delegate} voted {choice}" + (", which has no effect" if vote.verdict == "differs" else "")
-    )
-    if endorsing:
-        clauses = [
-            f"its council answered: {instruction}"
-            if instruction is not None
-            else f"no answer from its council {'was counted' if over else 'has arrived'}"
-        ]
+    own_vote = ""
+    if choice is not None:
+        own_vote = f"{delegate} voted {choice}"
+        if vote.verdict == "differs":
+            own_vote += ", which has no effect"
+    if endorsing and instruction is not None:
+        clauses = [f"its council answered: {instruction}"]
+    elif endorsing:
+        clauses = [f"no answer from its council {'was counted' if over else 'has arrived'}"]
     elif instruction is not None and vote.discretion:
         clauses = [f"{delegate or 'no one'} can choose: {instruction}", own_vote or no_vote]
     elif instruction is not None and vote.verdict == "as told":
@@ -415,13 +421,15 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
     else:
         clauses = [f"{delegate} was free to choose, and voted {choice}" if own_vote else f"{delegate} {no_vote}"]
     if vote.later is not None:
-        late = (
-            "which the tellers did not count because it was late"
-            if missed
-            else "which did not arrive there before the vote ended"
-        )
-        clauses.append(f"instructed to vote {vote.later}, {late if vote.late else 'which has not arrived there yet'}")
-    return [clause for clause in [*clauses, *(f"{clause}, which no longer counts" for clause in vote.lapsed)] if clause]
+        if not vote.late:
+            fate = "which has not arrived there yet"
+        elif missed:
+            fate = "which the tellers did not count because it was late"
+        else:
+            fate = "which did not arrive there before the vote ended"
+        clauses.append(f"instructed to vote {vote.later}, {fate}")
+    clauses += [f"{clause}, which no longer counts" for clause in vote.lapsed]
+    return [clause for clause in clauses if clause]
 
 
 def list_replaceable_votes(ballot: Ballot, voter: Membership) -> list[CastVote]:

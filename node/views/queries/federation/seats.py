@@ -192,7 +192,8 @@ def list_applications(
     """List the councils that apply to become members and could be admitted, the earliest first."""
     pending = council.pending()
     seated = {link.council for link in council.head.seats.values()}
-    groups, motion_ids = group_twins(council), dict[bytes, list[str]]()
+    groups = group_twins(council)
+    motion_ids = dict[bytes, list[str]]()
     for motion in sorted(groups.pending, key=lambda motion: motion.id):
         if isinstance(motion.effect, SeatChild):
             motion_ids.setdefault(motion.effect.application, []).append(format_operation_id(motion.id))

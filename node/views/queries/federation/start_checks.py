@@ -47,12 +47,11 @@ def _check_plan(local: NodeContext, council: Council, batch: Sequence[Envelope])
     effects = [body.effect for body in bodies if isinstance(body, Move)]
     links = [find_applicant(council.pending(), one.application) for one in effects if isinstance(one, SeatChild)]
     plan = plan_start(local, council, [link.council for link in links if link is not None])
-    if (
-        [encode(effect.data()).hex() for effect in effects] != plan.effects
-        or [type(body) for body in bodies] != [*(Move for _ in effects), Leave]
-        # A storage limit could refuse an operation with attachments after the ones before it were stored.
-        or any(envelope.operation.contents for envelope in batch)
-    ):
+    has_planned_effects = [encode(effect.data()).hex() for effect in effects] == plan.effects
+    has_planned_kinds = [type(body) for body in bodies] == [*(Move for _ in effects), Leave]
+    # A storage limit could refuse an operation with attachments after the ones before it were stored.
+    has_attachments = any(envelope.operation.contents for envelope in batch)
+    if not has_planned_effects or not has_planned_kinds or has_attachments:
         raise Refused("start-changed", "Nothing was started, because the plan has changed. Check it, and start again.")
     if plan.obstacle is not None:
         raise Refused("start-size", f"This federation starts with {plan.minimum} to {plan.maximum} councils.")

@@ -18,7 +18,8 @@ def list_parent_decisions(service: CouncilSource) -> list[AboveLine]:
     lines = []
     for ballot, (_, trace) in tracing.list_parent_decisions(service).items():
         try:
-            top, opening = summarize_trace(trace).steps[0], trace.steps[0].opening
+            top = summarize_trace(trace).steps[0]
+            opening = trace.steps[0].opening
         except Malformed:
             continue  # One malformed result must not keep the other decisions from being listed.
         assert opening is not None

@@ -72,7 +72,9 @@ def describe_early_decisions(service: CouncilSource, new: Council, old: Council,
     This includes decisions that await their epoch, votes that began then, and borrowed names. Admissions of old members
     and members' own acts are left out. The sentences have no full stops.
     """
-    names, links, roll = _OldNames(service, new, old), new.branch.links, set(old.head.persons())
+    names = _OldNames(service, new, old)
+    links = new.branch.links
+    roll = set(old.head.persons())
     own = {id for id, one in new.branch.people.items() if one.person == person}
 
     def is_early(link: BranchEpoch) -> bool:
@@ -82,14 +84,14 @@ def describe_early_decisions(service: CouncilSource, new: Council, old: Council,
 
     early = {link.digest for link in links if is_early(link)}
     following = [*(link.effects for link in links[1:]), new.coming_effects()]
-    entries = [
-        entry
-        for before, effects in zip(links, following, strict=True)
-        for entry in effects
-        if (before.digest in early or _find_ballot_epoch(new, entry) in early)
-        and entry["kind"] not in _HARMLESS
-        and not (entry["kind"] == "admit" and entry["person"] in names.by_key)
-    ]
+    entries = []
+    for before, effects in zip(links, following, strict=True):
+        for entry in effects:
+            if before.digest not in early and _find_ballot_epoch(new, entry) not in early:
+                continue
+            admits_old_member = entry["kind"] == "admit" and entry["person"] in names.by_key
+            if entry["kind"] not in _HARMLESS and not admits_old_member:
+                entries.append(entry)
     entries.sort(key=lambda entry: [entry["kind"] != kind for kind in _GRAVEST])
     gettext = names.language.gettext
     # The usual sentence speaks of "our rules", which readers would take for those of the old council.

@@ -48,11 +48,13 @@ def list_sent_invitations(service: CouncilSource, council: Council, now: int) ->
             joined[envelope.operation.deps[0]].append(names.person(membership).name)
     invitations = []
     for id, record in pending.invitations.items():
-        is_expired = record.expires is not None and record.expires <= now
-        is_used_up = record.used + len(asked[id]) >= record.uses
-        state: Literal["open", "used", "over", "withdrawn"] = (
-            "withdrawn" if record.withdrawn else "used" if is_used_up else "over" if is_expired else "open"
-        )
+        state: Literal["open", "used", "over", "withdrawn"] = "open"
+        if record.withdrawn:
+            state = "withdrawn"
+        elif record.used + len(asked[id]) >= record.uses:
+            state = "used"
+        elif record.expires is not None and record.expires <= now:
+            state = "over"
         inviter = names.person(record.inviter)
         time = signed_at(service, council, id)
         invitations.append(SentInvitation(id, inviter, time, state, record.uses, record.expires, joined[id], asked[id]))

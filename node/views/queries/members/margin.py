@@ -92,11 +92,14 @@ def find_margin(council: Council, now: int) -> MarginAnswer | None:
 
     Return None for a council that has seats, is forming, or has a single voter.
     """
-    head, charter, voters = council.head, council.charter, council.head.list_voters()
+    head = council.head
+    charter = council.charter
+    voters = council.head.list_voters()
     if head.seats or head.forming or len(voters) < 2:
         return None
     heard = {id for id, time in map_last_signatures(council, now).items() if now - time < _YEAR_MS}
-    active, quiet = heard & voters.keys(), list_quiet_members(council, now)
+    active = heard & voters.keys()
+    quiet = list_quiet_members(council, now)
     present = sum(id in active or not head.members[id].absent for id in voters)
     # A removal or new keys concern one of the silent. If they are all away, that one is left out already.
     others = present if len(active) == present < len(voters) else present - 1

@@ -78,7 +78,8 @@ def _list_signed_rows(council: Council, standing: int) -> Sequence[int]:
     standing: identifies the device by its `Standing.number`. A standing is the right of one key to sign for one
         membership, and the log stores this number with each operation.
     """
-    dag, cached = council.dag, _ROW_CACHE.setdefault(council, {}).setdefault(standing, _DeviceRows())
+    dag = council.dag
+    cached = _ROW_CACHE.setdefault(council, {}).setdefault(standing, _DeviceRows())
     cached.rows.extend(cached.until + index for index in _find_positions(dag.standing[cached.until :], standing))
     cached.until = len(dag.standing)
     if len(dag.rows) == len(dag.ids):

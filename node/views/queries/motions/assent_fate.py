@@ -95,7 +95,8 @@ def find_assent_fate(service: CouncilSource, council: Council, motion: bytes, me
     motions = list_question_motions(council, motion)
     if not (answers := list_answers(council, motions, member)):
         return None
-    decided, standing = _find_decision(council, motions), select_standing(council, answers)
+    decided = _find_decision(council, motions)
+    standing = select_standing(council, answers)
     used = next((one for one in answers if decided and one.id in decided.assents), None)
     reasons = _list_end_reasons(service, council, motions)
     is_open = None in reasons and (decided is None or isinstance(decided.effect, Instruct))

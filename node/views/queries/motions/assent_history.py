@@ -138,7 +138,9 @@ def list_changed_answers(council: Council) -> list[tuple[bytes, bytes]]:
 
     Only members who withdrew, or signed for two instructions, are examined, so that the others cost next to nothing.
     """
-    decided, withdrawn, groups = dict(_list_recent_decisions(council)), council.fold.withdrawals, group_twins(council)
+    decided = dict(_list_recent_decisions(council))
+    withdrawn = council.fold.withdrawals
+    groups = group_twins(council)
     changed = dict[tuple[bytes, bytes | None], bytes]()
     first = dict[tuple[bytes, bytes | None], bytes]()
     for motion in (*(twin for id in reversed(decided) for twin in groups.list_group(id)), *council.pending().motions):

@@ -48,7 +48,8 @@ def describe_motion_doubt(council: Council, motion: bytes, language: Language) -
     """Return a warning if the door would have kept a decided motion open."""
     if not _is_unchecked(council, motion):
         return None
-    (epoch, entry), body = council.settled[motion], council.motions[motion].body
+    epoch, entry = council.settled[motion]
+    body = council.motions[motion].body
     assert isinstance(body, Move)
     signers = filter(None, map(council.membership_of, entry.get("assents", ())))
     return _describe_doubt(council, epoch, body.effect, Consent("motion", dict.fromkeys(signers, b"")), language)

@@ -78,12 +78,13 @@ def _list_open_motions(council: Council, effect: Effect, now: int) -> list[Motio
 
 def _list_deciding_motions(council: Council, effect: Effect) -> list[str]:
     """List the ids of the motions by which the council has decided `effect`, the latest first."""
-    decided = [
-        (epoch, format_operation_id(id))
-        for id, (epoch, entry) in council.settled.items()
-        if entry["kind"] != "lapse" and id in council.motions
-        if isinstance(body := council.motions[id].body, Move) and _is_same(body.effect, effect)
-    ]
+    decided: list[tuple[int, str]] = []
+    for motion, (epoch, entry) in council.settled.items():
+        if entry["kind"] == "lapse" or motion not in council.motions:
+            continue
+        body = council.motions[motion].body
+        if isinstance(body, Move) and _is_same(body.effect, effect):
+            decided.append((epoch, format_operation_id(motion)))
     return [id for _, id in sorted(decided, reverse=True)]
 
 

@@ -1,5 +1,7 @@
 """Motions as the API shows them: what they would do, who agreed, and their state."""
 
+from typing import Literal
+
 from msgspec.structs import replace
 
 from node.engine.councils.foreign_subjects import find_asking_council
@@ -73,12 +75,11 @@ def build_motion_answer(
         lacks_shares = count.lacks_shares
         twins = council.twins(pending)
         twin_ids = [twin.id for twin in twins if twin.id != fact.id]
-        assents: dict[bytes, Motion | None] = {
-            id: twin
-            for twin in twins or [pending]
-            for id, (member, _) in twin.assents.items()
-            if not twin_ids or id in counted or member not in count.yes  # No one is listed twice as agreeing.
-        }
+        assents: dict[bytes, Motion | None] = {}
+        for twin in twins or [pending]:
+            for assent, (member, _) in twin.assents.items():
+                if not twin_ids or assent in counted or member not in count.yes:  # No one is listed twice as agreeing.
+                    assents[assent] = twin
     else:
         recorded = () if settled is None else settled[1].get("assents", ())
         assents = dict.fromkeys(recorded)
@@ -106,6 +107,11 @@ def build_motion_answer(
     if settled is None:
         notes += list_lost_mandates(service, council, effect, names.language)
         notes += list_seat_warnings(service, council, names, effect)
+    state: Literal["open", "effective", "lapsed"] = "effective"
+    if lapsed or obsolete_reason is not None:
+        state = "lapsed"
+    elif settled is None:
+        state = "open"
     answer = MotionAnswer(
         motion=format_operation_id(fact.id),
         council=format_operation_id(council.id),
@@ -127,7 +133,7 @@ def build_motion_answer(
         met=met,
         waits=_describe_delay(council, effect) if met and settled is None else None,
         forming=settled is None and _describe_delay(council, effect) is not None,
-        state="lapsed" if lapsed or obsolete_reason is not None else "open" if settled is None else "effective",
+        state=state,
         epoch=None if settled is None else settled[0],
         why=settled[1]["why"] if settled is not None and settled[1]["kind"] == "lapse" else obsolete_reason,
         idle=is_idle,

@@ -73,7 +73,8 @@ def find_overtaken_change(council: Council, motion: bytes) -> OvertakenChange | 
 
 def list_supporters(service: CouncilSource, council: Council, change: OvertakenChange) -> frozenset[bytes]:
     """Return the members who agreed to an overtaken change, and have neither withdrawn nor disagreed since."""
-    objections, assents = list_objections(service, council, change.motions), dict[bytes | None, set[bytes]]()
+    objections = list_objections(service, council, change.motions)
+    assents = dict[bytes | None, set[bytes]]()
     for id in (id for motion in change.motions for id in council.fold.list_assents(motion)):
         assents.setdefault(council.membership_of(id), set()).add(id)
 
@@ -95,7 +96,8 @@ def _list_overtaken_motions(council: Council) -> Iterator[OvertakenChange]:
     # Dates are the movers' own claims, so the support decides which of two equal motions is shown.
     for id in sorted(ids, key=lambda id: (council.motions[id].epoch, -len(council.fold.list_assents(id)), id)):
         try:
-            base, proposed = _find_base(council, effects[id], ended), parse_charter(effects[id].charter)
+            base = _find_base(council, effects[id], ended)
+            proposed = parse_charter(effects[id].charter)
         except (Malformed, UnknownRules):
             continue  # No one could have been asked to agree to it here.
         if base is not None and not _is_dealt_with(council, id, base, proposed, ended):

@@ -63,7 +63,8 @@ class TwinGroups:
 @cached_by_motions
 def group_twins(council: Council) -> TwinGroups:
     """Return the groups of a council's motions. The result is cached, and shared by all callers."""
-    leads, pending = council.decided_twins(), council.pending().motions
+    leads = council.decided_twins()
+    pending = council.pending().motions
     lead_by_first: dict[bytes, bytes] = {}
     for id, motion in pending.items() if council.charter.behaviour.twins_count_together else ():
         if id not in leads and not council.passed(id) and (twins := council.twins(motion)):

@@ -20,7 +20,8 @@ def build_branches(service: CouncilSource, council: Council) -> SidesAnswer:
 
     The result also says whether this node should switch branches, judging by their followers, and what it would lose.
     """
-    names, listed = PeopleNames(service, council), council.head.entitled() - {service.node}
+    names = PeopleNames(service, council)
+    listed = council.head.entitled() - {service.node}
     peer_branches = {
         peer: side for peer, side in service.peer_branches.get_branches(council.id).items() if peer in listed
     }

@@ -7,7 +7,7 @@ signed, the first node that notices it publishes the council's new state with th
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
-from typing import Final
+from typing import Final, Literal
 
 from node.engine.context import NodeContext
 from node.engine.councils.branch_choice import decode_rival
@@ -230,7 +230,11 @@ def _build_answer(
     data = offer.get_content("record")
     names = PeopleNames(service, council)
     record_digest = digest(data)
-    is_effective = successor is None and any(link.digest == record_digest for link in council.branch.links)
+    offer_state: Literal["open", "effective", "lapsed"] = "lapsed"
+    if successor is not None:
+        offer_state = "open"
+    elif any(link.digest == record_digest for link in council.branch.links):
+        offer_state = "effective"
     signatures: list[tuple[bytes, bytes]] = [
         (one.operation.author, one.operation.body["signature"]) for one in operations
     ]
@@ -274,7 +278,7 @@ def _build_answer(
         signed=len(signers),
         needed=needed,
         depth=depth,
-        state="effective" if is_effective else "lapsed" if successor is None else "open",
+        state=offer_state,
         lost=lost,
         said=said,
     )
