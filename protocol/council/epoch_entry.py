@@ -556,6 +556,6 @@ else:
 def add_cause(entry: EpochEntry, **cause: Unpack[EntryCause]) -> EpochEntry:
     """Return a copy of an entry with fields that say how the change came about."""
     result = entry.copy()
-    shared: EntryCause = result
-    shared.update(cause)
+    shared_fields: EntryCause = result
+    shared_fields.update(cause)
     return result

@@ -65,8 +65,8 @@ def rank_by_sums(sums: Sequence[Weight]) -> Ranking:
 
 
 def _elect_greatest(
-    rule: str, sums: Sequence[Weight], cast: Weight, seats: int, decider: Decider, all_ties: bool
+    rule: str, sums: Sequence[Weight], cast_weight: Weight, seats: int, decider: Decider, all_ties: bool
 ) -> Result[SumRound]:
     ranking = rank_by_sums(sums)
     elected, ties = fill_seats(ranking, seats, round=0, decider=decider, all_ties=all_ties)
-    return Result(rule, elected, ranking, (SumRound(tuple(sums), cast),), ties)
+    return Result(rule, elected, ranking, (SumRound(tuple(sums), cast_weight),), ties)

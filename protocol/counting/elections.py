@@ -100,13 +100,13 @@ class RankedElection:
         Withdrawn candidates are left out. Within a tier candidates ascend, so that two ballots with the same meaning
         are one entry. Rankings that end up empty are kept as the empty ranking, because their voters took part.
         """
-        cleaned: dict[tuple[int, ...], tuple[int, ...]] = {}  # the same few tiers appear many times
+        cleaned_tiers: dict[tuple[int, ...], tuple[int, ...]] = {}  # the same few tiers appear many times
         groups: dict[Ranking, Weight] = {}
         for ranking, weight in self.alike().items():
             for tier in ranking:
-                if tier not in cleaned:
-                    cleaned[tier] = tuple(sorted(c for c in tier if c not in self.withdrawn))
-            key = tuple([cleaned[tier] for tier in ranking if cleaned[tier]])
+                if tier not in cleaned_tiers:
+                    cleaned_tiers[tier] = tuple(sorted(c for c in tier if c not in self.withdrawn))
+            key = tuple([cleaned_tiers[tier] for tier in ranking if cleaned_tiers[tier]])
             groups[key] = groups.get(key, 0) + weight
         return tuple(sorted(groups.items()))
 

@@ -167,7 +167,7 @@ class BudgetSpending:
         The list is empty if no project's supporters can afford it.
         """
         offers: list[ProjectOffer] = []
-        kept: list[tuple[int, int]] = []
+        kept_entries: list[tuple[int, int]] = []
         lowest = 0
         while self._bounds and (not offers or self._bounds[0][0] <= lowest):
             _, project = heappop(self._bounds)
@@ -176,14 +176,14 @@ class BudgetSpending:
                 continue
             # The bound is rounded down, so an offer with an equal bound may still be cheaper.
             bound = (offer.need << _PRECISION) // offer.parts
-            kept.append((bound, project))
+            kept_entries.append((bound, project))
             comparison = offer.against(offers[0]) if offers else -1
             if comparison < 0:
                 offers = [offer]
                 lowest = bound
             elif comparison == 0:
                 offers.append(offer)
-        for entry in kept:
+        for entry in kept_entries:
             heappush(self._bounds, entry)
         return sorted(offers, key=lambda offer: offer.project)
 
@@ -221,19 +221,19 @@ class BudgetSpending:
         if denominator > 1:
             self.unit *= denominator
             self.money = money = [m * denominator for m in money]
-        paying: list[int] = []
-        drained: list[int] = []
+        paying_groups: list[int] = []
+        drained_groups: list[int] = []
         for group, worth in zip(purses.supporters[project], purses.worth[project], strict=True):
             before = money[group]
             if before:
                 after = before - numerator * worth
-                paying.append(group)
+                paying_groups.append(group)
                 if after > 0:
                     money[group] = after
                 else:
                     money[group] = 0
-                    drained.append(group)
-        return paying, drained
+                    drained_groups.append(group)
+        return paying_groups, drained_groups
 
     def offer(self, project: int) -> ProjectOffer | None:
         """Return the price at which a project's supporters can buy it with what is left of their shares of the budget.

@@ -86,16 +86,16 @@ def _tally_round(
     candidate_count: int, ballots: tuple[tuple[Ranking, Weight], ...], remaining: set[int]
 ) -> tuple[tuple[Weight, ...], Weight]:
     votes: list[Weight] = [0] * candidate_count
-    exhausted: Weight = 0
+    exhausted_weight: Weight = 0
     for ranking, weight in ballots:
         for tier in ranking:
             best = [c for c in tier if c in remaining]
             if best:
                 break
         else:
-            exhausted += weight
+            exhausted_weight += weight
             continue
         share = weight if len(best) == 1 else Fraction(weight) / len(best)
         for c in best:
             votes[c] += share
-    return tuple(votes), exhausted
+    return tuple(votes), exhausted_weight

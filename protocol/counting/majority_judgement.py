@@ -76,7 +76,7 @@ def majority_judgement(
     return Result("majority-judgement/1", elected, ranking, (round,), ties)
 
 
-def _list_grade_walks(profiles: Sequence[Sequence[Weight]], cast: Weight) -> list[tuple[tuple[int, int], ...]]:
+def _list_grade_walks(profiles: Sequence[Sequence[Weight]], cast_weight: Weight) -> list[tuple[tuple[int, int], ...]]:
     """Return a sort key for each candidate: the grades read from the median outwards, as `(lower, upper)` pairs.
 
     For example, the grades 1, 2, 3, 4, 5 give (3, 3), (2, 4), (1, 5). The pair at distance d from the median has the
@@ -84,11 +84,11 @@ def _list_grade_walks(profiles: Sequence[Sequence[Weight]], cast: Weight) -> lis
     changes, so all keys have the same length and can be compared pair by pair.
 
     profiles: for each candidate, the total weight of the ballots with each grade.
-    cast: the weight of all ballots.
+    cast_weight: the weight of all ballots.
     """
-    if cast == 0:
+    if cast_weight == 0:
         return [() for _ in profiles]
-    half = Fraction(cast) / 2
+    half = Fraction(cast_weight) / 2
     edges: list[list[Fraction]] = []
     for profile in profiles:
         edge = Fraction(0)

@@ -88,13 +88,13 @@ def pairwise_matrix(election: RankedElection) -> list[list[Weight]]:
     size = len(election.candidates)
     wins: list[list[Weight]] = [[0] * size for _ in range(size)]
     for ranking, weight in election.grouped():
-        below: list[int] = []
+        lower_options: list[int] = []
         for tier in reversed(ranking):
             for candidate in tier:
                 row = wins[candidate]
-                for other in below:
+                for other in lower_options:
                     row[other] += weight
-            below.extend(tier)
+            lower_options.extend(tier)
     return wins
 
 
@@ -136,8 +136,8 @@ def _count_schulze(
         alternatives = tuple(c for c in kept if c != status_quo)
         electable = alternatives or (status_quo,)
     tiers = [tuple(c for c in tier if c in electable) for tier in ranking]
-    eligible: Ranking = tuple(tier for tier in tiers if tier)
-    elected, ties = fill_seats(eligible, election.seats, round=0, decider=decider, all_ties=all_ties)
+    electable_ranking: Ranking = tuple(tier for tier in tiers if tier)
+    elected, ties = fill_seats(electable_ranking, election.seats, round=0, decider=decider, all_ties=all_ties)
     round = SchulzeRound(tuple(map(tuple, wins)), tuple(map(tuple, paths)), status_quo, threshold, dropped)
     return Result(rule, elected, ranking, (round,), ties)
 

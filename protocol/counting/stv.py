@@ -165,17 +165,17 @@ class _Count:
         ranking += tuple((c,) for c in reversed(self._excluded))
         return Result("stv-scottish/1", tuple(self._elected), ranking, tuple(self._stages), self._draws.ties)
 
-    def _distribute(self, papers: Iterable[int], released: Weight) -> tuple[tuple[int, int], ...]:
+    def _distribute(self, papers: Iterable[int], released_weight: Weight) -> tuple[tuple[int, int], ...]:
         """Give each ballot paper to its highest-ranked candidate who is neither elected nor excluded.
 
         Return ``(candidate, votes received)`` pairs.
 
         papers: indices in the list of ballot papers.
-        released: the votes of the former holder that are transferred. All of them are credited to candidates, exhausted
-            (the paper ranks no such candidate) or lost by rounding.
+        released_weight: the votes of the former holder that are transferred. All of them are credited to candidates,
+            exhausted (the paper ranks no such candidate) or lost by rounding.
         """
         credits: dict[int, Weight] = {}
-        exhausted: Weight = 0
+        exhausted_weight: Weight = 0
         continuing = self._continuing
         for paper in papers:
             preferences, weight = self._papers[paper]
@@ -186,12 +186,12 @@ class _Count:
                     credits[candidate] = credits.get(candidate, 0) + worth
                     break
             else:
-                exhausted += worth
+                exhausted_weight += worth
         transfers = tuple((candidate, int(credits[candidate] // 1)) for candidate in sorted(credits))
         for candidate, votes in transfers:
             self._votes[candidate] += votes
-        self._exhausted += int(exhausted // 1)
-        self._lost += int(released // 1) - int(exhausted // 1) - sum(votes for _, votes in transfers)
+        self._exhausted += int(exhausted_weight // 1)
+        self._lost += int(released_weight // 1) - int(exhausted_weight // 1) - sum(votes for _, votes in transfers)
         return transfers
 
     def _end_stage(self, action: Action, candidate: int | None, transfers: tuple[tuple[int, int], ...]) -> None:

@@ -22,13 +22,13 @@ class AncestorSearch:
         self._found: set[int] = set()
         self._frontier: list[tuple[int, int]] = []  # A heap of found rows whose deps are not read yet, deepest first.
 
-    def includes_all(self, row: int, wanted: Collection[int]) -> bool:
-        """Return whether each operation in `wanted` is `row` or one of its ancestors."""
-        if not wanted:
+    def includes_all(self, row: int, wanted_rows: Collection[int]) -> bool:
+        """Return whether each operation in `wanted_rows` is `row` or one of its ancestors."""
+        if not wanted_rows:
             return True
-        floor = min([self._depth[other] for other in wanted])
+        floor = min([self._depth[other] for other in wanted_rows])
         last = self._last
-        found = self._found
+        found_rows = self._found
         frontier = self._frontier
         self._last = row
         self._found = {row}
@@ -37,26 +37,26 @@ class AncestorSearch:
         if last is not None and self._depth[last] >= floor:
             self._descend_to(self._depth[last])
             if last in self._found:
-                self._resume(found, frontier)
+                self._resume(found_rows, frontier)
         self._descend_to(floor)
-        return self._found.issuperset(wanted)
+        return self._found.issuperset(wanted_rows)
 
-    def _resume(self, found: set[int], frontier: list[tuple[int, int]]) -> None:
+    def _resume(self, found_rows: set[int], frontier: list[tuple[int, int]]) -> None:
         """Add the present search to the larger one of an ancestor, and continue with that."""
         for negated_depth, row in self._frontier:
-            if row not in found:
+            if row not in found_rows:
                 heappush(frontier, (negated_depth, row))
-        found |= self._found
-        self._found = found
+        found_rows |= self._found
+        self._found = found_rows
         self._frontier = frontier
 
     def _descend_to(self, floor: int) -> None:
         """Find all ancestors whose depth is at least `floor`."""
         depth = self._depth
-        found = self._found
+        found_rows = self._found
         frontier = self._frontier
         while frontier and -frontier[0][0] > floor:
             for dep in self._list_deps(heappop(frontier)[1]):
-                if dep not in found:
-                    found.add(dep)
+                if dep not in found_rows:
+                    found_rows.add(dep)
                     heappush(frontier, (-depth[dep], dep))

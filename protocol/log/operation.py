@@ -371,13 +371,13 @@ def select_inline_contents(contents: Sequence[Content | None]) -> tuple[Content 
 
     Attachments are included in order if they still fit into `MAX_INLINE` bytes. Other contents are always included.
     """
-    room = MAX_INLINE
-    selected: list[Content | None] = []
+    remaining_bytes = MAX_INLINE
+    inline_contents: list[Content | None] = []
     for content in contents:
         if content is not None and content.salt:
-            if len(content.data) > room:
-                selected.append(None)
+            if len(content.data) > remaining_bytes:
+                inline_contents.append(None)
                 continue
-            room -= len(content.data)
-        selected.append(content)
-    return tuple(selected)
+            remaining_bytes -= len(content.data)
+        inline_contents.append(content)
+    return tuple(inline_contents)

@@ -148,9 +148,9 @@ class Reconciliation:
                 continue
             else:
                 reader.ids()
-                room = (self._max_reply - len(reply)) // ID_SIZE + 1
-                if room < hi - lo:
-                    hi = lo + room
+                max_ids = (self._max_reply - len(reply)) // ID_SIZE + 1
+                if max_ids < hi - lo:
+                    hi = lo + max_ids
                     bound = items.keys(hi, hi + 1)[0]
                 reply += writer.ids(bound, items.ids(lo, hi))
                 if len(reply) > self._max_reply:

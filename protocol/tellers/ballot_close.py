@@ -170,11 +170,11 @@ def determine_outcome(
     if len(tellers_by_list) == 1:
         ((casts, tellers),) = tellers_by_list.items()
         return CountedCasts(casts if secret or len(tellers) > f else frozenset())
-    listed: dict[bytes, set[bytes]] = {}
+    tellers_by_cast: dict[bytes, set[bytes]] = {}
     for casts, tellers in tellers_by_list.items():
         for cast in casts:
-            listed.setdefault(cast, set()).update(tellers)
-    return CountedCasts(frozenset(cast for cast, tellers in listed.items() if secret or len(tellers) > f))
+            tellers_by_cast.setdefault(cast, set()).update(tellers)
+    return CountedCasts(frozenset(cast for cast, tellers in tellers_by_cast.items() if secret or len(tellers) > f))
 
 
 def choose_casts(casts: Iterable[CastVote], holds: Callable[[bytes], bool] = lambda cast: True) -> list[CastVote]:
@@ -188,11 +188,11 @@ def choose_casts(casts: Iterable[CastVote], holds: Callable[[bytes], bool] = lam
     candidates = list(casts)
     if len({cast.voter for cast in candidates}) < len(candidates):
         candidates.sort(key=_get_rank)
-    best: dict[bytes, CastVote] = {}
+    cast_by_voter: dict[bytes, CastVote] = {}
     for cast in candidates:
-        if cast.voter not in best and holds(cast.id):
-            best[cast.voter] = cast
-    return [best[voter] for voter in sorted(best)]
+        if cast.voter not in cast_by_voter and holds(cast.id):
+            cast_by_voter[cast.voter] = cast
+    return [cast_by_voter[voter] for voter in sorted(cast_by_voter)]
 
 
 def _get_rank(cast: CastVote) -> tuple[int, int, bytes]:

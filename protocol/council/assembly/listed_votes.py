@@ -23,13 +23,13 @@ def select_listed_votes(
     assert ballot.electorate is not None
     own_limit, proxy_limit = compute_proxy_limits(len(asked))
     appointments, proxy_votes = ballot.group_by_owner(valid)
-    own: dict[Membership, list[CastVote]] = {}
+    own_votes: dict[Membership, list[CastVote]] = {}
     for id in valid & ballot.casts.keys():
-        own.setdefault(ballot.place(Membership(ballot.casts[id].voter)), []).append(ballot.casts[id])
+        own_votes.setdefault(ballot.place(Membership(ballot.casts[id].voter)), []).append(ballot.casts[id])
     votes: list[bytes] = []
     appointment_ids: list[bytes] = []
     for person in asked:
-        votes += [cast.id for cast in ballot.electorate.sort_votes(own.get(person, ()))[:own_limit]]
+        votes += [cast.id for cast in ballot.electorate.sort_votes(own_votes.get(person, ()))[:own_limit]]
         listed = appointments.get(person, [])[:proxy_limit]
         appointment_ids += [appointment.id for appointment in listed]
         holders = {ballot.find_holder(appointment) for appointment in listed}

@@ -50,8 +50,8 @@ def list_deciding_certificates(ask: CouncilLookup, votes: Iterable[ItemBallot], 
     ]
 
 
-def _is_replaced_since(ask: CouncilLookup, opened: int, epoch: int) -> bool:
-    later = map(ask.link, range(opened + 1, epoch + 1))
+def _is_replaced_since(ask: CouncilLookup, opening_epoch: int, epoch: int) -> bool:
+    later = map(ask.link, range(opening_epoch + 1, epoch + 1))
     return any(effect.get("by") == "members" for link in later for effect in link.effects)
 
 

@@ -43,23 +43,26 @@ def complete_adoption(state: EpochState, effect: Adopt) -> Adopt:
     return structs.replace(effect, replaces=current.version)
 
 
-def _add_winners(state: EpochState, round: ItemRound, elected: Office) -> Office | None:
+def _add_winners(state: EpochState, round: ItemRound, elected_office: Office) -> Office | None:
     """Return the effect that names all holders of an office after an election, or None if all winners have left.
 
-    elected: the office, with only the winners of this vote.
+    elected_office: the office, with only the winners of this vote.
     """
-    winners = _list_present(state, elected)
+    winners = _list_present(state, elected_office)
     if not winners:
         return None
     results = [result for item, found in state.results.items() if item[0] == round.item[0] for result in found]
-    staying = {*winners, *(who for result in results if result.office == elected.office for who in result.winners)}
+    staying = {
+        *winners,
+        *(who for result in results if result.office == elected_office.office for who in result.winners),
+    }
     leaving = {member for person in round.ends if person.isdisjoint(staying) for member in person}
-    holders = [member for member in state.offices.get(elected.office, ()) if member not in leaving]
-    return Office(elected.office, [*dict.fromkeys([*holders, *winners])])
+    holders = [member for member in state.offices.get(elected_office.office, ()) if member not in leaving]
+    return Office(elected_office.office, [*dict.fromkeys([*holders, *winners])])
 
 
-def _list_present(state: EpochState, elected: Office) -> tuple[Membership, ...]:
-    return tuple(Membership(member) for member in elected.members if member in state.members)
+def _list_present(state: EpochState, elected_office: Office) -> tuple[Membership, ...]:
+    return tuple(Membership(member) for member in elected_office.members if member in state.members)
 
 
 def record_result(state: EpochState, round: ItemRound, decided: object, effect: EpochEntry) -> EpochState:

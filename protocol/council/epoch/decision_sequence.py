@@ -131,7 +131,7 @@ class DecisionSequence:
 
         Return False, and change nothing, if they could alter what was computed: epochs of other councils apply first.
         """
-        applying: list[GoverningOperation] = []
+        applications: list[GoverningOperation] = []
         for fact in facts:
             if not isinstance(fact.body, CarriedEpochs):
                 continue
@@ -142,10 +142,10 @@ class DecisionSequence:
             elif self._draft.decision_count:
                 return False
             else:
-                applying.append(fact)
+                applications.append(fact)
         self._draft.effects = list(self.effects)  # Callers may still have the earlier list.
         self._complete_state = None
-        self._draft.passive += applying
+        self._draft.passive += applications
         self._process_facts(facts)
         return True
 

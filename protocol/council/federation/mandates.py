@@ -33,12 +33,12 @@ def list_eligible_delegates(state: EpochState) -> dict[bytes, int | None]:
     return {**delegates, **{member.person: None for member in state.members.values() if member.seat is None}}
 
 
-def _is_eligible_until(eligible: Mapping[bytes, int | None], person: bytes, until: int) -> bool:
+def _is_eligible_until(eligible_delegates: Mapping[bytes, int | None], person: bytes, until: int) -> bool:
     """Return whether a person can be a delegate until the time `until`, ms.
 
-    eligible: who can be a delegate and until when, as `list_eligible_delegates` returns it.
+    eligible_delegates: who can be a delegate and until when, as `list_eligible_delegates` returns it.
     """
-    last = eligible.get(person, -1)
+    last = eligible_delegates.get(person, -1)
     return last is None or until <= last
 
 

@@ -13,15 +13,17 @@ from .trace_legs import LoadEnvelope
 __all__ = ["add_seat_epoch"]
 
 
-def add_seat_epoch(parent: CoreCouncil, load: LoadEnvelope, leg: TraceLeg, step: TraceStep, spoken: bytes) -> TraceLeg:
+def add_seat_epoch(
+    parent: CoreCouncil, load: LoadEnvelope, leg: TraceLeg, step: TraceStep, vote_envelope: bytes
+) -> TraceLeg:
     """Return `leg` with the epoch that admitted the seat for which a delegate voted.
 
     It is returned unchanged if it has that epoch already, or if the epoch would prove nothing or make the leg invalid.
 
     leg, step: the parent's part of a trace, and what it proves.
-    spoken: the envelope of the delegate's vote, which counted in `step`.
+    vote_envelope: the envelope of the delegate's vote, which counted in `step`.
     """
-    seat, _ = step.voices[decode_envelope(spoken).operation.id]
+    seat, _ = step.voices[decode_envelope(vote_envelope).operation.id]
     listed = {epoch.fields.number for epoch in step.line.epochs}
     links = (link for link in parent.branch.links[: step.last_number + 1] if link.number not in listed)
     admissions = (

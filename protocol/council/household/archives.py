@@ -97,8 +97,8 @@ class Archives(Threads[ArchiveBody, ArchiveOperation, Archive]):
         opened = self.said.get(archive)
         return self._get_result(archive) if opened is not None and isinstance(opened.body, OpenArchive) else None
 
-    def _get_thread_id(self, said: ArchiveOperation) -> bytes:
-        return said.id if isinstance(said.body, OpenArchive) else said.body.on
+    def _get_thread_id(self, operation: ArchiveOperation) -> bytes:
+        return operation.id if isinstance(operation.body, OpenArchive) else operation.body.on
 
     def _build_result(self, words: list[ArchiveOperation]) -> Archive:
         first, *added = words

@@ -78,34 +78,34 @@ class IdeaQuestion:
         """The end of the question, ms: its deadline, or an earlier time if its author ended it."""
         return self.asked.until if self.ended is None else min(self.ended, self.asked.until)
 
-    def find_successors(self, erased: Container[bytes]) -> dict[bytes, list[bytes]]:
+    def find_successors(self, erased_ideas: Container[bytes]) -> dict[bytes, list[bytes]]:
         """Return the ideas that were replaced: the id of each -> the ids of the ideas that replace it.
 
         A member can name earlier ideas as the sources of a new one, which then replaces those by the same member.
         An erased idea replaces nothing, unless it has been replaced in turn.
 
-        erased: the ideas whose titles are erased.
+        erased_ideas: the ideas whose titles are erased.
         """
         successors = dict[bytes, list[bytes]]()
         for idea in reversed(self.ideas.values()):  # An idea comes after its sources in the log.
-            if idea.id in successors or idea.id not in erased:
+            if idea.id in successors or idea.id not in erased_ideas:
                 for source in idea.body.sources or ():
                     if self.ideas[source].by == idea.by:
                         successors.setdefault(source, []).append(idea.id)
         return successors
 
-    def list_entered(self, erased: Container[bytes]) -> list[Idea]:
+    def list_entered(self, erased_ideas: Container[bytes]) -> list[Idea]:
         """Return the ideas that members can choose from, in the order of the log.
 
         Erased and replaced ideas are left out. Of the rest, only each member's first `MAX_OWN_IDEAS` are included.
 
-        erased: the ids of the ideas whose titles are erased.
+        erased_ideas: the ids of the ideas whose titles are erased.
         """
-        replaced = self.find_successors(erased)
+        replaced = self.find_successors(erased_ideas)
         counts = Counter[Membership]()
         entered = list[Idea]()
         for idea in self.ideas.values():
-            if idea.id not in erased and idea.id not in replaced:
+            if idea.id not in erased_ideas and idea.id not in replaced:
                 counts[idea.by] += 1
                 if counts[idea.by] <= MAX_OWN_IDEAS:
                     entered.append(idea)
@@ -178,16 +178,17 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
         return Refusal("hide-reason", "give a reason for hiding this.") if body.hidden and body.reason is None else None
 
     def _are_ideas(
-        self, ids: list[bytes], question: bytes, deps: tuple[bytes, ...], allowed: Container[bytes] = ()
+        self, ids: list[bytes], question: bytes, deps: tuple[bytes, ...], allowed_ids: Container[bytes] = ()
     ) -> bool:
         """Return whether `ids` are sorted, unique, and all ids of ideas that were suggested for one question.
 
         question: the id of the question.
         deps: the ids of the operations on which the checked operation directly builds. Each idea must be among them.
-        allowed: other ids that are accepted too.
+        allowed_ids: other ids that are accepted too.
         """
         return ids == sorted(set(ids)) and all(
-            id in allowed or (id in deps and id in self.said and _is_idea_for(self.said[id], question)) for id in ids
+            id in allowed_ids or (id in deps and id in self.said and _is_idea_for(self.said[id], question))
+            for id in ids
         )
 
     def all(self) -> list[IdeaQuestion]:
@@ -223,13 +224,13 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
         idea = self.idea(on)
         return tally_hides(() if idea is None else idea.hides.values(), author, roll)
 
-    def _get_thread_id(self, said: TopicOperation) -> bytes:
-        match said.body:
+    def _get_thread_id(self, operation: TopicOperation) -> bytes:
+        match operation.body:
             case TopicAsk():
-                return said.id
+                return operation.id
             case TopicHide(on=idea):
                 return self._get_thread_id(self.said[idea])
-        return said.body.ask
+        return operation.body.ask
 
     def _build_result(self, words: list[TopicOperation]) -> IdeaQuestion:
         first, *others = words

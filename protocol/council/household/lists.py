@@ -72,8 +72,8 @@ class Lists(Threads[ListBody, ListOperation, ListItem]):
         """Return the state of every item, in the order of the log. Do not change the result."""
         return self._every.of((self.changes,), self._list_results)
 
-    def _get_thread_id(self, said: ListOperation) -> bytes:
-        return said.id if isinstance(said.body, ListAdd) else said.body.item
+    def _get_thread_id(self, operation: ListOperation) -> bytes:
+        return operation.id if isinstance(operation.body, ListAdd) else operation.body.item
 
     def _build_result(self, words: list[ListOperation]) -> ListItem:
         first, *marks = words

@@ -119,12 +119,12 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
             return Refusal("order-says", "it has to list one entry of each person for this order, all among its deps.")
         return None
 
-    def add(self, said: OrderOperation) -> None:
+    def add(self, operation: OrderOperation) -> None:
         """Apply an operation, such as a member's request for goods, to the group order that it opens or refers to.
 
-        said: the operation, which `judge` must have found valid.
+        operation: one that `judge` has found valid.
         """
-        super().add(said)
+        super().add(operation)
 
     def discard(self, operation: bytes) -> None:
         """Remove the operation with this id from its group order, because the council's log no longer keeps it."""
@@ -134,8 +134,8 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
         """Return all of the council's group orders, in the log's order. Do not change the result."""
         return self._every.of((self.changes,), self._list_results)
 
-    def _get_thread_id(self, said: OrderOperation) -> bytes:
-        return said.id if isinstance(said.body, OpenOrder) else said.body.order
+    def _get_thread_id(self, operation: OrderOperation) -> bytes:
+        return operation.id if isinstance(operation.body, OpenOrder) else operation.body.order
 
     def _build_result(self, words: list[OrderOperation]) -> Order:
         """Compute the state of a group order from its operations.
@@ -148,7 +148,7 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
         assert isinstance(first.body, OpenOrder)
         until = first.body.until
         requests = dict[Membership, OrderOperation]()
-        sent: OrderOperation | None = None
+        send_operation: OrderOperation | None = None
         came: OrderOperation | None = None
         for operation in others:
             if isinstance(operation.body, Prolong):
@@ -156,23 +156,25 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
             elif isinstance(operation.body, Wants):
                 requests[operation.author] = operation
             elif isinstance(operation.body, Send):
-                sent = sent or operation
+                send_operation = send_operation or operation
             else:
-                came = None if sent is None else operation
-        if sent is None:
+                came = None if send_operation is None else operation
+        if send_operation is None:
             joined = [member for member, operation in requests.items() if _get_wants(operation)]
             wants = {
                 member: operation for member, operation in requests.items() if member not in joined[MAX_ORDER_PEOPLE:]
             }
         else:
-            assert isinstance(sent.body, Send)
-            wants = {request.author: request for id in sent.body.says if (request := self.said.get(id)) is not None}
+            assert isinstance(send_operation.body, Send)
+            wants = {
+                request.author: request for id in send_operation.body.says if (request := self.said.get(id)) is not None
+            }
         late = {
             member: operation
             for member, operation in requests.items()
             if _get_wants(operation) != _get_wants(wants.get(member))
         }
-        return Order(first.id, first.author, first.time, first.body, until, wants, sent, came, late)
+        return Order(first.id, first.author, first.time, first.body, until, wants, send_operation, came, late)
 
 
 def _get_wants(request: OrderOperation | None) -> list[tuple[int, int, int]]:

@@ -117,8 +117,8 @@ class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
         operation = self.said.get(id)
         return None if operation is None or not isinstance(operation.body, QuickAsk) else self._get_result(id)
 
-    def _get_thread_id(self, said: QuickOperation) -> bytes:
-        return said.id if isinstance(said.body, QuickAsk) else said.body.ask
+    def _get_thread_id(self, operation: QuickOperation) -> bytes:
+        return operation.id if isinstance(operation.body, QuickAsk) else operation.body.ask
 
     def _build_result(self, words: list[QuickOperation]) -> QuickQuestion:
         first, *others = words

@@ -143,9 +143,9 @@ class Rota(Subject[RotaBody]):
             return Refusal("rota-shift", "a shift refers to a day, a task or a person that is not in the list.")
         return None
 
-    def add(self, said: RotaOperation) -> None:
+    def add(self, operation: RotaOperation) -> None:
         """Record an operation that `judge` found valid."""
-        self.said[said.id] = said
+        self.said[operation.id] = operation
         self._note_change()
 
     def discard(self, operation: bytes) -> None:
@@ -234,17 +234,17 @@ class Rota(Subject[RotaBody]):
             )
             for number, (day, task, *assignee) in enumerate(plan.shifts)
         ]
-        offered: dict[bytes, Shift] = {}
+        offered_shifts: dict[bytes, Shift] = {}
         self._list_operations()
         for operation in self._swaps.get(list_, ()):
             match operation.body:
                 case Swap(shift=number):
                     shift = shifts[number]
                     if shift.who == operation.author or shift.who not in roll:
-                        offered[operation.id] = shift
+                        offered_shifts[operation.id] = shift
                         shift.offer = shift.offer or operation
-                case Take(swap=swap) if swap in offered:
-                    shift = offered[swap]
+                case Take(swap=swap) if swap in offered_shifts:
+                    shift = offered_shifts[swap]
                     if shift.offer is not None:
                         shift.taken = shift.offer, operation
                         shift.who = operation.author

@@ -90,8 +90,8 @@ class Surveys(Threads[SurveyBody, SurveyOperation, Survey]):
         operation = self.said.get(id)
         return None if operation is None or not isinstance(operation.body, SurveyAsk) else self._get_result(id)
 
-    def _get_thread_id(self, said: SurveyOperation) -> bytes:
-        return said.id if isinstance(said.body, SurveyAsk) else said.body.ask
+    def _get_thread_id(self, operation: SurveyOperation) -> bytes:
+        return operation.id if isinstance(operation.body, SurveyAsk) else operation.body.ask
 
     def _build_result(self, words: list[SurveyOperation]) -> Survey:
         first, *others = words

@@ -41,10 +41,14 @@ class BallotQueues:
         self._get_urgency = get_urgency
         self._read = self._replaced = self._epoch = self._now = 0
         self._places: dict[bytes, tuple[Hashable, _Urgency]] = {}
-        self._accepted: dict[Hashable, set[bytes]] = defaultdict(set)  # By any teller, whom this one may have to join.
+        self._accepted_by_holder: dict[Hashable, set[bytes]] = defaultdict(
+            set
+        )  # By any teller, whom this one may have to join.
         self._queues: dict[Hashable, SortedList[_Urgency]] = defaultdict(SortedList)  # Accepted by none.
-        self._offered: SortedSet[_Urgency] = SortedSet()  # The start of each queue, and all others unless suspended.
-        self._suspended: dict[bytes, int | None] = {}  # Until when.
+        self._offered_ballots: SortedSet[_Urgency] = (
+            SortedSet()
+        )  # The start of each queue, and all others unless suspended.
+        self._suspension_ends: dict[bytes, int | None] = {}
         self._alarms: SortedList[tuple[int, bytes]] = SortedList()
 
     @property
@@ -56,7 +60,7 @@ class BallotQueues:
         """Return, in any order, those that a teller accepted, and the `quota` most urgent of each queue."""
         self._refresh(self._now)
         first = (id for queue in self._queues.values() for _, _, id in queue[:quota])
-        return [self._council.box.running[id] for id in chain(*self._accepted.values(), first)]
+        return [self._council.box.running[id] for id in chain(*self._accepted_by_holder.values(), first)]
 
     def iterate(self, now: int, is_promised: Callable[[Ballot], bool]) -> Iterator[Ballot]:
         """Yield the ballots that this teller has to accept, decline or count, the earliest deadline first.
@@ -67,39 +71,39 @@ class BallotQueues:
         is_promised: returns whether the teller has accepted a ballot, or follows others that have.
         """
         self._refresh(now)
-        unanswered: Counter[Hashable] = Counter()
-        full: set[Hashable] = set()
+        unanswered_counts: Counter[Hashable] = Counter()
+        full_holders: set[Hashable] = set()
         index = 0
-        while index < len(self._offered):
-            ballot = self._council.box.running[self._offered[index][2]]
+        while index < len(self._offered_ballots):
+            ballot = self._council.box.running[self._offered_ballots[index][2]]
             holder, urgency = self._places[ballot.id]
             if is_promised(ballot):
                 yield ballot
-            elif self._key not in ballot.declines and holder not in full:
-                unanswered[holder] += 1
-                if self._has_room(holder, unanswered[holder], is_promised):
+            elif self._key not in ballot.declines and holder not in full_holders:
+                unanswered_counts[holder] += 1
+                if self._is_within_quota(holder, unanswered_counts[holder], is_promised):
                     yield ballot
                 else:
-                    full.add(holder)
-            index = self._offered.bisect_right(urgency)  # The caller may have suspended the ballot.
+                    full_holders.add(holder)
+            index = self._offered_ballots.bisect_right(urgency)  # The caller may have suspended the ballot.
 
     def suspend(self, ballot: Ballot, until: int | None = None) -> None:
         """Leave out a ballot that this teller has accepted, until the time `until` at the latest.
 
         It returns after any operation about it, after an epoch, and if the clock is set back.
         """
-        self._offered.remove(self._places[ballot.id][1])
-        self._suspended[ballot.id] = until
+        self._offered_ballots.remove(self._places[ballot.id][1])
+        self._suspension_ends[ballot.id] = until
         if until is not None:
             self._alarms.add((until, ballot.id))
 
-    def _has_room(self, holder: Hashable, further: int, is_promised: Callable[[Ballot], bool]) -> bool:
+    def _is_within_quota(self, holder: Hashable, extra_ballots: int, is_promised: Callable[[Ballot], bool]) -> bool:
         """Return whether a holder's quota allows so many further open ballots."""
-        room = MAX_MEMBER_BALLOTS - further
-        accepted = self._accepted[holder]
+        max_accepted = MAX_MEMBER_BALLOTS - extra_ballots
+        accepted = self._accepted_by_holder[holder]
         ballots = (self._council.box.running[id] for id in accepted)
         is_open = (self._now < ballot.current.deadline and is_promised(ballot) for ballot in ballots)
-        return len(accepted) <= room or sum(is_open) <= room
+        return len(accepted) <= max_accepted or sum(is_open) <= max_accepted
 
     def _refresh(self, now: int) -> None:
         box = self._council.box
@@ -108,7 +112,7 @@ class BallotQueues:
         if head.replaced != self._replaced:
             changed |= box.running.keys()
         if head.number != self._epoch or now < self._now:
-            changed |= self._suspended.keys()
+            changed |= self._suspension_ends.keys()
         changed.update(id for _, id in self._alarms[: self._alarms.bisect_left((now + 1, b""))])
         self._read = len(box.changed)
         self._replaced = head.replaced
@@ -122,15 +126,15 @@ class BallotQueues:
 
     def _remove(self, id: bytes) -> None:
         holder, urgency = self._places.pop(id)
-        self._offered.discard(urgency)
-        if (until := self._suspended.pop(id, None)) is not None:
+        self._offered_ballots.discard(urgency)
+        if (until := self._suspension_ends.pop(id, None)) is not None:
             self._alarms.remove((until, id))
-        if id in self._accepted[holder]:
-            self._accepted[holder].remove(id)
+        if id in self._accepted_by_holder[holder]:
+            self._accepted_by_holder[holder].remove(id)
         else:
             queue = self._queues[holder]
             queue.remove(urgency)
-            self._offered.update(queue[MAX_MEMBER_BALLOTS - 1 : MAX_MEMBER_BALLOTS])
+            self._offered_ballots.update(queue[MAX_MEMBER_BALLOTS - 1 : MAX_MEMBER_BALLOTS])
 
     def _add(self, ballot: Ballot) -> None:
         if self._key not in ballot.counting or (not ballot.accepts and self._key in ballot.declines):
@@ -140,11 +144,11 @@ class BallotQueues:
         holder = self._get_holder(ballot)
         urgency = self._get_urgency(ballot)
         self._places[ballot.id] = holder, urgency
-        self._offered.add(urgency)
+        self._offered_ballots.add(urgency)
         if ballot.accepts:
-            self._accepted[holder].add(ballot.id)
+            self._accepted_by_holder[holder].add(ballot.id)
         else:
             queue = self._queues[holder]
             queue.add(urgency)
             if len(queue) > MAX_MEMBER_BALLOTS:
-                self._offered.remove(max(urgency, queue[MAX_MEMBER_BALLOTS]))
+                self._offered_ballots.remove(max(urgency, queue[MAX_MEMBER_BALLOTS]))

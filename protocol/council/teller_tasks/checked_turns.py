@@ -36,7 +36,7 @@ class CheckedTurns:
         """The first valid turn in each position. A liar's only counts if a teller that is no liar built on it."""
         self.arrived_at: dict[TurnPosition, int] = {}
         """When each position of `turns` was taken, ms."""
-        self._valid: list[OpeningTurn] = []
+        self._valid_turns: list[OpeningTurn] = []
 
     def verify(self, arrivals: Mapping[bytes, int]) -> DeferredWork | None:
         """Verify the turns, or return a computation that is needed first. After running it, start with a new object.
@@ -54,10 +54,10 @@ class CheckedTurns:
             if work is not None:
                 return work
             if self.votes.checked[id]:
-                self._valid.append(turn)
+                self._valid_turns.append(turn)
             else:
                 self.liars.add(turn.teller)
-        for turn in self._valid:
+        for turn in self._valid_turns:
             if turn.teller not in self.liars:
                 self._note_chain(turn, arrivals[turn.id])
         return None
@@ -69,7 +69,7 @@ class CheckedTurns:
 
     def find_last_turn(self) -> bytes | None:
         """Return the first valid turn that completes a quorum, even if it is a liar's. None if there is none."""
-        return next((turn.id for turn in self._valid if turn.place + 1 == self.votes.q), None)
+        return next((turn.id for turn in self._valid_turns if turn.place + 1 == self.votes.q), None)
 
     def is_complete(self) -> bool:
         """Return whether a teller that is no liar has completed a quorum, so that every honest teller can sign."""
@@ -81,7 +81,7 @@ class CheckedTurns:
         A teller of an earlier release that saw this turn first does not know the liar, and waits for the next turn.
         """
         done = {turn.quorum for turn in self.votes.turns.values() if turn.teller == teller}
-        for turn in self._valid:
+        for turn in self._valid_turns:
             following = self.votes.quorums[turn.quorum][turn.place + 1 :]
             if turn.teller in self.liars and following[:1] == (teller,) and turn.quorum not in done:
                 return turn

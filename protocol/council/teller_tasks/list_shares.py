@@ -21,16 +21,16 @@ def select_casts(ballot: Ballot, casts: Iterable[CastVote], limit: int) -> list[
     by_voter: dict[Membership, list[CastVote]] = {}
     for cast in casts:
         by_voter.setdefault(ballot.place(Membership(cast.voter)), []).append(cast)
-    listed: list[bytes] = []
+    listed_ids: list[bytes] = []
     for own in by_voter.values():
         if len(own) <= limit:
-            listed += [cast.id for cast in own]
+            listed_ids += [cast.id for cast in own]
             continue
         by_device: dict[bytes, list[bytes]] = {}
         for cast in own if ballot.electorate is None else ballot.electorate.sort_votes(own):
             by_device.setdefault(cast.device, []).append(cast.id)
-        listed += _interleave(by_device.values())[:limit]
-    return listed
+        listed_ids += _interleave(by_device.values())[:limit]
+    return listed_ids
 
 
 def select_reports(reports: Iterable[tuple[bytes, Standpoint]], limit: int) -> list[bytes]:
@@ -47,13 +47,13 @@ def select_reports(reports: Iterable[tuple[bytes, Standpoint]], limit: int) -> l
         if point.id not in first_reports:
             first_reports[point.id] = id
             by_seat.setdefault(point.seat, []).append(point)
-    listed: list[bytes] = []
+    listed_ids: list[bytes] = []
     for points in by_seat.values():
         points.sort(key=lambda point: (point.rank, point.number))
         unchanged = groupby(points, key=lambda point: (point.device, point.instruction))
         runs = [[first_reports[point.id] for point in run] for _, run in unchanged]
-        listed += _interleave(reversed(runs))[:limit]
-    return listed
+        listed_ids += _interleave(reversed(runs))[:limit]
+    return listed_ids
 
 
 def _interleave(queues: Iterable[Sequence[bytes]]) -> list[bytes]:

@@ -84,18 +84,18 @@ class BallotResult(BallotClosing):
         )
         return all_valid and len(signatures) >= self.profile.q
 
-    def add_certificate(self, instance: int, certified: VerifiedDecision) -> None:
-        """Store a result that the tellers have signed (`certified`).
+    def add_certificate(self, instance: int, decision: VerifiedDecision) -> None:
+        """Store a result that the tellers have signed.
 
         instance: the number of the attempt to close the ballot that produced the result.
         """
-        self.certificates[certified.operation] = (instance, certified)
+        self.certificates[decision.operation] = (instance, decision)
         self._update_final()
 
     def note_recorded(self, certificate: bytes) -> None:
         """Keep to the result in this operation, which an epoch has recorded, and drop the boxes of hidden votes."""
-        self._recorded_attempt, certified = self.certificates[certificate]
-        self._recorded = certified.record
+        self._recorded_attempt, decision = self.certificates[certificate]
+        self._recorded = decision.record
         self._update_final()
         self.boxes.clear()
 
@@ -112,8 +112,8 @@ class BallotResult(BallotClosing):
             self._update_final()
 
     def _update_final(self) -> None:
-        certified = self.certified
-        self.final = certified[max(certified)] if certified else None
+        decisions = self.certified
+        self.final = decisions[max(decisions)] if decisions else None
 
     # --- which result holds -----------------------------------------------------------------------
 
@@ -158,23 +158,23 @@ class BallotResult(BallotClosing):
         outcome = self.instances[record["instance"]].outcome(record["value"])
         return outcome.casts if isinstance(outcome, CountedCasts) else None
 
-    def choices(self, certified: VerifiedDecision) -> list[Any] | None:
+    def choices(self, decision: VerifiedDecision) -> list[Any] | None:
         """Return the decrypted choices of a secret ballot, or None if no votes were decrypted.
 
         Their order does not reveal who chose what.
 
-        certified: the result with the tellers' signatures.
+        decision: the result with the tellers' signatures.
         """
-        if self.votes is None or not certified.turn:
+        if self.votes is None or not decision.turn:
             return None
-        record = read_decision(certified.record)
+        record = read_decision(decision.record)
         casts = self.counted(self.instances[record["instance"]], record["value"])
-        votes = self.votes.opened(certified.turn, [cast.id for cast in casts])
+        votes = self.votes.opened(decision.turn, [cast.id for cast in casts])
         return None if votes is None else [self.decode_choice(vote) for vote in votes]
 
-    def lacks_shares(self, certified: VerifiedDecision) -> bool:
+    def lacks_shares(self, decision: VerifiedDecision) -> bool:
         """Return whether the ballot's effect needs a majority of shares that those in favour do not hold."""
-        record = read_decision(certified.record)
+        record = read_decision(decision.record)
         effect = read_effect(self.body.effect)
         instance = self.instances[record["instance"]]
         casts = self.counted(instance, record["value"])
@@ -182,20 +182,20 @@ class BallotResult(BallotClosing):
         if self.votes is None:
             return lacks_shares(terms, effect, casts, None)
         return lacks_shares(
-            terms, effect, build_anonymous_casts(self.choices(certified) or ()), [cast.voter for cast in casts]
+            terms, effect, build_anonymous_casts(self.choices(decision) or ()), [cast.voter for cast in casts]
         )
 
-    def effect(self, certified: VerifiedDecision) -> Effect | EndorsementResult | EndorsementReply | None:
+    def effect(self, decision: VerifiedDecision) -> Effect | EndorsementResult | EndorsementReply | None:
         """Return the change in the council, such as an admission, that the ballot's signed result causes, or None.
 
-        certified: that result.
+        decision: that result.
         """
-        record = read_decision(certified.record)
+        record = read_decision(decision.record)
         instance = self.instances[record["instance"]]
         casts = self.counted(instance, record["value"])
         terms = self.terms(instance, record["value"])
         if self.votes is not None:
-            choices = build_anonymous_casts(self.choices(certified) or ())
+            choices = build_anonymous_casts(self.choices(decision) or ())
             return find_due_effect(terms, record, choices, [cast.voter for cast in casts])
         if self.endorsing:
             return find_due_endorsement(terms, record, [self.standpoints.point(cast.id) for cast in casts])

@@ -97,9 +97,9 @@ def build_certificate(
     record = read_decision(certified.record)
     instance = ballot.instances[record["instance"]]
     terms = ballot.terms(instance, record["value"])
-    roll = closes = counted = devices = votes = keys = turns = returned = None
+    roll = closes = cast_envelopes = devices = votes = keys = turns = returned = None
     proxies = ballot.proxies.all.keys() if isinstance(ballot, ItemBallot) else set[bytes]()
-    listed: list[bytes] = []
+    listed_ids: list[bytes] = []
     if casts and ballot.secret:
         keys = [load(id).bare().encode() for id in ballot.body.secret]
     if certified.turn and ballot.votes is not None:
@@ -116,17 +116,17 @@ def build_certificate(
         # Include revised votes and those that dishonest tellers opened wrongly, so that a recount shows that none is
         # missing.
         outcome = instance.outcome(record["value"])
-        listed = sorted(list_supported_casts(ballot, close_envelopes)) if isinstance(outcome, CountedCasts) else []
-        counted = [load(cast).bare().encode() for cast in listed if cast not in proxies]
-        devices = _list_later_devices(ballot, terms, listed, load)
-        returned = ballot.returned(listed) or None
+        listed_ids = sorted(list_supported_casts(ballot, close_envelopes)) if isinstance(outcome, CountedCasts) else []
+        cast_envelopes = [load(cast).bare().encode() for cast in listed_ids if cast not in proxies]
+        devices = _list_later_devices(ballot, terms, listed_ids, load)
+        returned = ballot.returned(listed_ids) or None
     opening = load(ballot.id).bare().encode()
     shares: list[tuple[bytes, int]] | None = None
     if ballot.charter.shares is not None:
         shares = [(membership, member.shares) for membership, member in sorted(ballot.whole.items())]
     evidence = None
     if isinstance(ballot, ItemBallot):
-        listed_proxies = proxies & set(listed) if casts else None
+        listed_proxies = proxies & set(listed_ids) if casts else None
         evidence = build_evidence(ballot, load, listed_proxies)
     return Certificate(
         version=1,
@@ -139,7 +139,7 @@ def build_certificate(
         charter=ballot.charter.data(),
         roll=roll,
         closes=closes,
-        casts=counted,
+        casts=cast_envelopes,
         devices=devices,
         voters=sorted(terms.roll) if terms.named else None,
         votes=votes,

@@ -175,7 +175,7 @@ def _is_ascending(envelopes: Iterable[Envelope]) -> bool:
 
 
 def _check_closes(
-    closes: list[Envelope], ballot: Ballot, fields: dict[str, Any], skipped: set[bytes]
+    closes: list[Envelope], ballot: Ballot, fields: dict[str, Any], skipped_ids: set[bytes]
 ) -> Refusal | None:
     instance = ballot.instances[fields["instance"]]
     known = ballot.list_votes() | (ballot.proxies.kept.keys() if isinstance(ballot, ItemBallot) else set())
@@ -204,7 +204,7 @@ def _check_closes(
     instance.values[fields["value"]] = tuple(sorted(ids))
     outcome = instance.outcome(fields["value"])
     supported = list_supported_casts(ballot, closes)
-    if known | skipped != (supported if isinstance(outcome, CountedCasts) else set()):
+    if known | skipped_ids != (supported if isinstance(outcome, CountedCasts) else set()):
         return Refusal("certificate-missing", "the certificate does not contain exactly the votes that count.")
     return None
 
@@ -230,11 +230,11 @@ def list_supported_casts(ballot: Ballot, closes: Iterable[Envelope], *, needs_op
 
     needs_opening: whether a hidden vote is only listed if the teller publishes a choice for it, be it the wrong one.
     """
-    listed: dict[bytes, set[bytes]] = {}
+    tellers_by_cast: dict[bytes, set[bytes]] = {}
     for envelope in closes:
         for cast in _list_casts(envelope, ballot, needs_opening and ballot.body.hidden):
-            listed.setdefault(cast, set()).add(envelope.operation.author)
-    return {cast for cast, tellers in listed.items() if ballot.secret or len(tellers) > ballot.profile.f}
+            tellers_by_cast.setdefault(cast, set()).add(envelope.operation.author)
+    return {cast for cast, tellers in tellers_by_cast.items() if ballot.secret or len(tellers) > ballot.profile.f}
 
 
 def _list_casts(envelope: Envelope, ballot: Ballot, needs_opening: bool) -> list[bytes]:

@@ -104,13 +104,13 @@ def count_merged_voters(ballot: Ballot, owners: DeviceOwners, authors: Set[bytes
     return sum(count > 1 for count in by_person.values())
 
 
-def count_unasked_votes(ballot: Ballot, asked: Mapping[Membership, Member]) -> int:
-    """Return how many of a ballot's votes were cast by or for someone who is not in `asked`."""
-    unasked = sum(ballot.place(Membership(vote.voter)) not in asked for vote in ballot.casts.values())
+def count_unasked_votes(ballot: Ballot, voters: Mapping[Membership, Member]) -> int:
+    """Return how many of a ballot's votes were cast by or for someone who is not in `voters`."""
+    unasked = sum(ballot.place(Membership(vote.voter)) not in voters for vote in ballot.casts.values())
     if isinstance(ballot, ItemBallot):
-        holders = add_members_without_vote(ballot.whole, asked)
+        holders = add_members_without_vote(ballot.whole, voters)
         unasked += sum(
-            ballot.place(vote.owner) not in asked or ballot.place(Membership(vote.voter)) not in holders
+            ballot.place(vote.owner) not in voters or ballot.place(Membership(vote.voter)) not in holders
             for vote in ballot.proxy_votes.values()
         )
     return unasked
