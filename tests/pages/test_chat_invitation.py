@@ -22,7 +22,9 @@ def test_chat_invitation_shares_a_link_that_is_valid_until_tomorrow(named: Runni
         ben.get_by_label("For how many people?").fill("2")
         ben.get_by_role("button", name="Send by chat").click()
         expect(
-            ben.get_by_text(re.compile(r"2 people can ask to join with it, until (?:[\d:]+ [ap]m|midnight) tomorrow"))
+            ben.get_by_text(
+                re.compile(r"2 people can ask to join with it, until (?:[\d:]+ [ap]m|noon|midnight) tomorrow")
+            )
         ).to_be_visible()
         assert find_barriers(ben) == []
         ben.get_by_role("button", name="Send it", exact=True).click()

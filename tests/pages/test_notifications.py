@@ -109,7 +109,7 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
     assert "are waiting for you" in digest["subject"]
     assert "Bins Bcc" in body
     assert f"{writing.path}\n" in body
-    assert re.search(r" \(until (?:[\d:]+ [ap]m|midnight) on \d+ [A-Z][a-z]+[ )]", body), (
+    assert re.search(r" \(until (?:[\d:]+ [ap]m|noon|midnight) on \d+ [A-Z][a-z]+[ )]", body), (
         "who reads it tomorrow has the same day"
     )
     # Members' texts never become links in the email, and the texts of proposals are not included.
