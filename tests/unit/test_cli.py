@@ -139,7 +139,8 @@ def test_list_and_show_are_hidden_aliases_of_each_other(capsys: pytest.CaptureFi
     moot = Moot(capsys)
     for group, known, meant in (("committee", "show", "list"), ("review", "list", "show")):
         helps = [moot(group, word, "--help") for word in (known, meant)]
-        assert helps[0].out.partition("\n")[2] == helps[1].out.partition("\n")[2]
+        # The first and the last line name the command as it was typed.
+        assert helps[0].out.splitlines()[1:-1] == helps[1].out.splitlines()[1:-1]
         assert f"\n  {meant} " not in moot(group, "--help").out
 
 
