@@ -304,9 +304,7 @@ def split_typed_amount(visit: VisitDependency, data: JSONBody[SplitRequest]) -> 
     total, unit = amount
     members = {format_operation_id(member) for member in visit.council.head.members}
     people = members & set(data.people)
-    parts: dict[str, int] = {}
-    if people:
-        parts = {member: part for member, part in split_bill(total, me, people).items() if part and member != me}
+    parts = {member: part for member, part in split_bill(total, me, people).items() if part and member != me}
     if not parts:
         message = language.gettext("Choose who shares the cost, and enter the amount.")
         return Response({"rule": "people", "message": message}, status_code=400)

@@ -40,6 +40,7 @@ def test_a_bill_is_shared_to_the_last_cent(tmp_path: Path) -> None:
             == "You paid €30.01: €15.01 for yourself, €15.00 for ana. It counts in three days, unless someone objects.\n"
         )
         assert "Write: 1234 / 1.23" in run_refused(ben, "paid", "1.234", "supper")
+        assert "No one else shares this cost" in run_refused(ben, "paid", "5", "tea", "ben", "--not-me")
         (bill,) = ben.moot("money", "list", "--json").json["bills"]
         (part,) = bill["parts"]
         wait_for_entry(ana, part["entry"])
