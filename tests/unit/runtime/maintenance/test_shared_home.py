@@ -111,7 +111,9 @@ def test_councils_with_the_same_name_are_distinguished_by_their_founding(tmp_pat
         assert "<details" not in fetch_home_page(node.home).partition("<main")[0]
         node.home.sign("council", "found", "--from", "Mill Street", "--people", "6")
         top = fetch_home_page(node.home).partition("<main")[0]
-        assert len(re.findall(r"Mill Street</span> <small>\d+ \w+, \d+(:\d\d)? [ap]m</small></a>", top)) == 2
+        assert (
+            len(re.findall(r"Mill Street</span> <small>\d+ \w+, (?:[\d:]+ [ap]m|noon|midnight)</small></a>", top)) == 2
+        )
 
 
 @pytest.mark.long
