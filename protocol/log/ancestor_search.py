@@ -22,11 +22,11 @@ class AncestorSearch:
         self._found: set[int] = set()
         self._frontier: list[tuple[int, int]] = []  # A heap of found rows whose deps are not read yet, deepest first.
 
-    def includes_all(self, row: int, wanted_rows: Collection[int]) -> bool:
-        """Return whether each operation in `wanted_rows` is `row` or one of its ancestors."""
-        if not wanted_rows:
+    def includes_all(self, row: int, wanted: Collection[int]) -> bool:
+        """Return whether each operation in `wanted` is `row` or one of its ancestors."""
+        if not wanted:
             return True
-        floor = min([self._depth[other] for other in wanted_rows])
+        floor = min([self._depth[other] for other in wanted])
         last = self._last
         found_rows = self._found
         frontier = self._frontier
@@ -39,7 +39,7 @@ class AncestorSearch:
             if last in self._found:
                 self._resume(found_rows, frontier)
         self._descend_to(floor)
-        return self._found.issuperset(wanted_rows)
+        return self._found.issuperset(wanted)
 
     def _resume(self, found_rows: set[int], frontier: list[tuple[int, int]]) -> None:
         """Add the present search to the larger one of an ancestor, and continue with that."""

@@ -18,7 +18,7 @@ REMOVALS = {
     "no change of tellers": (read_resumed_epochs, '== "tellers"', "is None", SAFETY, 9),
     "same tellers": (_is_signed_by_tellers, "(tip.profile, tip.tellers)", "(tip.profile, link.tellers)", SAFETY, 0),
     "following first": (CarriedEpochPool.onwards, "link.previous != tip.digest", "0", SAFETY, 78),
-    "believed": (CarriedEpochPool.onwards, "link.digest == recognized_digest", "False", REPAIR, 0),
+    "believed": (CarriedEpochPool.onwards, "link.digest == believed", "False", REPAIR, 0),
     "can be believed": (CarriedEpochPool.replaces, "self.links[epoch][0].resumes", "", REPAIR, 0),
     "presses": (absorb_carried_epochs, "step.resumes", "False", REPAIR, 2),
     "stays in the pool": (CarriedEpochPool.ahead, "in found)", "in found if not link.resumes)", REPAIR, 79),

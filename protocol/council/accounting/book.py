@@ -58,39 +58,37 @@ class Book:
 
     # --- adding operations ----------------------------------------------------------------------
 
-    def add(self, operation: SignedEntry[AccountingBody]) -> None:
+    def add(self, written: SignedEntry[AccountingBody]) -> None:
         """Add an accounting operation, such as an entry or a confirmation, that the caller has validated."""
         self.changes += 1
-        self._operations[operation.id] = operation
-        references = _list_references(operation.body)
+        self._operations[written.id] = written
+        references = _list_references(written.body)
         for target in references:
-            self._referrers[target].add(operation.id)
-        self._changed.came(operation.id, references)
-        if _has_body_type(operation, Entry):
-            if operation.body.mark is not None:
-                self._marked[operation.id] = [(operation.id, operation.body.mark)]
-            if is_supported_entry(operation.body):
-                self._entries[operation.id] = operation
-                if self._entry_list and get_log_position(operation) < get_log_position(self._entry_list[-1]):
+            self._referrers[target].add(written.id)
+        self._changed.came(written.id, references)
+        if _has_body_type(written, Entry):
+            if written.body.mark is not None:
+                self._marked[written.id] = [(written.id, written.body.mark)]
+            if is_supported_entry(written.body):
+                self._entries[written.id] = written
+                if self._entry_list and get_log_position(written) < get_log_position(self._entry_list[-1]):
                     self._is_sorted = False  # This is rare, unless the author was offline.
-                self._entry_list.append(operation)
+                self._entry_list.append(written)
                 self._note_changes(
-                    (operation.id,)
-                    if not is_household_credited(operation.body)
-                    else (operation.id, operation.body.on or b"")
+                    (written.id,) if not is_household_credited(written.body) else (written.id, written.body.on or b"")
                 )
             else:
-                self._unsupported.add(operation.id)
-        elif isinstance(operation.body, Sign | EntriesSeen):
-            self._note_changes(operation.body.entries)
-        elif _has_body_type(operation, Bill):
-            self._bills[operation.id] = operation
-        elif _has_body_type(operation, Close):
-            self._closes[operation.id] = operation
-        elif _has_body_type(operation, Even):
-            self._settlement_plans[operation.id] = operation
-        elif _has_body_type(operation, Mark):
-            self._marked[operation.id] = operation.body.marks
+                self._unsupported.add(written.id)
+        elif isinstance(written.body, Sign | EntriesSeen):
+            self._note_changes(written.body.entries)
+        elif _has_body_type(written, Bill):
+            self._bills[written.id] = written
+        elif _has_body_type(written, Close):
+            self._closes[written.id] = written
+        elif _has_body_type(written, Even):
+            self._settlement_plans[written.id] = written
+        elif _has_body_type(written, Mark):
+            self._marked[written.id] = written.body.marks
 
     def discard(self, operation: bytes) -> SignedEntry[AccountingBody]:
         """Remove an accounting operation that the log has dropped, and return it so that it can be added again."""

@@ -159,13 +159,13 @@ class ItemBallot(Ballot):
         key = voter, body.owner, body.revision
         return {id for id, vote in self.proxy_votes.items() if (vote.voter, vote.owner, vote.revision) == key}
 
-    def add_proxy_vote(self, vote: ProxyVote, encrypted_vote: bytes) -> None:
+    def add_proxy_vote(self, vote: ProxyVote, sealed: bytes) -> None:
         """Record in this ballot a vote that a proxy cast on another member's behalf.
 
-        encrypted_vote: only used in a secret ballot.
+        sealed: the encrypted vote, in a secret ballot.
         """
         if self.votes is not None:
-            self.votes.sealed[vote.id] = (vote.owner, encrypted_vote)
+            self.votes.sealed[vote.id] = (vote.owner, sealed)
         self.proxy_votes[vote.id] = self._all_proxy_votes[vote.id] = vote
 
     def discard(self, operation: bytes) -> None:
@@ -206,20 +206,20 @@ class ItemBallot(Ballot):
     # --- the result -------------------------------------------------------------------------------
 
     def choose(
-        self, listed_ids: Set[bytes], voters: Mapping[Membership, Member], holds: Callable[[bytes], bool] | None
+        self, listed: Set[bytes], asked: Mapping[Membership, Member], holds: Callable[[bytes], bool] | None
     ) -> list[CastVote]:
         """Return the vote that counts for each eligible voter: their own, or otherwise their proxy's.
 
-        listed_ids: the ids of the votes and the proxy appointments that were on time.
-        voters: the eligible voters.
+        listed: the ids of the votes and the proxy appointments that were on time.
+        asked: the eligible voters.
         holds: in a secret ballot, returns whether the encrypted vote with a given id can be counted.
         """
-        votes = {Membership(vote.voter): vote for vote in super().choose(listed_ids, voters, holds)}
-        appointments, proxy_votes = self.group_by_owner(listed_ids)
+        votes = {Membership(vote.voter): vote for vote in super().choose(listed, asked, holds)}
+        appointments, proxy_votes = self.group_by_owner(listed)
         by_holder: dict[Membership, list[CastVote]] = {}
-        for owner in appointments.keys() & voters.keys() - votes.keys():
+        for owner in appointments.keys() & asked.keys() - votes.keys():
             holder = self.find_holder(appointments[owner][0])
-            if holder is None or holder == owner or not (holder in voters or self.is_without_shares(holder)):
+            if holder is None or holder == owner or not (holder in asked or self.is_without_shares(holder)):
                 continue
             holder_votes = [vote for vote in proxy_votes.get(owner, ()) if self.place(Membership(vote.voter)) == holder]
             vote = next((vote for vote in holder_votes if holds is None or holds(vote.id)), None)
@@ -236,18 +236,18 @@ class ItemBallot(Ballot):
         return who in self.whole and not self.whole[who].has_vote
 
     def group_by_owner(
-        self, listed_ids: Iterable[bytes]
+        self, listed: Iterable[bytes]
     ) -> tuple[dict[Membership, list[CastVote]], dict[Membership, list[CastVote]]]:
         """Return two mappings: member -> their proxy appointments, and member -> the votes that proxies cast for them.
 
         In each list, the operation that would count comes first.
 
-        listed_ids: the ids of the operations to group. Votes that members cast for themselves are ignored.
+        listed: the ids of the operations to group. Votes that members cast for themselves are ignored.
         """
         assert self.electorate is not None
         appointments: dict[Membership, list[CastVote]] = {}
         proxy_votes: dict[Membership, list[CastVote]] = {}
-        for id in listed_ids:
+        for id in listed:
             if id in self.proxies.all:
                 appointments.setdefault(self.place(Membership(self.proxies.all[id].voter)), []).append(
                     self.proxies.all[id]

@@ -33,10 +33,10 @@ class Anchors(Subject[About]):
     def judge(self, body: About, deps: tuple[bytes, ...], author: Membership, owner: Membership | None) -> None:
         """Return None, since the subject is in another log and cannot be checked."""
 
-    def add(self, operation: Anchor) -> None:
+    def add(self, said: Anchor) -> None:
         """Store an anchor."""
-        self.said[operation.id] = operation
-        self._by_subject.setdefault(operation.body, set()).add(operation.id)
+        self.said[said.id] = said
+        self._by_subject.setdefault(said.body, set()).add(said.id)
 
     def discard(self, operation: bytes) -> None:
         """Forget the anchor with this id, if there is one."""

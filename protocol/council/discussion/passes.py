@@ -49,20 +49,16 @@ class Passes:
     old epoch. It then belongs to no argument, and counts as ended.
 
     charters: the charter of each epoch. This list grows.
-    list_erased: returns the attachments of an operation that its author or the council erased.
+    erased: returns the attachments of an operation that its author or the council erased.
     """
 
     def __init__(
-        self,
-        talk: Discussion,
-        branch: Branch,
-        charters: Sequence[Charter],
-        list_erased: Callable[[bytes], Container[int]],
+        self, talk: Discussion, branch: Branch, charters: Sequence[Charter], erased: Callable[[bytes], Container[int]]
     ) -> None:
         self._talk = talk
         self._branch = branch
         self._charters = charters
-        self._erased = list_erased
+        self._erased = erased
         self.said: dict[bytes, Argument] = {}
         self._copies: dict[tuple[bytes | None, bytes], set[bytes]] = {}
         # The copies that were seen to lack their text, so that checking an argument need not read all of them.

@@ -35,9 +35,9 @@ class Talks(Subject[OpenTalk]):
     def judge(self, body: OpenTalk, deps: tuple[bytes, ...], author: Membership, owner: Membership | None) -> None:
         """Return None, since every member can begin a talk."""
 
-    def add(self, operation: Talk) -> None:
+    def add(self, said: Talk) -> None:
         """Store a talk."""
-        self.said[operation.id] = operation
+        self.said[said.id] = said
         self.changes += 1
 
     def discard(self, operation: bytes) -> None:

@@ -41,11 +41,11 @@ class Threads(Subject[B], Generic[B, W, T]):
         words: the operations, in the order of the log. The first began the thread, and all others refer to it.
         """
 
-    def add(self, operation: W) -> None:
-        """Add an operation, such as an answer, to its thread. It must have been validated with `judge`."""
-        self.said[operation.id] = operation
-        self._about.setdefault(self._get_thread_id(operation), set()).add(operation.id)
-        self._note_change(operation)
+    def add(self, said: W) -> None:
+        """Add an operation (`said`), such as an answer, to its thread. It must have been validated with `judge`."""
+        self.said[said.id] = said
+        self._about.setdefault(self._get_thread_id(said), set()).add(said.id)
+        self._note_change(said)
 
     def discard(self, operation: bytes) -> None:
         """Remove an operation, such as an answer to a question, from its thread because the log has dropped it.

@@ -78,34 +78,34 @@ class IdeaQuestion:
         """The end of the question, ms: its deadline, or an earlier time if its author ended it."""
         return self.asked.until if self.ended is None else min(self.ended, self.asked.until)
 
-    def find_successors(self, erased_ideas: Container[bytes]) -> dict[bytes, list[bytes]]:
+    def find_successors(self, erased: Container[bytes]) -> dict[bytes, list[bytes]]:
         """Return the ideas that were replaced: the id of each -> the ids of the ideas that replace it.
 
         A member can name earlier ideas as the sources of a new one, which then replaces those by the same member.
         An erased idea replaces nothing, unless it has been replaced in turn.
 
-        erased_ideas: the ideas whose titles are erased.
+        erased: the ideas whose titles are erased.
         """
         successors = dict[bytes, list[bytes]]()
         for idea in reversed(self.ideas.values()):  # An idea comes after its sources in the log.
-            if idea.id in successors or idea.id not in erased_ideas:
+            if idea.id in successors or idea.id not in erased:
                 for source in idea.body.sources or ():
                     if self.ideas[source].by == idea.by:
                         successors.setdefault(source, []).append(idea.id)
         return successors
 
-    def list_entered(self, erased_ideas: Container[bytes]) -> list[Idea]:
+    def list_entered(self, erased: Container[bytes]) -> list[Idea]:
         """Return the ideas that members can choose from, in the order of the log.
 
         Erased and replaced ideas are left out. Of the rest, only each member's first `MAX_OWN_IDEAS` are included.
 
-        erased_ideas: the ids of the ideas whose titles are erased.
+        erased: the ids of the ideas whose titles are erased.
         """
-        replaced = self.find_successors(erased_ideas)
+        replaced = self.find_successors(erased)
         counts = Counter[Membership]()
         entered = list[Idea]()
         for idea in self.ideas.values():
-            if idea.id not in erased_ideas and idea.id not in replaced:
+            if idea.id not in erased and idea.id not in replaced:
                 counts[idea.by] += 1
                 if counts[idea.by] <= MAX_OWN_IDEAS:
                     entered.append(idea)

@@ -119,12 +119,12 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
             return Refusal("order-says", "it has to list one entry of each person for this order, all among its deps.")
         return None
 
-    def add(self, operation: OrderOperation) -> None:
+    def add(self, said: OrderOperation) -> None:
         """Apply an operation, such as a member's request for goods, to the group order that it opens or refers to.
 
-        operation: one that `judge` has found valid.
+        said: the operation, which `judge` must have found valid.
         """
-        super().add(operation)
+        super().add(said)
 
     def discard(self, operation: bytes) -> None:
         """Remove the operation with this id from its group order, because the council's log no longer keeps it."""

@@ -63,9 +63,9 @@ class Postings(Subject[PostingBody]):
             return None
         return Refusal("posting", "it names an operation that is not among its deps.")
 
-    def add(self, operation: Posting[Any]) -> None:
+    def add(self, said: Posting[Any]) -> None:
         """Add a posting, such as an offer to lend a tool, to the council's state. `judge` must have accepted it."""
-        self._postings[operation.id] = operation
+        self._postings[said.id] = said
         self.changes += 1
 
     def discard(self, operation: bytes) -> None:

@@ -143,9 +143,9 @@ class Rota(Subject[RotaBody]):
             return Refusal("rota-shift", "a shift refers to a day, a task or a person that is not in the list.")
         return None
 
-    def add(self, operation: RotaOperation) -> None:
+    def add(self, said: RotaOperation) -> None:
         """Record an operation that `judge` found valid."""
-        self.said[operation.id] = operation
+        self.said[said.id] = said
         self._note_change()
 
     def discard(self, operation: bytes) -> None:

@@ -64,13 +64,13 @@ class ShiftDivision:
 
     doers: the people.
     works: the shifts, in groups.
-    shift_counts: for each group, the index of a person -> how many of its shifts they have.
+    given: for each group, the index of a person -> how many of its shifts they have.
     """
 
     def __init__(
-        self, doers: Sequence[RotaWorker], works: Sequence[ShiftGroup], shift_counts: Sequence[dict[int, int]]
+        self, doers: Sequence[RotaWorker], works: Sequence[ShiftGroup], given: Sequence[dict[int, int]]
     ) -> None:
-        self.given = [{person: count for person, count in counts.items() if count} for counts in shift_counts]
+        self.given = [{person: count for person, count in counts.items() if count} for counts in given]
         self._groups = works
         self._loads = [list(doer.before) for doer in doers]
         for group, counts in zip(works, self.given, strict=True):

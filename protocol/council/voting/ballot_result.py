@@ -84,12 +84,12 @@ class BallotResult(BallotClosing):
         )
         return all_valid and len(signatures) >= self.profile.q
 
-    def add_certificate(self, instance: int, decision: VerifiedDecision) -> None:
-        """Store a result that the tellers have signed.
+    def add_certificate(self, instance: int, certified: VerifiedDecision) -> None:
+        """Store a result that the tellers have signed (`certified`).
 
         instance: the number of the attempt to close the ballot that produced the result.
         """
-        self.certificates[decision.operation] = (instance, decision)
+        self.certificates[certified.operation] = (instance, certified)
         self._update_final()
 
     def note_recorded(self, certificate: bytes) -> None:
@@ -158,23 +158,23 @@ class BallotResult(BallotClosing):
         outcome = self.instances[record["instance"]].outcome(record["value"])
         return outcome.casts if isinstance(outcome, CountedCasts) else None
 
-    def choices(self, decision: VerifiedDecision) -> list[Any] | None:
+    def choices(self, certified: VerifiedDecision) -> list[Any] | None:
         """Return the decrypted choices of a secret ballot, or None if no votes were decrypted.
 
         Their order does not reveal who chose what.
 
-        decision: the result with the tellers' signatures.
+        certified: the result with the tellers' signatures.
         """
-        if self.votes is None or not decision.turn:
+        if self.votes is None or not certified.turn:
             return None
-        record = read_decision(decision.record)
+        record = read_decision(certified.record)
         casts = self.counted(self.instances[record["instance"]], record["value"])
-        votes = self.votes.opened(decision.turn, [cast.id for cast in casts])
+        votes = self.votes.opened(certified.turn, [cast.id for cast in casts])
         return None if votes is None else [self.decode_choice(vote) for vote in votes]
 
-    def lacks_shares(self, decision: VerifiedDecision) -> bool:
+    def lacks_shares(self, certified: VerifiedDecision) -> bool:
         """Return whether the ballot's effect needs a majority of shares that those in favour do not hold."""
-        record = read_decision(decision.record)
+        record = read_decision(certified.record)
         effect = read_effect(self.body.effect)
         instance = self.instances[record["instance"]]
         casts = self.counted(instance, record["value"])
@@ -182,20 +182,20 @@ class BallotResult(BallotClosing):
         if self.votes is None:
             return lacks_shares(terms, effect, casts, None)
         return lacks_shares(
-            terms, effect, build_anonymous_casts(self.choices(decision) or ()), [cast.voter for cast in casts]
+            terms, effect, build_anonymous_casts(self.choices(certified) or ()), [cast.voter for cast in casts]
         )
 
-    def effect(self, decision: VerifiedDecision) -> Effect | EndorsementResult | EndorsementReply | None:
+    def effect(self, certified: VerifiedDecision) -> Effect | EndorsementResult | EndorsementReply | None:
         """Return the change in the council, such as an admission, that the ballot's signed result causes, or None.
 
-        decision: that result.
+        certified: that result.
         """
-        record = read_decision(decision.record)
+        record = read_decision(certified.record)
         instance = self.instances[record["instance"]]
         casts = self.counted(instance, record["value"])
         terms = self.terms(instance, record["value"])
         if self.votes is not None:
-            choices = build_anonymous_casts(self.choices(decision) or ())
+            choices = build_anonymous_casts(self.choices(certified) or ())
             return find_due_effect(terms, record, choices, [cast.voter for cast in casts])
         if self.endorsing:
             return find_due_endorsement(terms, record, [self.standpoints.point(cast.id) for cast in casts])

@@ -140,17 +140,17 @@ class BallotVotes(BallotRoll):
     # --- changes ----------------------------------------------------------------------------------
 
     def add_cast(
-        self, operation: bytes, body: CastBody, voter: Membership, device: bytes, time: int, encrypted_vote: bytes = b""
+        self, operation: bytes, body: CastBody, voter: Membership, device: bytes, time: int, sealed: bytes = b""
     ) -> None:
         """Add a vote.
 
         operation: its id.
         time: when it was signed, by the device's clock, ms.
-        encrypted_vote: only used in a secret ballot.
+        sealed: the encrypted vote, in a secret ballot.
         voter: the membership under which it was cast.
         """
         if self.votes is not None:
-            self.votes.sealed[operation] = (voter, encrypted_vote)
+            self.votes.sealed[operation] = (voter, sealed)
         choice: object = body.commitment if self.body.hidden else body.choice
         self.casts[operation] = self._all_casts[operation] = CastVote(
             operation, voter, device, body.revision, time, choice
@@ -266,22 +266,22 @@ class BallotVotes(BallotRoll):
         return {key: tuple(ids) for key, ids in sorted(by_revision.items()) if len(ids) > 1}
 
     def choose(
-        self, listed_ids: Set[bytes], voters: Mapping[Membership, Member], holds: Callable[[bytes], bool] | None
+        self, listed: Set[bytes], asked: Mapping[Membership, Member], holds: Callable[[bytes], bool] | None
     ) -> list[CastVote]:
         """Return the vote that counts for each voter, sorted by voter.
 
         It is usually the voter's latest revision that was on time. For a member council, its own decision on how to
         vote takes precedence.
 
-        listed_ids: the ids of the votes that were on time.
-        voters: the members whom the ballot asks.
+        listed: the ids of the votes that were on time.
+        asked: the members whom the ballot asks.
         holds: in a secret ballot, returns whether a sealed vote can be counted.
         """
         if holds is None:
-            casts = self.standpoints.chosen(listed_ids, self._all_casts, self.body.question)
+            casts = self.standpoints.chosen(listed, self._all_casts, self.body.question)
         else:
-            casts = choose_casts([self._all_casts[id] for id in listed_ids if id in self._all_casts], holds)
+            casts = choose_casts([self._all_casts[id] for id in listed if id in self._all_casts], holds)
         if self.electorate is None:
             return casts
-        chosen = self.electorate.chosen(casts, voters)
+        chosen = self.electorate.chosen(casts, asked)
         return [replace(chosen[member], voter=member) for member in sorted(chosen)]
