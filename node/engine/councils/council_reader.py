@@ -147,13 +147,13 @@ class CouncilReader:
         stored = self._stored.get(council)
         return None if stored is None else stored.open_attachment(operation, index)
 
-    def get_author_room(self, council: bytes, author: bytes) -> float:
+    def get_author_free_bytes(self, council: bytes, author: bytes) -> float:
         """Return how many more bytes the owner of a device may attach in a council under its charter.
 
         author: the key of the device.
         """
         quota = self._stored[council].quota
-        return max(quota.get_guaranteed_bytes(), quota.get_author_room(author))
+        return max(quota.get_guaranteed_bytes(), quota.get_author_free_bytes(author))
 
     def list_missing_attachments(self, council: bytes, limit: int = 256) -> list[MissingAttachment]:
         """Return up to `limit` attachments of a council that this node should still fetch, the newest first.

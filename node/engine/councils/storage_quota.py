@@ -69,7 +69,7 @@ class StorageQuota:
         A teller's parts always fit. Without them, the council could decide nothing, not even to raise the limit.
         """
         size = sum([reference.size for reference in operation.contents])
-        if size == 0 or size <= self.get_guaranteed_bytes() or size <= self.get_author_room(operation.author):
+        if size == 0 or size <= self.get_guaranteed_bytes() or size <= self.get_author_free_bytes(operation.author):
             return False
         standing = self._council.standings.at(operation.author, self._council.head.number)
         is_teller = standing is not None and standing.role == "teller"
@@ -94,7 +94,7 @@ class StorageQuota:
         if self._first_new_row is None:
             self._first_new_row = row
 
-    def get_author_room(self, author: bytes) -> float:
+    def get_author_free_bytes(self, author: bytes) -> float:
         """Return how many more bytes the owner of the key `author` may attach.
 
         Returns infinity for a key without the right to write.

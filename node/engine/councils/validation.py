@@ -408,7 +408,7 @@ def _list_simple_operations(
     council = stored.council.id
     attached_bytes = 0
     guaranteed_bytes = stored.quota.get_guaranteed_bytes()
-    get_free_bytes = cache(stored.quota.get_author_room)  # The quota is not updated until this run ends.
+    get_free_bytes = cache(stored.quota.get_author_free_bytes)  # The quota is not updated until this run ends.
     for envelope, data, is_signed in islice(operations, start, None):
         if not is_signed or not isinstance(envelope, Envelope):
             return

@@ -101,7 +101,7 @@ def _measure_free_space(visit: Visit) -> int:
     hall = visit.hall
     limits = [
         (shutil.disk_usage(hall.local.config.home).free - _RESERVED_BYTES) // _DISK_FACTOR,
-        visit.service.get_author_room(visit.council.id, visit.device),
+        visit.service.get_author_free_bytes(visit.council.id, visit.device),
     ]
     if hall.space is not None:
         limits.append(hall.space.measure_room())

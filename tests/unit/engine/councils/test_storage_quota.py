@@ -81,7 +81,7 @@ async def test_a_teller_over_the_limit_still_signs_epochs(tmp_path: Path, source
     world.admit(Person("Cleo"), ADA, BEN)
     await service.submit([wire(world.said[0])])
     await service.submit([wire(envelope) for envelope in world.said[1:]], source)
-    assert service._stored[world.council.id].quota.get_author_room(HALL.key) < 0
+    assert service._stored[world.council.id].quota.get_author_free_bytes(HALL.key) < 0
     assert len(service.get_council(world.council.id).head.members) == 3
 
 
@@ -197,7 +197,7 @@ async def test_a_batch_uses_as_much_quota_as_single_operations(
             (
                 kept,
                 service.list_missing_attachments(world.council.id),
-                [quota.get_author_room(who.device()) for who in (ADA, BEN)],
+                [quota.get_author_free_bytes(who.device()) for who in (ADA, BEN)],
             )
         )
     assert results[0] == results[1]
