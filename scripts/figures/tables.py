@@ -75,11 +75,13 @@ def list_loads(run: Mapping[str, Any]) -> Rows:
 
 def list_readme_figures(results: _Results) -> Rows:
     """Yield the README's table: our processor time, and that of other programs as multiples of it."""
-    yield "task", "Folkmoot", *_PEERS.values()
+    columns = [("processor time", "Folkmoot", *_PEERS.values())]
     if peers := results.get("peers"):
         for label, task, times in _list_peer_tasks(peers):
             ours = peers["folkmoot"][task]["cpu"]
-            yield label, _time(ours / times), *(_factor(peers[name][task]["cpu"] / ours) for name in _PEERS)
+            factors = [_factor(peers[name][task]["cpu"] / ours) for name in _PEERS]
+            columns.append((label, _time(ours / times), *factors))
+    yield from zip(*columns, strict=True)
 
 
 def list_readme_waits(results: _Results) -> Rows:
@@ -92,7 +94,7 @@ def _list_room_waits(results: _Results) -> Rows:
     if one := results.get("phones"):
         phones, room = one["phones"], one["room"]
         yield f"the voter's page shows her vote, with {phones} phones connected", _time(room["shown"])
-        yield "it says that the teller has confirmed the vote", _time(room["confirmed"])
+        yield "it says that her vote is confirmed", _time(room["confirmed"])
 
 
 def _list_peer_tasks(peers: Mapping[str, Any]) -> Iterator[tuple[str, str, int]]:

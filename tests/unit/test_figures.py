@@ -36,12 +36,14 @@ def test_a_table_is_replaced_and_a_missing_one_is_an_error(tmp_path):
     times = {"folkmoot": 2.04, "orbitdb": 250, "hypercore": 0.51, "automerge": 2.04}
     peers = {name: {"fresh": {"cpu": cpu}, "back": {"cpu": cpu}} for name, cpu in times.items()}
     results, page = {"peers": {"entries": 5000, "times": 100, **peers}}, tmp_path / "page.md"
-    page.write_text("Before\n\n| task | old |\n|---|---|\n| old | 1 |\n\n| other |\n")
+    page.write_text("Before\n\n| processor time | old |\n|---|---|\n| old | 1 |\n\n| other |\n")
     assert replace_tables(page, [list_readme_figures(results)]).replace("\N{MULTIPLICATION SIGN}", "x").splitlines()[
         4:
     ] == [
-        "| sync 5,000 texts to a new replica | 2 s | 120x | 0.25x | 1x |",
-        "| restart, and receive one more | 20 ms | 120x | 0.25x | 1x |",
+        "| Folkmoot | 2 s | 20 ms |",
+        "| OrbitDB | 120x | 120x |",
+        "| hypercore | 0.25x | 0.25x |",
+        "| automerge-repo (unsigned) | 1x | 1x |",
         "",
         "| other |",
     ]

@@ -1,7 +1,9 @@
 """Tests that run the README's first council, transcript and program on real nodes."""
 
+import json
 import re
 from collections.abc import Iterator
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 import pytest
@@ -14,34 +16,53 @@ from tests.warm_moot import PreloadedMoot
 from .terminal import Step, Terminal, parse_steps
 
 README = Path(__file__).parents[2] / "README.md"
+AGREEING = ["Agree? [y/N]: y"]
 
 
-def list_readme_commands() -> list[str]:
-    """Return the commands of the README's example."""
-    text = README.read_text().split("## Start a council in a terminal")[1].split("\n## ")[0]
-    lines = [line for line in text.splitlines() if line.startswith("moot ")]
-    assert len(lines) > 5
+def list_readme_commands(heading: str = "Make a first decision") -> list[str]:
+    """Return the commands in a section of the README, without their comments."""
+    text = README.read_text().split(f"## {heading}")[1].split("\n## ")[0]
+    lines = [line.partition("  #")[0].strip() for line in text.splitlines() if line.startswith("moot ")]
+    assert len(lines) > 3
     return lines
 
 
 @pytest.fixture
-def terminal(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[Terminal]:
-    home = tmp_path / "hall"
-    home.mkdir(mode=0o700)
-    # The default ports may be in use here, and no test listens beyond this machine.
-    (home / "settings.toml").write_text('listen = ["/ip4/127.0.0.1/tcp/0"]\napi_port = 0\nmdns = false\n')
-    terminal = Terminal(home, {"ana": "what ana knows", "ben": "what ben knows"}, warm=warm_moot)
-    yield terminal
-    terminal.close()
+def computers(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[list[Terminal]]:
+    with ExitStack() as stack:
+        terminals = []
+        for number in range(4):
+            home = tmp_path / str(number)
+            home.mkdir(mode=0o700)
+            # The default ports may be in use here, and no test listens beyond this machine.
+            (home / "settings.toml").write_text('listen = ["/ip4/127.0.0.1/tcp/0"]\napi_port = 0\nmdns = false\n')
+            terminal = Terminal(home, {"ana": "what ana knows", "ben": "what ben knows"}, warm=warm_moot)
+            terminals.append(stack.enter_context(closing(terminal)))
+        yield terminals
 
 
 @pytest.mark.slow
-def test_the_readmes_first_council_can_be_founded(terminal: Terminal) -> None:
-    shown = [terminal.run(Step(line)) for line in list_readme_commands()]
-    assert "Every signature and every rule holds" in "".join(shown)
-    assert "adopted" in "".join(shown)
-    (rules,) = re.findall(r"`(folkmoot/\d+)`, which new councils get", README.read_text())
-    assert f'"{rules}"' in terminal.run(Step("moot council charter --json"))
+def test_the_readmes_council_decides_and_gets_four_tellers(computers: list[Terminal]) -> None:
+    first = computers[0]
+    shown = "".join(first.run(Step(line, AGREEING)) for line in list_readme_commands())
+    assert "Every signature and every rule holds" in shown
+    assert "adopted" in shown
+
+    show, offer, propose, agree = list_readme_commands("Count on four computers")
+    council = re.search(r"bafyrei\w{40,}", first.run(Step(show)))[0]
+    for computer in computers[1:]:
+        computer.run(Step("moot node start"))
+    for computer in computers:
+        printed = computer.run(Step(offer.replace("ID", council)))
+        propose = propose.replace("OFFER", re.search(r"mootteller1\w+", printed)[0], 1)
+    first.run(Step(propose))
+    assert "Decided" in first.run(Step(agree))
+    assert len(json.loads(first.run(Step("moot council tellers --json")))["tellers"]) == 4
+
+    # This decision needs the signatures of at least two of the new computers.
+    for line in list_readme_commands()[1:4]:
+        shown = first.run(Step(line.replace("A bench", "A table"), AGREEING))
+    assert "adopted" in shown
 
 
 @pytest.mark.long
@@ -73,7 +94,7 @@ def test_the_delegates_transcript_is_what_moot_prints() -> None:
 
 
 def test_the_readme_can_be_read_in_five_minutes() -> None:
-    assert len(README.read_text().split()) <= 1200
+    assert len(README.read_text().split()) <= 1000
 
 
 def test_output_must_match_the_guide() -> None:

@@ -11,7 +11,7 @@ import pytest
 from tests.warm_moot import start_preloaded_moot
 
 from .terminal import Step, Terminal
-from .test_readme import list_readme_commands
+from .test_readme import AGREEING, list_readme_commands
 
 ROOT = Path(__file__).parents[2]
 QUICK = "--notice 0 --discussion 0 --grace 1s"
@@ -79,7 +79,7 @@ def test_members_and_a_delegate_decide(terminal: Terminal) -> None:
         return "".join(terminal.run(Step(command)) for command in commands)
 
     assert "No such command" in terminal.run(Step("moot hours"), expected_code=2)
-    shown = run(*list_readme_commands())
+    shown = "".join(terminal.run(Step(line, AGREEING)) for line in list_readme_commands())
     assert "adopted" in shown
     assert "Every signature and every rule holds" in shown
 

@@ -1,5 +1,6 @@
 """Test that follows the README on Windows, and then backs up and restores its council."""
 
+import re
 import shlex
 from pathlib import Path
 
@@ -20,7 +21,9 @@ def run(home: WindowsHome, *args: str) -> str:
 def test_the_readmes_council_decides_and_is_restored_from_a_backup(tmp_path: Path) -> None:
     home, backup = WindowsHome(tmp_path / "Ayşe Yılmaz"), to_windows_path(tmp_path / "backup")
     try:
-        *_, shown, verified = [run(home, *shlex.split(line, comments=True)[1:]) for line in list_readme_commands()]
+        # Without a terminal, `moot vote` does not agree to proposals, and names `moot assent` instead.
+        lines = [re.sub(r"^moot vote (.*) yes", r"moot assent \1 --yes", line) for line in list_readme_commands()]
+        *_, shown, verified = [run(home, *shlex.split(line)[1:]) for line in lines]
         assert "We decided this" in shown
         assert "Every signature and every rule holds" in verified
 
