@@ -35,7 +35,8 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             requests.append(ActionRequest("assess", snapshot.members - asked, time, fresh=True, says=_GRADED))
         elif not asked:
             requests.append(ActionRequest("assess", snapshot.voters, due, says=_NO_ASSESSORS))
-        yield PendingItem(it.proposal, tuple(requests), title=it.title, is_optional=True)
+        can = dict.fromkeys(("talk.deed", "proposal.amend"), snapshot.members)
+        yield PendingItem(it.proposal, tuple(requests), title=it.title, can=can, is_optional=True)
 
 
 FEATURE: Final = hooks.pending_items.provide(Feature(
