@@ -198,10 +198,10 @@ def read_payer_columns(rows: Sequence[Row], balances: RunningBalances) -> bool:
     ]
     reader = AmountReader(row[column] for _, row in below for column in columns if column < len(row))
     amounts = []
-    for line, row in below:
+    for line, cells in below:
         for column in columns:
-            if column < len(row) and (value := _read_amount(reader, row[column], line)):
-                amounts.append((line, row, column, value))
+            if column < len(cells) and (value := _read_amount(reader, cells[column], line)):
+                amounts.append((line, cells, column, value))
     lists_balances = _are_balances(amounts)
     cost_column = next(
         (column for column, cell in enumerate(header) if normalize_words(cell) in EXPENSE_HEADINGS["amount"]), None
