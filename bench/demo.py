@@ -1,7 +1,7 @@
 """Measure `moot demo`: how long a newcomer waits for its first proposal and for its end.
 
 The reference is the processor time of `moot --help`. The start of a node is measured too, since the demonstration
-begins with four of them. Its two ballots last at least ten and five seconds, on any computer.
+begins with four of them. Its two ballots have real deadlines, so it also waits on the fastest computer.
 """
 
 import resource
@@ -73,7 +73,8 @@ def _start_and_stop_node() -> None:
 
 
 def _measure_story() -> dict[str, float]:
-    before, start = _read_cpu(), time.monotonic()
+    before = _read_cpu()
+    start = time.monotonic()
     with subprocess.Popen([*_MOOT, "demo"], cwd=_ROOT, stdout=subprocess.PIPE, text=True) as demo:
         assert demo.stdout is not None
         mentions = [time.monotonic() - start for line in demo.stdout if TITLE in line]

@@ -5,7 +5,6 @@ Its nodes and commands run in a process that is already started.
 
 import json
 import os
-import re
 import subprocess
 import sys
 from collections.abc import Sequence
@@ -14,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from node.cli.commands.demo import verify_at
 from node.errors import Refused
 from node.runtime.demo.deadlines import keep_deadline
 from node.runtime.demo.federation_story import play_ferry_story
@@ -55,21 +55,41 @@ def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(tmp_path: Path, w
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_story_says_that_a_deadline_was_missed_and_starts_again(tmp_path: Path, village_clock: Clock) -> None:
+def test_story_is_short_and_ends_with_the_verdict(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
+    with warm_moot.clock.hurrying():
+        done = run_moot("demo", home=tmp_path / "own", program=[warm_moot.moot])
+    assert done.returncode == 0, done.stderr
+    words = done.stdout.rpartition("Three communes")[2].split()  # A busy computer may have started again.
+    assert len(words) < 650
+    rest = " ".join(words)
+    for event in ("overruled", "recalls her", "switches it off", "the reviewer", "proves nothing", "| Genuine:"):
+        assert event in rest
+        rest = rest.partition(event)[2]
+
+
+@pytest.mark.slow
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("last_step", "missed_step"),
+    [("Ben puts her text", "Mill decides to vote yes"), ("Her substitute Finn", "Just before the count")],
+)
+def test_story_says_that_a_deadline_was_missed_and_starts_again(
+    tmp_path: Path, village_clock: Clock, last_step: str, missed_step: str
+) -> None:
     lines: list[str] = []
 
     def tell(line: str) -> None:
+        if last_step in line:
+            if any(last_step in earlier for earlier in lines):
+                raise KeyboardInterrupt  # The tests above play the rest.
+            village_clock.pass_by(120)
         lines.append(line)
-        if opened := re.search(r"It lasts (\d+) seconds", line):
-            if lines.count("Three communes") > 1:
-                raise KeyboardInterrupt  # The test above plays the rest.
-            village_clock.pass_by(int(opened[1]))
 
     with closing(DemoNetwork(tmp_path)) as village, pytest.raises(KeyboardInterrupt):
-        play_ferry_story(village, tell)
+        play_ferry_story(village, tell, verify_at)
     story = " ".join(" ".join(lines).split())
     assert "The councils have missed the deadline" in story
-    assert "Mill decides to vote yes" not in story
+    assert missed_step not in story
 
 
 def test_refusal_before_the_deadline_is_not_blamed_on_a_busy_computer() -> None:

@@ -5,8 +5,12 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+from node.client.reader import Reader
 from node.errors import Refused
 from node.runtime.demo.village import Home
+
+_CONFIRMATION_SECONDS = 5
+"""How long after a deadline to wait for the tellers to confirm what reached them in time."""
 
 
 class MissedDeadline(Exception):
@@ -31,6 +35,10 @@ class Deadline:
         """Raise `TimeoutError` if the time is over."""
         if not self.remaining:
             raise TimeoutError("The time to vote was over.")
+
+    def wait_for(self, reader: Reader, operation: str) -> None:
+        """Do what `Reader.wait_for` does, but give up soon after the deadline."""
+        reader.wait_for(operation, timeout=self.remaining + _CONFIRMATION_SECONDS)
 
     def wait_until(self, home: Home, council: str, condition: Callable[[], bool]) -> None:
         """Wait until `condition` returns True. Raise `TimeoutError` unless it does so before the deadline.

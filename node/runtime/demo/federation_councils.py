@@ -16,6 +16,7 @@ from node.runtime.demo.narration import Narrator
 from node.runtime.demo.village import DemoNetwork, Home
 from node.views.schemas import MotionAnswer
 from node.views.schemas.federation_start import StartPlan
+from node.views.schemas.seats import ApplicationReceipt
 
 COMMUNES: Final = {"Mill": ("Ana", "Ben", "Cleo"), "Barn": ("Dan", "Eva", "Finn"), "Quay": ("Gil", "Hana", "Ivo")}
 """Each commune of the demonstration, with its people.
@@ -48,16 +49,12 @@ class DemoFederation:
     def found(self) -> None:
         """Found the communes, and a council of which they are the members, starting with empty data folders."""
         self.telling.chapter("Three communes")
-        self.telling.say(
-            "Each commune has a small computer in its hall. These computers start, and people create their keys ..."
-        )
+        self.telling.say("Four computers start, all simulated on this one. Signatures and deadlines are real.")
         began = time.monotonic()
         self.village.build(list(_PEOPLE))
         run_in_parallel(_PEOPLE, self._found_council)
-        for name, members in COMMUNES.items():
-            self.telling.say(f"{', '.join(members[:-1])} and {members[-1]} are the council of {name}.")
         self.telling.say(
-            f"{' and '.join(_WATCHERS)} are {COALITION}, a group of associations that look after the river."
+            f"Mill, Barn and Quay are communes of three people. Each has its own computer, and so has {COALITION}, a group that looks after their river."
         )
         self._federate()
         self.pace = time.monotonic() - began
@@ -67,14 +64,13 @@ class DemoFederation:
         return self.village[name]
 
     def decide(self, name: str, propose: Callable[[Program], str]) -> str:
-        """Let the first member of the council `name` propose something, and the last one agree. Return the motion's id.
+        """Let the first member of the council `name` propose something, and the last one agree.
+
+        Return the motion's id once it is decided.
 
         propose: signs the motion, and returns its id.
         """
-        return self.agree(name, propose(self.hall(name).open_person(_PEOPLE[name][0]).at(name)))
-
-    def agree(self, name: str, motion: str) -> str:
-        """Let the last member of the council `name` agree to a motion. Return its id once it is decided."""
+        motion = propose(self.hall(name).open_person(_PEOPLE[name][0]).at(name))
         member = self.hall(name).open_person(_PEOPLE[name][-1]).at(name)
         member.assent(motion)
         self.village.wait_until(
@@ -91,7 +87,6 @@ class DemoFederation:
 
     def _federate(self) -> None:
         """Let each council decide to join the parent council, and choose its delegate there."""
-        self.telling.chapter("A federation")
         ana = self.hall("Mill").open_person("Ana")
         endorsement = {"threshold": "at_least:2/3", "notice": 0}
         check = {"council": self.ids[COALITION]}
@@ -99,20 +94,11 @@ class DemoFederation:
         self.ids[VALLEY] = ana.found(VALLEY, template="federation", **charter)
         address = ana.at(VALLEY).invite_councils()
         run_in_parallel(_PEOPLE, lambda name: self._apply_for_seat(name, address))
-        self.telling.say(
-            f"Ana founds a federation, the {VALLEY}, on Mill's computer. All four councils apply, and offer their computers to count its votes."
-        )
         start_federation(ana, [self.ids[name] for name in self.village.homes])
         self.village.wait_until_synced(self.ids[VALLEY])
         delegates = ", ".join(f"{people[1]} for {name}" for name, people in COMMUNES.items())
-        self.telling.say(
-            f"She starts it in one step, and leaves. Its members are the communes themselves, and each has chosen a delegate: {delegates}."
-        )
-        self.telling.say("All four computers count, and a result needs the signatures of three.")
-        self.telling.say(f"What the {VALLEY} adopts needs two thirds of the communes, with two thirds of the people.")
-        self.telling.say(
-            f"{COALITION} reviews these decisions. It has no vote, but it can ask questions, which must be answered."
-        )
+        self.telling.say(f"They form a federation, the {VALLEY}, and choose delegates: {delegates}.")
+        self.telling.say("There is no central server. All four computers count, and three must sign each result.")
 
     def _apply_for_seat(self, name: str, invitation: str) -> None:
         """Let the council `name` decide to join the parent council, and apply there."""
@@ -123,13 +109,14 @@ class DemoFederation:
             offers = [person.stand(name, self.ids[VALLEY]) for person in (delegate, substitute)]
             member.at(name).assent(substitute.at(name).mandate(*offers, term=timedelta(days=180)))
         else:
-            application = self.hall(name).moot_unsigned("seat", "apply", "-c", name)["application"]
-            self.hall("Mill").moot_as("Ana", "seat", "bring", application, "-c", VALLEY)
+            application = b"".join(self.hall(name).client().read(f"/v1/councils/{self.ids[name]}/application"))
+            self.hall("Mill").client().send(f"/v1/councils/{self.ids[VALLEY]}/arrived", application, ApplicationReceipt)
 
 
 def start_federation(founder: Person, councils: list[str]) -> None:
     """Start the Valley once the councils with these ids have applied, and their computers can all count."""
-    valley, deadline = founder.at(VALLEY), time.monotonic() + _PATIENCE
+    valley = founder.at(VALLEY)
+    deadline = time.monotonic() + _PATIENCE
     while sum(one.computer == "counts" for one in valley.get("/start", StartPlan).applicants) < len(councils):
         if time.monotonic() > deadline:
             raise Refused("demo-time", "The councils did not apply in time. Try again when this computer is less busy.")

@@ -3,41 +3,51 @@
 import math
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Any, Final
+from functools import partial
+from pathlib import Path
+from typing import Any, Final, TypeAlias
 
 from msgspec.structs import replace
 
+from node.client.program import Program
 from node.client.reader import Reader
+from node.client.voting import read_answer
+from node.client.waiting import retry
 from node.errors import Refused
 from node.runtime.demo.deadlines import Deadline, MissedDeadline, keep_deadline
 from node.runtime.demo.federation_councils import COALITION, COMMUNES, VALLEY, DemoFederation, run_in_parallel
 from node.runtime.demo.narration import Narrator
 from node.runtime.demo.village import DemoNetwork
 from node.views.schemas import CouncilAnswer
-from node.views.schemas.asked import AskedItem
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.endorsements import EndorsementAnswer
 from node.views.schemas.mandates import StandAnswer
 from node.views.schemas.seats import SeatsAnswer
 from protocol.codec import encode
 from protocol.council.voting.certificate import read_certificate
+from protocol.errors import Refusal
+from protocol.light_client.trace import read_trace, verify_trace
 
 TITLE: Final = "A ferry for the valley"
 _TEXT: Final = "One boat, three landings, free for all who live here."
 _QUESTION: Final = "Who pays for the boat in a dry summer?"
 _ANSWER: Final = "The three communes, by their number of people."
-_ARGUMENT: Final = "Our landing floods every spring."
 _HERONS: Final = "It wakes the herons."
-_BALLOT_SECONDS: Final = 4
-"""The time that a ballot needs on any computer, because nodes take turns to carry decisions to a common council."""
-_SKIPPING_SECONDS: Final = 5
-"""The time that tellers lose when the one whose turn it is has been switched off."""
+_BALLOT_SECONDS: Final = 3
+"""The time that a ballot needs on any computer, because tellers pause to collect votes and decisions."""
+_VOTE_WORK: Final = 0.5
+"""The further time for the delegates' vote, as a share of the time that founding the councils took."""
+_ENDORSEMENT_WORK: Final = 0.2
+"""The same for the communes' answers."""
 _COUNTING_SECONDS: Final = 120
 """How long to wait for a result after the deadline. Tellers that have lost contact wait a minute before they count."""
-_MAX_STRETCH: Final = 8
+_MAX_STRETCH: Final = 32
+
+Verifier: TypeAlias = Callable[[Path, Path], str]
+"""Takes a data folder and a file. Returns the short verdict of `moot verify` there, or raises its `Refused`."""
 
 
-def play_ferry_story(village: DemoNetwork, tell: Callable[[str], None]) -> dict[str, Any]:
+def play_ferry_story(village: DemoNetwork, tell: Callable[[str], None], verify: Verifier) -> dict[str, Any]:
     """Play the demonstration in which communes decide to have a ferry, and return what `FerryStory.play` returns.
 
     After a missed deadline, say so, and start again with twice the time. Raise `Refused` if that keeps happening.
@@ -49,7 +59,7 @@ def play_ferry_story(village: DemoNetwork, tell: Callable[[str], None]) -> dict[
     stretch = 1
     while True:
         try:
-            return FerryStory(village, telling, stretch).play()
+            return FerryStory(village, telling, verify, stretch).play()
         except MissedDeadline as missed:
             if stretch >= _MAX_STRETCH:
                 raise Refused(
@@ -73,6 +83,7 @@ class FerryStory:
 
     village: DemoNetwork
     telling: Narrator
+    verify: Verifier
     stretch: int
     facts: dict[str, Any] = field(default_factory=dict)
     councils: DemoFederation = field(init=False)
@@ -96,42 +107,34 @@ class FerryStory:
         self.councils.found()
         self._propose()
         self._vote()
-        self._check_delegates()
+        self._restart_mill()
+        self._record_seats()
         self._endorse()
-        self._trace()
-        self._forge()
+        self.telling.chapter("Can we trust this result?")
+        self._check_forgery()
+        self._check_trace()
         return self._collect_results()
 
     def _propose(self) -> None:
-        self.telling.chapter("A proposal from one commune")
+        self.telling.chapter("Delegates answer to their communes")
         mill = self.village["Mill"]
         cleo = mill.open_person("Cleo").at("Mill")
         draft = cleo.propose(TITLE, _TEXT)
         cleo.propose_up(draft)
-        self.telling.say(f"At home in Mill, Cleo proposes to the {VALLEY}: '{TITLE}. {_TEXT}'")
-        self.proposal = self.facts["proposal"] = mill.open_person("Ben").at(VALLEY).propose_up(draft)
-        self._argue()
-
-    def _argue(self) -> None:
-        """Let a member of Quay pass an argument on, and wait until Barn can read it."""
-        barn = self.village["Barn"]
-        self.village.wait_until_synced(self.valley)
-        self.telling.say(f"Ben, the delegate of Mill, takes her text up to the {VALLEY}, word for word.")
-        self.village["Quay"].moot_as("Gil", "comment", self.proposal, "--text", _ARGUMENT, "--pass", "-c", "Quay")
-        self.telling.say(f"Gil is no delegate. He comments at home in Quay, and chooses to tell the {VALLEY} too.")
-        reader = self._read("Barn", "Barn")
-        path = f"/asked/{self.proposal}"
-        self.village.wait_until(barn, self.valley, lambda: bool(reader.get(path, AskedItem).arguments))
-        self.telling.say("His argument travels without his name. The members of Barn read:")
-        self.telling.show(barn.moot_text("show", self.proposal, "-c", "Barn"))
+        self.telling.say(f"Cleo of Mill proposes: '{TITLE}. {_TEXT}'")
+        self.proposal = mill.open_person("Ben").at(VALLEY).propose_up(draft)
+        self.facts["proposal"] = self.proposal
 
     def _read(self, node: str, council: str = VALLEY) -> Reader:
         """Return a reader of the council with this name, on one of the nodes."""
         return Reader(self.councils.ids[council], self.village[node].folder)
 
-    def _compute_duration(self, extra: int = 0) -> int:
-        """Return the seconds for a ballot that needs `extra` seconds more than others. A slow computer gets longer."""
-        return math.ceil(self.stretch * (_BALLOT_SECONDS + extra + self.councils.pace))
+    def _compute_duration(self, work: float) -> int:
+        """Return the seconds for a ballot. A slow computer gets longer.
+
+        work: the time for its steps, as a share of the time that founding the councils took.
+        """
+        return math.ceil(self.stretch * (_BALLOT_SECONDS + work * self.councils.pace))
 
     def _wait_until_open(self, ballot: str, deadline: Deadline) -> None:
         """Wait until every node knows that the tellers have accepted a ballot, which Mill's node has opened."""
@@ -157,19 +160,19 @@ class FerryStory:
 
     def _vote(self) -> None:
         ben = self.village["Mill"].open_person("Ben").at(VALLEY)
-        seconds = self._compute_duration(_SKIPPING_SECONDS)
+        seconds = self._compute_duration(_VOTE_WORK)
         with keep_deadline(seconds) as deadline:
             self.ballot = ben.open_ballot("Shall we have a ferry?", lasts=f"{seconds}s", adopts=self.proposal)
             self._wait_until_open(self.ballot, deadline)
-            self.telling.say(f"Ben opens a vote in the {VALLEY}. It lasts {seconds} seconds.")
-            self.telling.chapter("The communes tell their delegates how to vote")
+            self.telling.say(f"Ben puts her text to a vote in the {VALLEY}. It lasts {seconds} seconds.")
             self._instruct(deadline)
-            vote = self._replace_delegate(deadline)
+            self._disobey()
+            self._replace_delegate(deadline)
+            self._switch_off_mill(deadline)
             answer = self._wait_until_counted("Barn", self.ballot, deadline)
-            self._read("Barn").wait_for(vote)  # Only the count shows that the last vote reached the tellers in time.
         assert answer.result is not None
         self.telling.say(
-            f"The vote has ended, with {answer.result.figures}. The other three computers have counted it, and signed its certificate."
+            f"The other three count without it, and sign the result. The ferry wins {answer.result.figures}: Mill and Barn for, Quay against."
         )
         self.facts["ballot"] = {
             "ballot": self.ballot,
@@ -181,7 +184,7 @@ class FerryStory:
         }
 
     def _instruct(self, deadline: Deadline) -> None:
-        """Let Mill and Quay decide their votes, switch Mill's computer off, and let Quay's delegate disobey."""
+        """Let Mill and Quay decide their votes, and wait until every node knows them."""
         choices = {"Mill": "yes", "Quay": "no"}
         run_in_parallel(
             choices, lambda name: self.councils.decide(name, lambda member: member.instruct(self.ballot, choices[name]))
@@ -194,43 +197,56 @@ class FerryStory:
             self.village["Barn"], self.valley, lambda: barn.get(path, BallotAnswer).voted == len(choices)
         )
         self.village.wait_until_synced(self.valley)
-        self.village["Mill"].stop()
-        self.telling.say(
-            f"Mill's yes has arrived. Now its computer, on which the {VALLEY} was founded, is switched off."
-        )
-        # The library refuses a vote against an instruction, whereas the command only warns.
-        self.village["Quay"].moot_as("Hana", "ballot", "cast", self.ballot, "yes", "-c", VALLEY)
-        self.telling.say(
-            "Hana, the delegate of Quay, votes yes anyway. This has no effect: what Quay decided is its vote."
-        )
 
-    def _replace_delegate(self, deadline: Deadline) -> str:
-        """Let Barn recall its delegate after she has voted. Return the id of her substitute's vote."""
+    def _disobey(self) -> None:
+        hana = self.village["Quay"].open_person("Hana").at(VALLEY)
+        ballot = hana.get(f"/ballots/{self.ballot}", BallotAnswer)
+        # `Program.vote` would refuse to sign a vote against an instruction.
+        hana.sign("ballot.cast", ballot=self.ballot, revision=0, choice=read_answer(ballot, "yes"))
+        self.telling.say("Hana, Quay's delegate, votes yes anyway. She is overruled: only Quay's decision counts.")
+
+    def _replace_delegate(self, deadline: Deadline) -> None:
+        """Let Barn recall its delegate after she has voted, and wait until her substitute's vote is confirmed."""
         barn = self.village["Barn"]
         eva = barn.open_person("Eva")
         eva.at(VALLEY).vote(self.ballot, "no")
-        self.councils.decide("Barn", lambda member: member.recall(eva, self.valley, reason="She did not ask us."))
+        recall = self.councils.decide(
+            "Barn", lambda member: member.recall(eva, self.valley, reason="She did not ask us.")
+        )
         deadline.wait_until(barn, self.valley, lambda: self._is_delegate("Barn", "Finn"))
         self.telling.say(
-            "Eva votes no without asking anyone in Barn. Barn recalls her at once. Her vote no longer counts, and Finn takes over."
+            "Eva votes no without asking anyone in Barn. Barn recalls her at once, and her vote no longer counts."
         )
         vote = barn.open_person("Finn").at(VALLEY).vote(self.ballot, "yes")
-        self.telling.say("Finn votes yes.")
-        return vote
+        deadline.wait_for(self._read("Barn", "Barn"), recall)
+        deadline.wait_for(self._read("Barn"), vote)
+        self.telling.say("Her substitute Finn takes over, and votes yes.")
+
+    def _switch_off_mill(self, deadline: Deadline) -> None:
+        """Stop Mill's node before the count. If it stopped earlier, each decision could wait seconds for its turn."""
+        self.village.wait_until_synced(self.valley)
+        self.village["Mill"].stop()
+        deadline.check()
+        self.telling.chapter("A computer is switched off")
+        self.telling.say(
+            f"The {VALLEY} was founded on Mill's computer. Just before the count, someone switches it off."
+        )
 
     def _is_delegate(self, commune: str, person: str) -> bool:
         seats = self._read(commune).get("/seats", SeatsAnswer).seats
         return any(seat.council == self.councils.ids[commune] and seat.delegates[:1] == [person] for seat in seats)
 
-    def _check_delegates(self) -> None:
-        """Switch Mill's computer on again, and let each commune look at how its delegate voted."""
+    def _restart_mill(self) -> None:
+        """Start Mill's node again, and wait until it knows that the text is adopted."""
         self.village["Mill"].start()
         self.village["Mill"].wait_until_ready()
+        retry(lambda: self._fetch_endorsement("Mill"), _COUNTING_SECONDS)
         self.village.wait_until_synced(self.valley)
         self.telling.say("Mill's computer is switched on again, and catches up.")
+
+    def _record_seats(self) -> None:
+        """Add to `facts` what each commune sees of its delegate's vote."""
         seats = {name: self._read(name, name).get("/stands", list[StandAnswer])[0].seat for name in COMMUNES}
-        for name, seat in seats.items():
-            self.telling.say(f"{name} checks how its delegate voted: {'; '.join(seat.words)}.")
         self.facts["seats"] = [
             {"council": name, "told": seat.told, "said": seat.said, "vote": seat.vote, "verdict": seat.verdict}
             for name, seat in seats.items()
@@ -239,83 +255,89 @@ class FerryStory:
     def _endorse(self) -> None:
         self.telling.chapter("The communes have the last word")
         mill = self.village["Mill"]
-        seconds = self._compute_duration()
+        seconds = self._compute_duration(_ENDORSEMENT_WORK)
         ben = mill.open_person("Ben").at(VALLEY)
         with keep_deadline(seconds) as deadline:
             ballot = ben.ask_councils(self.proposal, lasts=f"{seconds}s")
             self._wait_until_open(ballot, deadline)
             self.telling.say(
-                f"The {VALLEY} has adopted the ferry, but this is not in force yet. First, each commune decides whether it agrees. They have {seconds} seconds."
+                f"Winning that vote is not enough. Two thirds of the communes, with two thirds of the people, must now approve the ferry. They have {seconds} seconds."
             )
-            answers = self._hear_councils(deadline)
+            self._hear_councils(deadline)
             self._answer_question()
             self._wait_until_counted("Mill", ballot, deadline)
-            self.village.wait_until_synced(self.valley)
-            for name, motion in answers.items():
-                self._read(name, name).wait_for(motion)  # Only the count shows that it reached the tellers in time.
         self.village.wait_until(mill, self.valley, lambda: self._fetch_endorsement("Mill").state == "in force")
         self.village.wait_until_synced(self.valley)
-        self.telling.say("The time is over. Everyone can now see the result:")
-        self.telling.show(self.village["Quay"].moot_text("endorse", "show", TITLE, "-c", VALLEY))
+        self.telling.say("Time is up. Two of three communes have approved, so the decision is in force.")
 
-    def _hear_councils(self, deadline: Deadline) -> dict[str, str]:
-        """Let the coalition ask its question, and the communes answer. Return the id of each commune's motion."""
-        question = self.village[COALITION].moot_as("Jo", "review", "ask", TITLE, _QUESTION, "-c", COALITION)
-        self.councils.agree(COALITION, question["motion"])
-        deadline.check()  # Otherwise the library would wait patiently for a question that is no longer asked.
-        motions = run_in_parallel(COMMUNES, self._decide_answer)
-        deadline.wait_until(self.village["Mill"], self.valley, self._has_open_question)
-        self.telling.say(f"{COALITION} asks: '{_QUESTION}' The decision cannot come into force until this is answered.")
-        self.telling.say(f"Mill and Barn agree. Quay does not: '{_HERONS}'")
-        return motions
+    def _hear_councils(self, deadline: Deadline) -> None:
+        """Let the coalition ask its question, and the communes answer. Wait until the tellers have it all."""
+        motions = run_in_parallel(
+            [COALITION, *COMMUNES], lambda name: self.councils.decide(name, partial(self._propose_response, name))
+        )
+        deadline.wait_until(self.village["Mill"], self.valley, lambda: bool(self._list_open_questions()))
+        for name in COMMUNES:
+            deadline.wait_for(self._read(name, name), motions[name])
+        self.telling.say(f"Mill and Barn approve. Quay objects: '{_HERONS}'")
 
-    def _decide_answer(self, commune: str) -> str:
-        if commune == "Quay":
-            return self.councils.decide(commune, lambda member: member.endorse(self.proposal, "no", why=_HERONS))
-        return self.councils.decide(commune, lambda member: member.endorse(self.proposal, "yes"))
+    def _propose_response(self, council: str, member: Program) -> str:
+        if council == COALITION:
+            effect = {"kind": "ask", "parent": self.valley, "subject": self.proposal, "text": _QUESTION}
+            return member.sign("motion.move", effect=effect)
+        if council == "Quay":
+            return member.endorse(self.proposal, "no", why=_HERONS)
+        return member.endorse(self.proposal, "yes")
 
     def _fetch_endorsement(self, node: str) -> EndorsementAnswer:
         return self._read(node).get(f"/endorsements/{self.proposal}", EndorsementAnswer)
 
-    def _has_open_question(self) -> bool:
-        """Return whether the reviewing council waits for an answer to its question about the parent's text."""
+    def _list_open_questions(self) -> list[str]:
+        """Return the ids of the coalition's unanswered questions about the text."""
         review = self._fetch_endorsement("Mill").review
-        return review is not None and any(question.state == "open" for question in review.questions)
+        if review is None:
+            return []
+        return [question.question for question in review.questions if question.state == "open"]
 
     def _answer_question(self) -> None:
         """Let two delegates answer the coalition, and wait until that is decided. This has no deadline."""
-        motion = self.village["Mill"].moot_as("Ben", "review", "answer", _QUESTION, _ANSWER, "-c", VALLEY)["motion"]
+        (question,) = self._list_open_questions()
+        effect = {"kind": "answer", "subject": self.proposal, "question": question, "text": _ANSWER}
+        motion = self.village["Mill"].open_person("Ben").at(VALLEY).sign("motion.move", effect=effect)
         self.village.wait_until_synced(self.valley, ["Mill", "Barn"])
         self.village["Barn"].open_person("Finn").at(VALLEY).assent(motion)
-        self.village.wait_until(self.village["Mill"], self.valley, lambda: not self._has_open_question())
-        self.telling.say(f"Ben and Finn answer for the {VALLEY}: '{_ANSWER}'")
+        self.village.wait_until(self.village["Mill"], self.valley, lambda: not self._list_open_questions())
+        self.telling.say(f"{COALITION}, the reviewer, asks who pays. The delegates answer: all three communes.")
 
-    def _trace(self) -> None:
-        """Let Cleo check the trace that leads from the decision to the vote that she signed."""
-        self.telling.chapter("Can we trust this result?")
-        mill = self.village["Mill"]
-        file = self.village.folder / "ferry.trace"
-        trace = mill.moot_unsigned("--as", "Cleo", "trace", self.ballot, "--file", str(file), "--force")
-        self.facts["trace"] = {"steps": len(trace["steps"]), "bytes": trace["bytes"], "mine": trace["mine"]}
-        seal = self._read("Mill").get(f"/ballots/{self.ballot}", BallotAnswer).seal
-        self.telling.say(
-            f"Cleo saves the path from the {VALLEY}'s vote to her own signature in a file, and checks it with the {VALLEY}'s seal:"
-        )
-        self.telling.show(mill.moot_text("verify", str(file), "--seal", seal))
-
-    def _forge(self) -> None:
+    def _check_forgery(self) -> None:
         """Let someone reverse the result in its certificate, and Barn's computer refuse that."""
-        signed = self.facts["ballot"]
-        self.telling.say(
-            f"So {signed['signatures']} of the {VALLEY}'s {signed['tellers']} computers have counted {signed['result']}, and signed that. No one can change this alone."
-        )
         certificate = read_certificate(self._read("Quay").certificate(self.ballot))
-        file = self.village.folder / "forged"
         record = certificate.fields()
         forged = {**record, "result": {**record["result"], "elected": []}}
+        file = self.village.folder / "forged"
         file.write_bytes(replace(certificate, record=encode(forged)).encode())
-        self.telling.say("Someone changes the result in the vote's certificate to 'rejected'. Barn checks that file:")
-        self.telling.show(self.village["Barn"].moot_refused("verify", str(file)))
+        self.telling.say(
+            "The signed result is a file, called a certificate. A forger changes it to 'rejected'. Barn checks that copy with 'moot verify', which refuses it:"
+        )
+        try:
+            self.verify(self.village["Barn"].folder, file)
+        except Refused as refused:
+            self.telling.show(refused.message)
+        else:
+            raise Refused("demo", "The forged certificate was not refused. Report this, with the lines above.")
+
+    def _check_trace(self) -> None:
+        """Let Cleo check the trace that leads from the decision to the vote that she signed."""
+        mill = self.village["Mill"]
+        path = f"/v1/councils/{self.valley}/ballots/{self.ballot}/trace"
+        data = b"".join(mill.client().read(path, person=mill.open_person("Cleo").id))
+        trace = verify_trace(read_trace(data))
+        if isinstance(trace, Refusal):
+            raise Refused(trace.rule, trace.message)
+        file = self.village.folder / "ferry.trace"
+        file.write_bytes(data)
+        self.facts["trace"] = {"steps": len(trace.steps), "bytes": len(data), "mine": trace.own is not None}
+        self.telling.say("Cleo checks the real result, with its trace: the signatures that lead back to her own yes.")
+        self.telling.show(self.verify(mill.folder, file))
 
     def _fetch_synced_councils(self) -> dict[str, CouncilAnswer]:
         """Return each node's view of the parent council, from a moment in which no operation is on its way."""

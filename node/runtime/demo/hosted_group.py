@@ -94,7 +94,9 @@ class HostedGroup:
         old.stop()
         shutil.rmtree(old.folder)
         narrator.say("The server is gone, with its disk and without a backup. Only the phones have Larch House now.")
-        self._server, self._domain, self.port = "Second server", _SECOND_DOMAIN, free_ports(1)[0]
+        self._server = "Second server"
+        self._domain = _SECOND_DOMAIN
+        self.port = free_ports(1)[0]
         self._guests.clear()
         self._start_host("Hill Co-op")
         address = copies[0].request_room(self.start_link)

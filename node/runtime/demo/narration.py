@@ -30,13 +30,15 @@ class Narrator:
 
     def say(self, text: str) -> None:
         """Print a step of the demonstration, wrapped into lines, after the number of seconds since its start."""
-        prefix = f"{self.seconds:5.0f} s  "
-        for line in textwrap.wrap(
-            text, min(_WIDTH, terminal_width()), initial_indent=prefix, subsequent_indent=_MARGIN
-        ):
-            self.tell(line)
+        self._tell_wrapped(text, f"{self.seconds:5.0f} s  ", _MARGIN)
 
     def show(self, output: str) -> None:
-        """Print the output of a command unchanged."""
+        """Print the output of a command, with a bar before each line."""
+        bar = f"{_MARGIN}| "
         for line in output.splitlines():
-            self.tell(f"{_MARGIN}| {line}".rstrip())
+            self._tell_wrapped(line, bar, f"{bar}  ")
+
+    def _tell_wrapped(self, text: str, first_indent: str, later_indent: str) -> None:
+        width = min(_WIDTH, terminal_width())
+        for line in textwrap.wrap(text, width, initial_indent=first_indent, subsequent_indent=later_indent):
+            self.tell(line)

@@ -101,7 +101,8 @@ class OperationBatch:
         request = DraftAsked(needs=[format_operation_id(need) for need in needs])
         draft = self.client.post(f"{self.path}/draft", request, DraftAnswer)
         self._last = tuple(parse_operation_id(dep) for dep in draft.deps)
-        self.depth, self.epoch = draft.depth, bytes.fromhex(draft.epoch_digest)
+        self.depth = draft.depth
+        self.epoch = bytes.fromhex(draft.epoch_digest)
 
     def sign_operation(
         self,
@@ -130,7 +131,8 @@ class OperationBatch:
     def add(self, envelope: Envelope) -> None:
         """Add a signed operation to those to submit, and let the next one build on it."""
         self._signed.append(envelope.encode())
-        self._last, self.depth = (envelope.operation.id,), envelope.operation.depth + 1
+        self._last = (envelope.operation.id,)
+        self.depth = envelope.operation.depth + 1
 
     def submit(self) -> None:
         """Send all operations that were signed since the last call.

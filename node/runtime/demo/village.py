@@ -15,6 +15,7 @@ import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, partial
+from itertools import permutations, product
 from pathlib import Path
 from typing import Any
 
@@ -208,25 +209,12 @@ class Home:
         """Run `moot ARGS` without a passphrase, for commands that sign nothing, and return its output as text."""
         return self._run_text(args, signers=0)
 
-    def moot_refused(self, *args: str) -> str:
-        """Run `moot ARGS`, which has to fail, and return its reason. Raise `Refused` if it succeeds."""
-        result = self._run_process(args, signers=0)
-        if result.returncode != 1:
-            raise Refused("demo-command", f"{self.name}: moot {' '.join(args[:3])} was not refused.")
-        return result.stderr
-
     def _run(self, args: Sequence[str], *, signers: int) -> Any:
         output = self._run_text([*args, "--json"], signers=signers)
         return json.loads(output) if output.strip() else None
 
     def _run_text(self, args: Sequence[str], *, signers: int) -> str:
-        result = self._run_process(args, signers=signers)
-        if result.returncode:
-            raise Refused("demo-command", f"{self.name}: moot {' '.join(args[:3])}: {result.stderr.strip()}")
-        return result.stdout
-
-    def _run_process(self, args: Sequence[str], *, signers: int) -> "subprocess.CompletedProcess[str]":
-        return subprocess.run(
+        result = subprocess.run(
             self._build_command(*args, *(["--passphrase-fd", "0"] if signers else [])),
             env=self._build_environment(),
             input=f"{PASSPHRASE}\n" * signers,
@@ -234,6 +222,9 @@ class Home:
             encoding="utf-8",
             check=False,
         )
+        if result.returncode:
+            raise Refused("demo-command", f"{self.name}: moot {' '.join(args[:3])}: {result.stderr.strip()}")
+        return result.stdout
 
     @staticmethod
     def _needs_passphrase(args: Sequence[str]) -> bool:
@@ -288,7 +279,9 @@ class DemoNetwork:
 
         sides: the names of the nodes in each group.
         """
-        pairs = [(a, b) for side in sides for a in side for other in sides if other is not side for b in other]
+        pairs: list[tuple[str, str]] = []
+        for side, other_side in permutations(sides, 2):
+            pairs.extend(product(side, other_side))
         for a, b in pairs:
             self._block_peer(a, b)
         while any(self._is_connected(a, b) for a, b in pairs):
