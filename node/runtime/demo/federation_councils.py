@@ -98,7 +98,7 @@ class DemoFederation:
         self.village.wait_until_synced(self.ids[VALLEY])
         delegates = ", ".join(f"{people[1]} for {name}" for name, people in COMMUNES.items())
         self.telling.say(f"They form a federation, the {VALLEY}, and choose delegates: {delegates}.")
-        self.telling.say("There is no central server. All four computers count, and three must sign each result.")
+        self.telling.say("It has no central server. All four computers count its votes, and three must sign.")
 
     def _apply_for_seat(self, name: str, invitation: str) -> None:
         """Let the council `name` decide to join the parent council, and apply there."""

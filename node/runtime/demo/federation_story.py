@@ -272,6 +272,7 @@ class FerryStory:
 
     def _hear_councils(self, deadline: Deadline) -> None:
         """Let the coalition ask its question, and the communes answer. Wait until the tellers have it all."""
+        deadline.check()  # Otherwise the library would wait patiently for a question that is no longer asked.
         motions = run_in_parallel(
             [COALITION, *COMMUNES], lambda name: self.councils.decide(name, partial(self._propose_response, name))
         )
@@ -336,7 +337,9 @@ class FerryStory:
         file = self.village.folder / "ferry.trace"
         file.write_bytes(data)
         self.facts["trace"] = {"steps": len(trace.steps), "bytes": len(data), "mine": trace.own is not None}
-        self.telling.say("Cleo checks the real result, with its trace: the signatures that lead back to her own yes.")
+        self.telling.say(
+            "Cleo saves a trace: the signatures that lead from the real result back to her own yes. Now 'moot verify' says:"
+        )
         self.telling.show(self.verify(mill.folder, file))
 
     def _fetch_synced_councils(self) -> dict[str, CouncilAnswer]:
