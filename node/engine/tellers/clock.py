@@ -61,8 +61,7 @@ class Clock:
 
     store: the database, which keeps the latest time that the clock has shown.
     now, steady_clock, is_synchronised: functions that read the wall clock, the uptime, and whether a time server sets
-        the clock.
-        Tests pass their own.
+        the clock. Tests pass their own.
     """
 
     def __init__(
