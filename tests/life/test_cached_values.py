@@ -44,6 +44,7 @@ from tests.life.commune import DAY, Commune, MemoryService, TranslatedService
 from tests.life.page_links import serve_pages
 from tests.life.stories import Start, _choose, _do, parse_steps
 from tests.support.councils.operation_delivery import assert_consistent, build_replica
+from tests.support.harness.repetitions import repetitions
 from tests.vectors.make import FOLDER
 
 
@@ -125,7 +126,7 @@ def check_cache_expiry(c: Commune, chance: Random) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 6))])
+@pytest.mark.parametrize("seed", repetitions(range(6), quick=1, long=1))
 def test_cached_values_equal_newly_computed_ones(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     chance, later = Random(seed), Random(seed)
     c = Start(4).begin()

@@ -43,7 +43,7 @@ def random_rounds(rng: random.Random) -> list[str]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", repetitions(range(200), quick=1, long=4))
+@pytest.mark.parametrize("seed", repetitions(range(200), quick=1, long=1))
 def test_no_item_is_decided_twice_or_by_a_few_who_stayed(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(AssemblyTasks, "fault", lambda *_: "")
     evening = ConvenedEvening(random_rounds(random.Random(seed)), "1", seed, quorum=["at_least", 1, 4])

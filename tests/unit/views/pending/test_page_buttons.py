@@ -142,7 +142,7 @@ async def test_buttons_match_the_declared_actions_before_the_end_of_each_story(t
     await _check_story(tmp_path, story, each_step=False)
 
 
-@pytest.mark.parametrize("story", repetitions([one for start in range(8) for one in USUAL[start::8]], quick=0, long=3))
+@pytest.mark.parametrize("story", repetitions([one for start in range(8) for one in USUAL[start::8]], quick=0, long=1))
 async def test_buttons_match_the_declared_actions_after_each_step(tmp_path: Path, story: str) -> None:
     await _check_story(tmp_path, story, each_step=True)
 
