@@ -25,6 +25,7 @@ import trio
 from bench._libraries import CpuTimes, format_budget, read_alone, split_into_batches
 from bench._peer import cpu_seconds
 from bench._village import BenchCouncil, time_verification
+from node.engine.councils import signature_pool
 from node.engine.councils.batch_intake import MAX_BATCH
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.signature_pool import SignaturePool
@@ -160,8 +161,8 @@ async def _ingest(
     """
     cores = 1 if pool is None else 2
     store = Store(folder / "bench.db")
-    signature_pool = SignaturePool(cores - 1, idle_seconds=600.0)
-    service = CouncilService(store, lambda: 0, bytes(32), signature_pool=signature_pool)
+    examiners = SignaturePool(cores - 1, idle_seconds=600.0)
+    service = CouncilService(store, lambda: 0, bytes(32), signature_pool=examiners)
     times = dict.fromkeys(("seconds", "node", "verifying", "verifying_cpu", "verifying_both"), 0.0)
     rows, laps = Store(folder / "rows.db"), CpuTimes()
 
@@ -172,11 +173,11 @@ async def _ingest(
         times["verifying_cpu"] += process_time() - cpu
 
     async with trio.open_nursery() as nursery:
-        await nursery.start(signature_pool.run)
+        await nursery.start(examiners.run)
         await service.submit(founding)
         await service.submit(encoded[:warm_up])
         gc.freeze()  # like a node after its start
-        before = sum(map(cpu_seconds, signature_pool.worker_pids))
+        before = sum(map(cpu_seconds, examiners.worker_pids))
         for begin in range(warm_up, len(encoded), BATCH):
             batch = encoded[begin : begin + BATCH]
             envelopes = [decode_envelope(data) for data in batch]
@@ -192,8 +193,8 @@ async def _ingest(
             times["node"] += process_time() - cpu
             verify(envelopes[len(batch) // 2 :])  # Half before and half after, to even out changes in load.
             assert all(type(outcome) is Accepted for outcome in outcomes)
-        assert len(signature_pool.worker_pids) == cores - 1
-        times["examiner"] = sum(map(cpu_seconds, signature_pool.worker_pids)) - before
+        assert len(examiners.worker_pids) == cores - 1
+        times["examiner"] = sum(map(cpu_seconds, examiners.worker_pids)) - before
         nursery.cancel_scope.cancel()
     store.close()
     rows.close()
