@@ -30,6 +30,7 @@ SERVER_PACKAGES = ("dbus", "openssl", "procps", "systemd-sysv")
 """The Debian packages that the test of hosted councils needs on a server, in addition to a minimal system."""
 _CA_BUNDLE = Path("/etc/ssl/certs/ca-certificates.crt")
 _LOCAL_UNIT = "/etc/systemd/system/folkmoot.service"
+_BYTECODE = "/root/bytecode.tar"
 _SYSTEMCTL = """#!/bin/sh
 echo "$*" >> /run/told
 case "$*" in *is-enabled*) echo enabled;; *is-active*) exit 3;; esac
@@ -81,6 +82,18 @@ def build_newer_package(package: Path, folder: Path) -> Path:
     )
     shutil.rmtree(folder / "next")
     return folder / "next.deb"
+
+
+def save_bytecode(machine: Computer) -> None:
+    """Save what the installation has compiled, for `install_again`."""
+    machine.run("sh", "-c", f"cd /; find usr/lib/folkmoot -name __pycache__ -prune | tar -cf {_BYTECODE} -T -")
+
+
+def install_again(machine: Computer, package: Path) -> None:
+    """Run both steps of `dpkg --install`, and restore the saved bytecode between them, since compiling is slow."""
+    machine.run("dpkg", "--unpack", package)
+    machine.run("tar", "-xf", _BYTECODE, "-C", "/")
+    machine.run("dpkg", "--configure", "folkmoot")
 
 
 @contextmanager
@@ -186,12 +199,13 @@ def test_council_survives_upgrade_purge_and_restore_from_backup(
         starting = [["start", "folkmoot.socket"], ["restart", "folkmoot.service"]]
         assert calls == [["stop", "folkmoot.service"], *starting]
         machine.run("test", "!", "-e", _LOCAL_UNIT)  # it would take precedence over the package's unit
+        save_bytecode(machine)
         check_change_of_python(machine)
         decide_at_a_terminal(machine)
         with run_node(machine):
             run_in_browser(machine, "decide")
             run_in_browser(machine, "take", "/home/ana/folkmoot.backup")
-            machine.run("dpkg", "--install", build_newer_package(package, tmp_path))
+            install_again(machine, build_newer_package(package, tmp_path))
             assert "Mill Street" in moot(machine, "council", "list")
         with run_node(machine):
             assert "Mill Street" in moot(machine, "council", "list")
@@ -199,7 +213,7 @@ def test_council_survives_upgrade_purge_and_restore_from_backup(
         machine.run("dpkg", "--remove", "folkmoot")
         assert f"is still in {DATA_DIR}" in machine.run("dpkg", "--purge", "folkmoot")
         machine.run("test", "!", "-e", "/usr/lib/folkmoot")
-        machine.run("dpkg", "--install", package)
+        install_again(machine, package)
         with run_node(machine):
             assert "Mill Street" in moot(machine, "council", "list")
 
