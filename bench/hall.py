@@ -48,7 +48,7 @@ def run(quick: bool) -> dict[str, Any]:
             return {
                 "proposals": proposals,
                 "comments": comments,
-                "pages": _time_pages(street, url, busy, 5 if quick else 15),
+                "pages": _time_pages(street, url, busy, 1 if quick else 15),
             }
         finally:
             village.close()

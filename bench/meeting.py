@@ -34,7 +34,7 @@ def run(quick: bool) -> dict[str, Any]:
     phones' own pages; `lost`: the number of phones that were disconnected; `page`: the seconds until a comment appears
     on a page without a meeting.
     """
-    presses = 5 if quick else 20
+    presses = 2 if quick else 20
     with (
         TemporaryDirectory() as folder,
         run_hall(Path(folder) / "home") as hall,

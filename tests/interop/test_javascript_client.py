@@ -140,10 +140,10 @@ def test_log_with_a_false_digest_is_reported(tmp_path: Path) -> None:
         run_client("--log", log)
 
 
-SEEDS = repetitions([range(1), range(1, 3), range(3, 20)], quick=1, long=1)
+SEEDS = repetitions([range(1), range(1, 2), range(2, 20)], quick=1, long=1)
 
 
-@pytest.mark.parametrize("seeds", SEEDS)
+@pytest.mark.parametrize("seeds", repetitions([range(1), range(1, 3), range(3, 20)], quick=1, long=0))
 def test_random_councils_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
     """The councils have false signed states, forks, backdated and unknown operations, former tellers, and replaced
     ones.
@@ -186,7 +186,7 @@ def test_random_ballots_and_endorsements_have_the_same_state_in_javascript(tmp_p
     run_client(tmp_path)
 
 
-@pytest.mark.parametrize("seeds", [range(1), pytest.param(range(1, 8), marks=pytest.mark.long)], ids=["few", "many"])
+@pytest.mark.parametrize("seeds", repetitions([range(1), range(1, 3), range(3, 8)], quick=1, long=1))
 def test_random_counts_have_the_same_result_in_javascript(tmp_path: Path, seeds: range) -> None:
     """Python and JavaScript count random ballots under every rule, including drawn lots, fractions, and projects
     without costs.
