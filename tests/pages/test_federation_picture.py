@@ -15,11 +15,14 @@ from tests.pages.halls import Phones, RunningHall, find_barriers, run_hall
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate
+from tests.support.harness.repetitions import repetitions
 
 pytestmark = pytest.mark.long
 DAY = 86_400_000
 NAMES = ["Cedar", "Wohnungsbaugenossenschaftsverwaltung am Mühlenweg", "تعاونية سكان وادي الشمس", "MÜHLENHOF WUMMEWEG"]
 NAMES += ["Saint-Étienne-du-Rouvray", "山田町内会連合会", "Mill Street", "Çamlıhemşin"]
+LANGUAGES = sorted(list_languages(), key=lambda code: code not in ("ar", "de"))
+"""Arabic and German come first, for their direction and their long words."""
 Site = tuple[RunningHall, DelegateFederation, str]
 
 FIND_FAULTS = """() => [...document.querySelectorAll('svg.chart[role=img]')].flatMap((svg) => {
@@ -88,11 +91,12 @@ def open_pictures(phone: Page, hall: RunningHall, code: str) -> None:
     phone.goto(f"{hall.url}/pictures")
 
 
-def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site) -> None:
+@pytest.mark.parametrize("codes", repetitions([LANGUAGES[:2], LANGUAGES[2:]], quick=0, long=1), ids="-".join)
+def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site, codes: list[str]) -> None:
     hall, valley, address = site
     with Phones(browser, hall.url, copies=0) as phones:
         phone = phones.of(valley.below[0].people[1], council="Cedar")
-        for code in list_languages():
+        for code in codes:
             phone.set_extra_http_headers({"accept-language": code})
             for page in ("/delegate", ""):
                 phone.goto(address + page)
@@ -112,7 +116,7 @@ def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site) -> N
 
 def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(browser: Browser, site: Site) -> None:
     hall, valley, address = site
-    with Phones(browser, hall.url) as phones:
+    with Phones(browser, hall.url, copies=0) as phones:
         delegate, member = (phones.of(who, council="Cedar") for who in valley.below[0].people)
         for phone, choice, button, outcome in (
             (
@@ -132,7 +136,7 @@ def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(bro
 
 def test_margin_page_signs_a_pause_and_more_time(browser: Browser, site: Site) -> None:
     hall, valley, _ = site
-    with Phones(browser, hall.url) as phones:
+    with Phones(browser, hall.url, copies=0) as phones:
         phone = phones.of(valley.people[0])
         for fold, button in (("#seats", "Propose a pause for Cedar"), ("#time", "Propose 14 days")):
             phone.goto(f"{hall.place(valley.world)}/federation/{format_operation_id(valley.id)}/margin")

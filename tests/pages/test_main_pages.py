@@ -9,16 +9,17 @@ from tests.pages.editor import open_preview, propose_text, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away
 from tests.pages.messages import find_message, reply_to
 from tests.pages.tabs import open_settings, open_tab, press_row
+from tests.support.harness.repetitions import repetitions
 
 HOSTILE = (
     "<script>document.title = 'taken'</script><img src=x onerror=\"document.title = 'taken'\"> [Vote](javascript:alert(1)) "
     "![](https://evil.test/x.png) {{ 7 * 7 }} </textarea></title><b>bold</b>"
 )
 """A member's text that tries to insert links, HTML and template code into a page."""
-SCHEMES_BY_WIDTH = {180: ["dark"], 320: [], 1280: ["light", "dark"]}
+SCHEMES_BY_WIDTH = [{180: ["dark"], 320: [], 1280: ["light"]}, {1280: ["dark"]}]
 """Width of a screen in px -> the colour schemes in which axe checks it. 180 px is a phone that is zoomed in to 200 %.
 
-The crawl of the demo checks a phone with light colours.
+CI runs the first of these. The crawl of the demo checks a phone with light colours.
 """
 
 
@@ -179,7 +180,10 @@ def _assert_no_markup(page: Page) -> None:
 
 
 @pytest.mark.long
-def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phones, hall: RunningHall) -> None:
+@pytest.mark.parametrize("screens", repetitions(SCHEMES_BY_WIDTH, quick=0, long=1))
+def test_pages_are_accessible_at_every_width_in_both_colour_schemes(
+    phones: Phones, hall: RunningHall, screens: dict[int, list[str]]
+) -> None:
     long = "Donaudampfschifffahrtsgesellschaftskapitän"
     proposal = hall.proposes(ADA, f"{long}{long}", f"هل نزرع شجرة؟\n\n{long}, yes\n\nAnd a tree.")
     phone = phones.of(BEN)
@@ -203,7 +207,7 @@ def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phon
         proposal[proposal.index("/p/") :],
     ):
         phone.goto(hall.path + path)
-        for width, schemes in SCHEMES_BY_WIDTH.items():
+        for width, schemes in screens.items():
             phone.set_viewport_size({"width": width, "height": 700})
             assert phone.evaluate("document.documentElement.scrollWidth") <= width, (path, width)
             for scheme in schemes:
