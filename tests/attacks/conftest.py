@@ -1,8 +1,8 @@
 """Run every attack under every version of the rules.
 
 `make test` runs an attack under the newest version. If its outcome depends on the version, it takes the fixture
-`rules`, and `make test` runs it under all. The other combinations are long tests. The mark `versions` limits a test
-to the versions that it names.
+`rules`, and `make test` runs it under all. Otherwise CI adds the first and the last of the older versions, and
+`make test-all` those in between. The mark `versions` limits a test to the versions that it names.
 """
 
 from collections.abc import Iterator
@@ -12,15 +12,16 @@ import pytest
 
 from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION, Rules
 from tests.support.councils.small_councils import default_rules
+from tests.support.harness.repetitions import repetitions
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     only = metafunc.definition.get_closest_marker("versions")
     differs = "rules" in signature(metafunc.function).parameters
-    versions = [
-        pytest.param(version, marks=() if differs or version == NEWEST_RULES else pytest.mark.long)
-        for version in (RULES_BY_VERSION if only is None else only.args)
-    ]
+    names = RULES_BY_VERSION if only is None else only.args
+    quick = [name for name in names if differs or name == NEWEST_RULES]
+    older = [name for name in names if name not in quick]
+    versions = repetitions([*quick, *older[-1:], *older[:-1]], quick=len(quick), long=2)
     metafunc.parametrize("rules", versions, indirect=True, ids=lambda version: version.replace("folkmoot/", "v"))
 
 

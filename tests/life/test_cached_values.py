@@ -151,12 +151,22 @@ def test_cached_values_equal_newly_computed_ones(seed: int, monkeypatch: pytest.
 LOGS = {path.name: path for path in sorted(FOLDER.glob("*.json")) if path.name.startswith(("council", "federation"))}
 """Test vectors that together contain every kind of operation, with and without effect."""
 QUICK = {"council-beside.json", "council-book.json", "council-ideas.json", "council-meetings.json", "council-orders.json", "council-quick.json", "council-rota.json", "council-surveys.json"}  # fmt: skip
+FURTHER = [
+    "council-convene-back.json",
+    "council-convene-chairs.json",
+    "council-convene-older.json",
+    "council-convene-overtaken.json",
+    "council-convene-tellers.json",
+    "council-epoch-rules.json",
+    "council-order-rules.json",
+    "council-secret-rules.json",
+]
+"""Logs whose kinds of operation all occur in others too."""
+LONG = sorted(LOGS.keys() - {*QUICK, *FURTHER})
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "log", [pytest.param(envelope, marks=() if envelope in QUICK else pytest.mark.long) for envelope in LOGS]
-)
+@pytest.mark.parametrize("log", repetitions([*sorted(QUICK), *LONG, *FURTHER], quick=len(QUICK), long=len(LONG)))
 def test_cached_values_are_right_after_every_kind_of_operation(log: str) -> None:
     chance = Random(log)
     founding, *todo = [

@@ -86,7 +86,7 @@ class Liar(TellerTasks):
         return action
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=2, long=2))
+@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=2, long=0))
 async def test_pages_open_whatever_a_member_signs(seed: int, tmp_path: Path) -> None:
     c = commune_after(BEGUN[seed % len(BEGUN)])
     author = Author(c, Random(seed))
@@ -186,7 +186,7 @@ async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path
         assert not pages.node.arrival_counts.faults.latest
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=1))
+@pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=0))
 async def test_pages_open_whatever_councils_send_each_other(seed: int, tmp_path: Path) -> None:
     """The signed operations are about membership in a federation, delegates, and how a commune votes there."""
     c, chance = commune_after("Ada asks", above=True), Random(seed)

@@ -12,6 +12,7 @@ import pytest
 
 import cli
 from tests.oracles.published_elections import BUDGETS, TIDEMAN, WARDS, needs_budgets, needs_tideman, needs_wards
+from tests.support.harness.repetitions import repetitions
 
 pytestmark = pytest.mark.oracle
 
@@ -19,15 +20,14 @@ pytestmark = pytest.mark.oracle
 Count = Callable[..., dict[str, object]]
 
 
-def mark_most_as_long(files: list[Path]) -> list[object]:
-    """Return all files as parameters of a test, most of them marked as long, so that `make test` counts only a few.
+def divide_files(files: list[Path]) -> list[object]:
+    """Return all files as parameters of a test, of which `make test` and CI count only a few.
 
     `test_published_counts` counts all of them without the command.
     """
-    return [
-        pytest.param(file, id=file.stem, marks=[pytest.mark.long] if number % 8 else [])
-        for number, file in enumerate(files)
-    ]
+    ordered = [file for start in range(8) for file in files[start::8]]
+    cases = repetitions(ordered, quick=len(files[::8]), long=1)
+    return [pytest.param(file, id=file.stem, marks=case.marks) for file, case in zip(ordered, cases, strict=True)]
 
 
 @pytest.fixture
@@ -51,7 +51,7 @@ def load_expected(file: Path) -> dict[str, object]:
 
 
 @needs_wards
-@pytest.mark.parametrize("ward", mark_most_as_long(WARDS))
+@pytest.mark.parametrize("ward", divide_files(WARDS))
 def test_ward_has_its_published_winners(ward: Path, count: Count) -> None:
     published, result = load_expected(ward), count(ward, "stv-scottish/1")
     assert isinstance(result["elected"], list)
@@ -71,7 +71,7 @@ def test_ward_has_its_published_winners(ward: Path, count: Count) -> None:
 
 @needs_tideman
 @pytest.mark.parametrize("unranked", ["implicit", "explicit"])
-@pytest.mark.parametrize("file", mark_most_as_long(TIDEMAN))
+@pytest.mark.parametrize("file", divide_files(TIDEMAN))
 def test_schulze_ranking_is_the_published_one(file: Path, unranked: str, count: Count, tmp_path: Path) -> None:
     text = file.read_text("utf-8")
     header = "#/Implicit Ranking: true"

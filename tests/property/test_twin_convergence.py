@@ -52,7 +52,7 @@ def write_history(random):
     return world, start
 
 
-@pytest.mark.parametrize("seed", repetitions(range(60), quick=2, long=1))
+@pytest.mark.parametrize("seed", repetitions(range(60), quick=2, long=0))
 def test_nodes_agree_whatever_they_read_in_between(seed):
     random = Random(seed)
     world, start = write_history(random)

@@ -9,6 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.support.councils.operation_delivery import build_replica, comparable_state
+from tests.support.harness.repetitions import repetitions
 from tests.support.harness.strategies import limit_examples
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, office_effect
 from tests.vectors.twin_rules import found_five
@@ -16,7 +17,7 @@ from tests.vectors.twin_rules import found_five
 PEOPLE = (ADA, BEN, CYD, DAN, EVA)
 ACTS = st.sampled_from(["move", "move", "assent", "assent", "withdraw"])
 STEPS = st.lists(st.tuples(ACTS, st.integers(0, 4), st.integers(0, 9), st.booleans()), min_size=10, max_size=30)
-TELLERS = pytest.mark.parametrize("tellers", [1, *(pytest.param(n, marks=pytest.mark.long) for n in (3, 4))])
+TELLERS = pytest.mark.parametrize("tellers", repetitions([1, 4, 3], quick=1, long=1))
 
 
 @pytest.mark.slow

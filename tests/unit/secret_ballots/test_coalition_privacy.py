@@ -10,6 +10,7 @@ from random import Random
 
 import pytest
 
+from tests.support.harness.repetitions import repetitions
 from tests.unit.secret_ballots.symbolic_openings import World, are_indistinguishable
 
 PROFILES = [(1, 1), (3, 2), (3, 3), pytest.param(4, 3, marks=pytest.mark.long)]
@@ -37,10 +38,11 @@ def test_fewer_than_q_tellers_learn_nothing_from_any_two_openings(tellers: int, 
 
 @pytest.mark.long
 @pytest.mark.parametrize(("tellers", "q"), [(7, 5), (8, 7)])
-def test_random_coalitions_learn_nothing_in_larger_profiles(tellers: int, q: int) -> None:
+@pytest.mark.parametrize("coalitions", repetitions([10, 60], quick=0, long=1))
+def test_random_coalitions_learn_nothing_in_larger_profiles(tellers: int, q: int, coalitions: int) -> None:
     """In larger groups of tellers, random coalitions of fewer than q learn nothing about the votes either."""
     rng = Random(tellers)
-    for _ in range(60):
+    for _ in range(coalitions):
         pair = build_worlds(tellers, q, set(rng.sample(range(tellers), q - 1)))
         first, second = rng.sample(range(len(pair[0].quorums)), 2)
         turns = rng.randint(0, q)

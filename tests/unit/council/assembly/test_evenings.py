@@ -96,7 +96,7 @@ def list_plays() -> Iterator[Any]:
             kind = AssemblyEvening if (number // 3 + index) % 2 else ConvenedEvening
             plays.append(Play(f"{story.title} ({profile}, {kind.version})", profile, kind, number + index))
         first = plays.pop(number % len(plays))
-        yield from divide_plays(story, first, plays[::-1])  # The second play has as many tellers as possible.
+        yield from divide_plays(story, first, plays)
 
 
 @pytest.mark.slow

@@ -69,7 +69,7 @@ def count_every_value(ballot: ItemBallot) -> list[dict[str, Any]]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", repetitions(range(0, 105, 3), quick=1, long=2))
+@pytest.mark.parametrize("first", repetitions(range(0, 105, 3), quick=1, long=0))
 def test_a_dishonest_and_an_offline_teller_change_no_result(first: int) -> None:
     counted = 0
     for seed in range(first, first + 3):
