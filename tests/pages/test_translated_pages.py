@@ -15,12 +15,16 @@ from tests.pages.halls import ADA, BEN, CLEO, Phones, run_hall, wait_until_idle
 from tests.pages.other_councils import HAL, found_valley
 from tests.pages.translators import ANNOTATE, TRANSLATE, write_noise
 from tests.support.councils.small_councils import Teller
+from tests.support.harness.repetitions import repetitions
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 pytestmark = pytest.mark.long
 
 TREES = ["Oak", "Larch", "Birch"]
 RULES = [name for name in COUNTING_RULES if name != "sortition/1"]  # no one answers a lot
+VARIANTS = [name for name in RULES if re.search("-(cardinality|add1|utilitarian|margins)", name)]
+"""Rules that have the same form as another, and only count differently."""
+MAIN_RULES = [name for name in RULES if name not in VARIANTS]
 LABELS = {
     "yes": "Yes",
     "no": "No",
@@ -132,7 +136,7 @@ def translate(words):
     return re.sub(r"[^\W\d]+", lambda word: word[0][::-1], words)
 
 
-@pytest.mark.parametrize("rule", RULES)
+@pytest.mark.parametrize("rule", repetitions(MAIN_RULES + VARIANTS, quick=0, long=len(MAIN_RULES)))
 def test_each_label_signs_its_answer(lane, ids, ben, rule):
     open_translated(ben, f"{lane.path}/b/{ids[rule]}")
     form = ben.locator("form[data-act=vote]")
