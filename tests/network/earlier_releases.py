@@ -1,5 +1,6 @@
 """Install earlier versions of the program from this repository's history, and run their commands in tests."""
 
+import fcntl
 import os
 import subprocess
 import sys
@@ -26,6 +27,7 @@ __all__ = [
     "WITHOUT_DOOR",
     "WITHOUT_SUGGESTIONS",
     "Installation",
+    "Releases",
     "extract_release",
     "found_mill",
     "preload_release",
@@ -62,6 +64,22 @@ def extract_release(commit: str, folder: Path, *more: str) -> Path:
     folder.mkdir(parents=True, exist_ok=True)
     subprocess.run(["tar", "-x", "-C", folder], input=packed.stdout, check=True)
     return folder
+
+
+class Releases:
+    """Earlier programs in a folder that tests and workers share, so that each is compiled once."""
+
+    def __init__(self, folder: Path) -> None:
+        self._folder = folder
+
+    def get(self, commit: str) -> Path:
+        """Return the folder of a commit's program, which no test may change."""
+        program = self._folder / f"release-{commit}"
+        with program.with_suffix(".lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if not program.exists():
+                extract_release(commit, program)
+        return program
 
 
 def preload_release(commit: str, folder: Path, beside: PreloadedMoot) -> AbstractContextManager[PreloadedMoot]:

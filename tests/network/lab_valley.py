@@ -131,5 +131,8 @@ class Valley:
         for home in self.homes:
             if home.program is None:
                 self.lab.wait_until(
-                    lambda home=home: sentence in ask_doctor(home), f"{home.name} is told: {sentence}", hurry=True
+                    lambda home=home: sentence in ask_doctor(home),
+                    f"{home.name} is told: {sentence}",
+                    hurry=True,
+                    interval=0.8,
                 )

@@ -30,7 +30,7 @@ from .earlier_releases import (
     WAIT,
     WITHOUT_DOOR,
     Installation,
-    extract_release,
+    Releases,
     found_mill,
     wait_for_agreement,
     wait_until_in_sync,
@@ -41,12 +41,6 @@ EARLIEST = "3bca4c87"
 """The commit of the first program that ignores unknown data in operations. All later ones must be able to exchange data
 with it.
 """
-
-
-@pytest.fixture(scope="module")
-def earlier(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Extract the earlier program to a folder, and return it."""
-    return extract_release(EARLIEST, tmp_path_factory.mktemp("earlier"))
 
 
 @pytest.fixture
@@ -69,7 +63,9 @@ def nodes(
         node.end(signal.SIGKILL)
 
 
-def start_nodes(hall: NodeProcess, ada: NodeProcess) -> None:
+def start_nodes(hall: NodeProcess, ada: NodeProcess, warm: PreloadedMoot) -> None:
+    for node in (hall, ada):
+        node.warm = warm if node.program == ROOT else None
     hall.settle("/ip4/127.0.0.1/tcp/0")
     hall.begin()
     hall.ready()
@@ -84,13 +80,13 @@ def start_nodes(hall: NodeProcess, ada: NodeProcess) -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("which", ["the teller", "a member"])
 def test_earlier_and_current_programs_share_a_council(
-    nodes: tuple[World, NodeProcess, NodeProcess], earlier: Path, which: str
+    nodes: tuple[World, NodeProcess, NodeProcess], releases: Releases, real_time_moot: PreloadedMoot, which: str
 ) -> None:
     world, hall, ada = nodes
     id, first = world.council.id, world.council.head.number
     old = hall if which == "the teller" else ada
-    current, old.program = old.program, earlier
-    start_nodes(hall, ada)
+    old.program = releases.get(EARLIEST)
+    start_nodes(hall, ada, real_time_moot)
     ada.say(ADA, id, "comment.write", {"on": id, "text": 0}, ["From Ada's."])
     hall.say(BEN, id, "comment.write", {"on": id, "text": 0}, ["From the hall's."])
     ada.say(ADA, id, "member.absent", {})
@@ -99,8 +95,8 @@ def test_earlier_and_current_programs_share_a_council(
     for node in (hall, ada):
         assert node.end(signal.SIGTERM) == 0
 
-    old.program = current  # upgrades a home that is in use
-    start_nodes(hall, ada)
+    old.program = ROOT  # upgrades a home that is in use
+    start_nodes(hall, ada, real_time_moot)
     assert wait_for_agreement(world, first + 1, hall, ada) == before
     ada.say(ADA, id, "member.return", {})
     assert wait_for_agreement(world, first + 2, hall, ada) == before + 2
@@ -110,12 +106,12 @@ def test_earlier_and_current_programs_share_a_council(
 @pytest.mark.long
 @pytest.mark.parametrize("nodes", ["folkmoot/6"], indirect=True)
 def test_earlier_node_shares_a_council_until_it_moves_to_the_door(
-    nodes: tuple[World, NodeProcess, NodeProcess], tmp_path: Path
+    nodes: tuple[World, NodeProcess, NodeProcess], releases: Releases, real_time_moot: PreloadedMoot
 ) -> None:
     world, hall, ada = nodes
     id, first = world.council.id, world.council.head.number
-    ada.program = extract_release(WITHOUT_DOOR, tmp_path / "program")
-    start_nodes(hall, ada)
+    ada.program = releases.get(WITHOUT_DOOR)
+    start_nodes(hall, ada, real_time_moot)
 
     def decide(effect: dict[str, Any]) -> None:
         ada.say(ADA, id, "motion.move", {"effect": effect})
@@ -138,6 +134,7 @@ def test_earlier_node_shares_a_council_until_it_moves_to_the_door(
     assert ada.end(signal.SIGTERM) == 0
 
     ada.program = ROOT
+    ada.warm = real_time_moot
     ada.begin()
     ada.ready()
     wait_for_agreement(world, first + 3, hall, ada)
@@ -146,15 +143,9 @@ def test_earlier_node_shares_a_council_until_it_moves_to_the_door(
 # --- people who use the command -------------------------------------------------------------------
 
 
-@pytest.fixture(scope="module")
-def programs(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
-    """The folders of the first two programs by commit. Tests share them, so that each is compiled once."""
-    return {commit: extract_release(commit, tmp_path_factory.mktemp("program")) for commit in LAST}
-
-
 @pytest.fixture
 def both(
-    request: pytest.FixtureRequest, tmp_path: Path, programs: dict[str, Path], real_time_moot: PreloadedMoot
+    request: pytest.FixtureRequest, tmp_path: Path, releases: Releases, real_time_moot: PreloadedMoot
 ) -> Iterator[tuple[Installation, Installation]]:
     """Ana, who founds the council, and Ben, one of whom has an earlier program.
 
@@ -162,7 +153,7 @@ def both(
     """
     older, commit = request.param
     ana, ben = (
-        Installation(tmp_path / name, name, programs[commit] if name == older else ROOT, real_time_moot)
+        Installation(tmp_path / name, name, releases.get(commit) if name == older else ROOT, real_time_moot)
         for name in ("ana", "ben")
     )
     try:

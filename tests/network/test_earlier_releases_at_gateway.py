@@ -19,7 +19,7 @@ from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, SETTINGS
 from tests.support.services.certificate_authority import run_authority
 
-from .earlier_releases import FIRST, SECOND, WAIT, Installation, extract_release, found_mill, wait_until_in_sync
+from .earlier_releases import FIRST, SECOND, WAIT, Installation, Releases, found_mill, wait_until_in_sync
 
 SECONDS = ("--seconds", PATIENCE)
 
@@ -42,13 +42,14 @@ def fetch_page(hall: Installation, url: str, page: str) -> str:
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_older_programs_share_entries_and_votes_with_a_hall_behind_a_gateway(tmp_path: Path) -> None:
+def test_older_programs_share_entries_and_votes_with_a_hall_behind_a_gateway(
+    tmp_path: Path, releases: Releases
+) -> None:
     gateway_port, hall_port = free_ports(2)
     url = f"https://{NAME}:{gateway_port}"
     ana = Installation(tmp_path / "ana", "ana", PROGRAM)
     ben, cleo = (
-        Installation(tmp_path / name, name, extract_release(commit, tmp_path / commit))
-        for name, commit in (("ben", FIRST), ("cleo", SECOND))
+        Installation(tmp_path / name, name, releases.get(commit)) for name, commit in (("ben", FIRST), ("cleo", SECOND))
     )
     households = (ana, ben, cleo)
     with (

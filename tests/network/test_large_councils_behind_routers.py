@@ -16,7 +16,7 @@ from protocol.codec import encode
 from protocol.council.rules import FIRST_RULES
 from protocol.ids import format_node_key, format_operation_id
 
-from .earlier_releases import WITHOUT_SUGGESTIONS, extract_release
+from .earlier_releases import WITHOUT_SUGGESTIONS, Releases
 from .lab import LAB_MARKS, NODE_PORT, Computer, Lab, run_together
 from .large_councils import keys_of_member, run_dishonest_node, write_comment
 
@@ -67,8 +67,10 @@ def run_dishonest_nodes(server: Computer, village: BenchCouncil, members: Sequen
         done.result()
 
 
-def test_council_in_which_half_of_the_nodes_are_of_an_earlier_release_stays_in_sync(lab: Lab) -> None:
-    release = extract_release(WITHOUT_SUGGESTIONS, lab.folder / "release")
+def test_council_in_which_half_of_the_nodes_are_of_an_earlier_release_stays_in_sync(
+    lab: Lab, releases: Releases
+) -> None:
+    release = releases.get(WITHOUT_SUGGESTIONS)
     computers = {n: lab.add_home(f"home{n}", program=release if n % 2 else None) for n in range(10)}
     teller, earlier = computers[0], computers[1]
     teller.forward_port()

@@ -19,12 +19,14 @@ from tests.support.nodes.homes import CommandResult
 from tests.vectors.council_histories import charter_change, decide
 from tests.vectors.share_rules import build_rekey
 
-from .earlier_releases import WITHOUT_SUGGESTIONS, Installation, extract_release
+from .earlier_releases import WITHOUT_SUGGESTIONS, Installation, Releases
 
 pytestmark = pytest.mark.long
 
 
-def test_earlier_program_stops_at_the_new_rules_and_still_follows_from_above(tmp_path: Path) -> None:
+def test_earlier_program_stops_at_the_new_rules_and_still_follows_from_above(
+    tmp_path: Path, releases: Releases
+) -> None:
     parent = found_parent(rules=["folkmoot/5"])
     child, people = found_test_commune("Mill", rules=["folkmoot/5"])
     seat = seat_council(parent, child, people)
@@ -58,7 +60,7 @@ def test_earlier_program_stops_at_the_new_rules_and_still_follows_from_above(tmp
     assert people[1].device(5) in parent.council.head.members[seat].devices
     assert parent.council.head.seats[seat].number == child.council.head.number
 
-    old = Installation(tmp_path / "home", "ben", extract_release(WITHOUT_SUGGESTIONS, tmp_path / "program"))
+    old = Installation(tmp_path / "home", "ben", releases.get(WITHOUT_SUGGESTIONS))
 
     def verify(world: World) -> CommandResult:
         head, file = LogHead(world.council.id, len(world.said), world.council.digest()), tmp_path / "council.log"

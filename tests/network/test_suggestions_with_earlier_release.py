@@ -10,9 +10,10 @@ import pytest
 from protocol.ids import format_node_key, format_operation_id
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.nodes.node_processes import NodeProcess
+from tests.warm_moot import PreloadedMoot
 
 from .councils import HALL, all_envelopes, keys_of, make_people
-from .earlier_releases import WITHOUT_DOOR, WITHOUT_SUGGESTIONS, extract_release, wait_for_agreement
+from .earlier_releases import WITHOUT_DOOR, WITHOUT_SUGGESTIONS, Releases, wait_for_agreement
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 
@@ -21,14 +22,15 @@ ADA, BEN = make_people(2)
 
 @pytest.fixture(params=[(WITHOUT_SUGGESTIONS, "folkmoot/5"), (WITHOUT_DOOR, "folkmoot/6")], ids=["5", "6"])
 def nodes(
-    tmp_path: Path, request: pytest.FixtureRequest
+    tmp_path: Path, request: pytest.FixtureRequest, releases: Releases, real_time_moot: PreloadedMoot
 ) -> Iterator[tuple[World, NodeProcess, NodeProcess, NodeProcess]]:
     """A council, and the nodes of its teller, which has the earlier program, of Ada and of Ben. None has started."""
     release, rules = request.param
     world = World(founder=ADA, charter=small_charter(rules=[rules]))
     world.admit(BEN, ADA)
     old, ada, ben = made = [NodeProcess(tmp_path / str(n), keys_of(who)) for n, who in enumerate((HALL, ADA, BEN))]
-    old.program = extract_release(release, tmp_path / "program")
+    old.program = releases.get(release)
+    ada.warm = ben.warm = real_time_moot
     for node in made:
         node.hold(all_envelopes(world))
     yield world, old, ada, ben
