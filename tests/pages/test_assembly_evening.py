@@ -1,4 +1,4 @@
-"""A general assembly of 40 people: 12 items, 5 proxies, 3 printed letters and a power cut,
+"""A general assembly of 16 or 40 people: 12 items, 5 proxies, 3 printed letters and a power cut,
 in 90 minutes of its clock.
 """
 
@@ -23,11 +23,12 @@ from tests.pages.halls import SETTINGS, find_barriers, hide_pages, put_phone_awa
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import repetitions
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
-ANA, BEN, CLEO, DOV, EVA, FINN, *OTHERS = PEOPLE = [
+ANA, BEN, CLEO, DOV, EVA, FINN, *_ = PEOPLE = [
     Person(name)
     for name in [
         "Ana",
@@ -202,7 +203,10 @@ def cut_power(evening: PhoneAssembly) -> None:
     hall.ask("POST", f"/v1/councils/{evening.council}/teller", b"{}")
 
 
-def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
+@pytest.mark.parametrize("size", repetitions([16, 40], quick=0, long=1))
+def test_assembly_ends_in_time(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot, size: int) -> None:
+    absent = [*REPRESENTED, *ON_PAPER]
+    present = PEOPLE[: size - len(absent)]
     moot = warm_moot
     charter = {
         "rules": [NEWEST_RULES, ASSEMBLY_RULES],
@@ -211,7 +215,10 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
         "thresholds": {"admission": ["at_least", 1, 50]},
         "durations": {"notice": 0, "discussion": 0, "grace": 1},
     }
-    with use_clock(moot.clock), run_commune(tmp_path, moot, browser, "Mill House", *PEOPLE, **charter) as house:
+    with (
+        use_clock(moot.clock),
+        run_commune(tmp_path, moot, browser, "Mill House", *present, *absent, **charter) as house,
+    ):
         house.phones.copies = 0
         address, begins = call_assembly(house)
         codes = print_letters(house, address)
@@ -242,15 +249,17 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
         wall.set_viewport_size({"width": 1280, "height": 720})
         wall.goto(f"{address}/wall")
 
-        ben, rest = evening.of(BEN), [ANA, CLEO, DOV, EVA, FINN, *OTHERS[:-8]]
+        ben = evening.of(BEN)
+        rest = [who for who in present if who is not BEN]
+        in_favour = len(rest) * 2 // 3  # a majority, but not the three quarters that item 4 needs
         votes = evening.open(chair, 0)
         expect(wall.get_by_role("heading", name=ITEMS[0])).to_be_visible()
         # Ben answers for himself and for two others with one press.
         for group in ("Your answer", REPRESENTED[0].name, REPRESENTED[1].name):
             ben.get_by_role("group", name=group).get_by_role("radio", name="Yes").check()
         press_button(ben, "Vote")
-        expect(ben.get_by_text("3 of 40 voted.")).to_be_visible()
-        expect(wall.get_by_text("3 of 40 have answered.")).to_be_visible()
+        expect(ben.get_by_text(f"3 of {size} voted.")).to_be_visible()
+        expect(wall.get_by_text(f"3 of {size} have answered.")).to_be_visible()
         assert [find_barriers(one) for one in (ben, wall, chair)] == [[], [], []]
         evening.answer(votes, rest, "yes")
         evening.end(votes)
@@ -263,8 +272,8 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
             # Ben ticks an answer and never sends it. The next vote appears all the same.
             ben.get_by_role("region", name=ITEMS[items[-1]]).get_by_role("radio", name="No").first.check()
             expect(ben.locator("[data-fate=sent], [data-fate=confirmed]")).to_have_count(0)
-            evening.answer(votes, rest[:20], "yes")
-            evening.answer(votes, rest[20:], "no")
+            evening.answer(votes, rest[:in_favour], "yes")
+            evening.answer(votes, rest[in_favour:], "no")
             if items == (3,):
                 cut_power(evening)
             evening.end(votes)

@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from node.runtime.demo.mill_street import get_next_evening
 from tests.pages.crawl import crawl
-from tests.pages.halls import PATIENCE, Phones
+from tests.pages.halls import PATIENCE, Phones, put_phone_away
 from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.topics import find_topic
 from tests.pages.votes import expect_sent
@@ -66,7 +66,7 @@ def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(tmp_path: P
         assert demonstration.stdout is not None
         url = json.loads(demonstration.stdout.readline())["url"]
         with Phones(browser, url.partition("/open")[0]) as phones:
-            for _ in range(2):  # the address works for the next visitor too
+            for is_first in (True, False):  # the address works for the next visitor too
                 phone = phones.new()
                 phone.goto(url)
                 expect(phone.get_by_role("heading", level=1)).to_have_text("Welcome.")
@@ -79,6 +79,8 @@ def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(tmp_path: P
                 expect(card).to_contain_text("In summer we are still eating in the yard at ten.")
                 expect(card).to_contain_text("My children sleep right above it.")
                 expect(card.get_by_role("button", name="I agree")).to_be_enabled()
+                if is_first:
+                    put_phone_away(phone)
             expect(find_topic(phone, "Guest room rules")).to_contain_text("2 suggestions")
             find_topic(phone, "A cargo bike?").click()
             expect(phone.get_by_text("New for you")).to_be_visible()
