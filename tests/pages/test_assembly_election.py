@@ -75,7 +75,6 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         use_clock(warm_moot.clock),
         run_commune(tmp_path, warm_moot, browser, "Mill House", ANA, BEN, CLEO, DOV, EVA, **charter) as house,
     ):
-        house.phones.copies = 0
         appoint_board(house, warm_moot)
         ana = house.of(ANA)
         council = parse_operation_id(PhoneAssembly(house, warm_moot, "").council)

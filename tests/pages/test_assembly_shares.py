@@ -28,7 +28,6 @@ def test_owners_set_their_shares_and_vote_by_them(browser: Browser, tmp_path: Pa
         use_clock(warm_moot.clock),
         run_commune(tmp_path, warm_moot, browser, "Mill House", ANA, BEN, **charter) as house,
     ):
-        house.phones.copies = 0
         ana, ben = house.of(ANA), house.of(BEN)
         follow_links(ana, "Us", "Meetings and assemblies")
         ana.locator("#rarely > summary").click()

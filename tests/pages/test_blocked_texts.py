@@ -27,7 +27,7 @@ def test_no_one_is_asked_to_decide_a_blocked_text_without_seeing_the_block(brows
         world.move(ADA, {"kind": "adopt", "proposal": rule, "version": later, "replaces": rule}, (later,))
         ids.extend(map(format_operation_id, (rule, later)))
 
-    with run_hall(tmp_path / "hall", past=write_history) as hall, Phones(browser, hall.url, copies=0) as phones:
+    with run_hall(tmp_path / "hall", past=write_history) as hall, Phones(browser, hall.url) as phones:
         cleo, ben, (rule, later) = phones.of(CLEO), phones.of(BEN), ids
         cleo.goto(f"{hall.path}/p/{rule}?text={later}")
         expect(cleo.get_by_role("button", name="Yes, I agree")).to_be_enabled()

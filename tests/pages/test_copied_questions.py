@@ -19,7 +19,7 @@ def test_yes_takes_one_press_but_needs_the_wording(browser, tmp_path, real_time_
     home, district = tower.tiers[:2]
     with (
         run_hall(tmp_path / "home", others=[home.world, district.world], warm=real_time_moot) as hall,
-        Phones(browser, hall.url, copies=0) as phones,
+        Phones(browser, hall.url) as phones,
     ):
         page, place = phones.of(home.people[1], council="Mill Lane"), hall.place(home.world)
         paths = [place, f"{place}/question/{format_operation_id(relay.id)}"]

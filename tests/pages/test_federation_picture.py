@@ -116,7 +116,7 @@ def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site, code
 
 def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(browser: Browser, site: Site) -> None:
     hall, valley, address = site
-    with Phones(browser, hall.url, copies=0) as phones:
+    with Phones(browser, hall.url) as phones:
         delegate, member = (phones.of(who, council="Cedar") for who in valley.below[0].people)
         for phone, choice, button, outcome in (
             (
@@ -136,7 +136,7 @@ def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(bro
 
 def test_margin_page_signs_a_pause_and_more_time(browser: Browser, site: Site) -> None:
     hall, valley, _ = site
-    with Phones(browser, hall.url, copies=0) as phones:
+    with Phones(browser, hall.url) as phones:
         phone = phones.of(valley.people[0])
         for fold, button in (("#seats", "Propose a pause for Cedar"), ("#time", "Propose 14 days")):
             phone.goto(f"{hall.place(valley.world)}/federation/{format_operation_id(valley.id)}/margin")

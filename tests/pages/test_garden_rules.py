@@ -76,7 +76,7 @@ def read_decided(garden: RunningHall, proposal: str) -> dict:
 
 
 def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden: RunningHall) -> None:
-    with Phones(browser, garden.url, copies=0) as phones:
+    with Phones(browser, garden.url) as phones:
         phone = {name: phones.of(PEOPLE[name], council="Linden Garden") for name in ("Cleo", "Ana", "Dan")}
         cleo, ana, dan = phone["Cleo"], phone["Ana"], phone["Dan"]
         cleo.goto(f"{cleo.url}/new?what=proposal")
@@ -170,7 +170,7 @@ def test_agreeing_to_an_amendment_and_agreeing_again_take_one_press_each(browser
 
     rules = write("Cleo", "proposal.open", RULES, "Shed rules", title=1)
     agree(rules, None, *NAMES[:5])
-    with Phones(browser, garden.url, copies=0) as phones:
+    with Phones(browser, garden.url) as phones:
         size = {"width": 360, "height": 740}
         ines, dan = (phones.of(PEOPLE[name], council="Linden Garden", viewport=size) for name in ("Ines", "Dan"))
         address = f"{dan.url}/p/{format_operation_id(rules)}"

@@ -3,6 +3,7 @@
 import os
 import signal
 import subprocess
+import sys
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -33,7 +34,6 @@ from tests.pages.raw_requests import post_json, sign_in_headers
 from tests.pages.test_offline import KEPT, restart_node
 from tests.support.councils.small_councils import Person, World
 from tests.support.nodes.node_processes import ROOT
-from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
 
@@ -76,10 +76,10 @@ def hall(tmp_path: Path) -> Iterator[RunningHall]:
         yield made
 
 
-def read_minutes(moot: PreloadedMoot, home: Path, day: str) -> str:
+def read_minutes(home: Path, day: str) -> str:
     """Return the output of `moot minutes` for a day, on the computer with this data folder."""
     result = subprocess.run(
-        [moot.folder / "moot", "minutes", day],
+        [sys.executable, "-m", "cli", "minutes", day],
         cwd=ROOT,
         env={**os.environ, "MOOT_HOME": str(home)},
         capture_output=True,
@@ -110,9 +110,7 @@ def agree_without_phones(hall: RunningHall, address: str, people: list[Person]) 
         hall.node.say(who, council.id, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion])
 
 
-def test_meeting_works_with_24_people(
-    hall: RunningHall, browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
-) -> None:
+def test_meeting_works_with_24_people(hall: RunningHall, browser: Browser, tmp_path: Path) -> None:
     bench = hall.proposes(ADA, "A bench in the square", "Of larch.")
     now = time.time_ns() // 1_000_000
     meeting = format_operation_id(
@@ -120,9 +118,9 @@ def test_meeting_works_with_24_people(
     )
     url = f"{hall.path}/meet/{meeting}"
     with (
-        Phones(browser, hall.url, copies=0) as phones,
+        Phones(browser, hall.url) as phones,
         run_adas_node(tmp_path / "ada", hall) as home,
-        Phones(browser, home.url, copies=0) as adas_phones,
+        Phones(browser, home.url) as adas_phones,
     ):
         wall, ben, cleo = phones.of(CLEO, device=0), phones.of(BEN), phones.of(OTHERS[0], service_workers="allow")
         wall.set_viewport_size({"width": 1280, "height": 720})
@@ -133,11 +131,11 @@ def test_meeting_works_with_24_people(
         join_meeting(ben, url)
         ben.get_by_role("button", name="A bench in the square").click()
         # Browsers for all 24 people would take minutes, so most of them send their requests without one.
-        room = [phones.of(who) for who in OTHERS[1:3]]
+        room = [phones.of(who) for who in OTHERS[1:4]]
         for phone in (cleo, *room):
             join_meeting(phone, url)
         live_path = f"{url.removeprefix(hall.url)}/live"
-        rest = [sign_in_headers(hall, who) for who in OTHERS[3:]]
+        rest = [sign_in_headers(hall, who) for who in OTHERS[4:]]
         with hide_pages(cleo, *room):
             for phone in rest:
                 assert post_json(hall, live_path, {"does": "come", "what": "room"}, **phone).status == 200
@@ -186,9 +184,10 @@ def test_meeting_works_with_24_people(
         expect(wall.get_by_text("6 of us agree.")).to_be_visible()
         expect(cleo.get_by_text("You are chairing.")).to_be_visible()
         assert not [one for one in cleo.evaluate(KEPT) if "/meet/" in one], "no phone keeps a meeting that is on"
-        agree_without_phones(hall, bench, OTHERS[8:14])
-        room[1].goto(url)
-        agree(room[1])  # Finn need not confirm again that he is here.
+        agree_without_phones(hall, bench, OTHERS[8:13])
+        for phone in room[1:]:  # they need not confirm again that they are here
+            phone.goto(url)
+            agree(phone)
         expect(wall.get_by_text("Decided.")).to_be_visible()
         cleo.get_by_text("We’ve finished").click()
         cleo.get_by_label("How many of us are in the room?").fill("22")
@@ -197,13 +196,13 @@ def test_meeting_works_with_24_people(
         expect(wall.get_by_role("heading", name="Thank you. The meeting is over.")).to_be_visible()
     # A computer that was offline all evening writes exactly the same minutes.
     day = today(now).isoformat()
-    written = read_minutes(real_time_moot, hall.node.home, day)
+    written = read_minutes(hall.node.home, day)
     assert "In the room: 22 of 24. From elsewhere: 1. Counted by Dov." in written
     assert "A bench in the square\n    Decided on" in written
     with run_adas_node(tmp_path / "away", hall) as home:
         copy = ""
-        for _ in range(500):
-            copy = read_minutes(real_time_moot, home.node.home, day)
+        for _ in range(100):
+            copy = read_minutes(home.node.home, day)
             if copy == written:
                 break
         assert copy == written

@@ -16,7 +16,7 @@ from tests.support.councils.secret_ballots import RULES
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
 from tests.walkthroughs.terminal import Step, Terminal
-from tests.warm_moot import PreloadedMoot
+from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -57,9 +57,9 @@ def wait_for_count(farm: Commune, moot: PreloadedMoot, phone: Page) -> BallotAns
     return get_ballot()
 
 
-def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
-    moot = warm_moot
+def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -> None:
     with (
+        start_preloaded_moot(tmp_path) as moot,
         use_clock(moot.clock),
         run_commune(tmp_path, moot, browser, "Hill Farm", *PEOPLE, rules=RULES, durations=QUICK) as farm,
     ):

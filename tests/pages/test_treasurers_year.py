@@ -17,8 +17,7 @@ from tests.pages.test_restored_backup import leave_council
 from tests.pages.valleys import DAY, Commune, press_button, run_commune
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
-from tests.support.harness.repetitions import repetitions
-from tests.warm_moot import PreloadedMoot
+from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -143,14 +142,17 @@ def buy_and_repay_shares(page: Page) -> None:
 
 
 @pytest.fixture
-def house(tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot) -> Iterator[TreasurerYear]:
-    with use_clock(warm_moot.clock), run_commune(tmp_path, warm_moot, browser, "Mill House", ANA, BEN, EVA) as place:
+def house(tmp_path: Path, browser: Browser) -> Iterator[TreasurerYear]:
+    with (
+        start_preloaded_moot(tmp_path) as moot,
+        use_clock(moot.clock),
+        run_commune(tmp_path, moot, browser, "Mill House", ANA, BEN, EVA) as place,
+    ):
         place.phones.copies = 0
-        yield TreasurerYear(place, warm_moot)
+        yield TreasurerYear(place, moot)
 
 
-@pytest.mark.parametrize("months", repetitions([6, 12], quick=0, long=1))
-def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear, months: int) -> None:
+def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None:
     page = house.goes("/year")
     for home, (_, cents) in RENTS.items():
         page.get_by_label("Which household?").fill(home)
@@ -233,7 +235,7 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear, months:
     expect(page.get_by_text("on its way")).to_have_count(0)
     buy_and_repay_shares(page)
 
-    for _ in range(months - 5):  # Only the first four months and the last have unusual payments.
+    for _ in range(7):
         house.passes()
         house.reads((12, "City Power", "power", -9050))
         house.agrees()
@@ -250,7 +252,7 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear, months:
     balance = f"€{(house.bank.there + 450) / 100:,.2f}"
     expect(page.locator("#sums").get_by_text(f"There is {balance} now.")).to_be_visible()
     expect(page.locator("#sums")).to_contain_text("Capital from members’ shares: €100.00.")
-    expect(page.get_by_text(f"power: €{months * 90.5:,.2f}", exact=True)).to_be_visible()
+    expect(page.get_by_text("power: €1,086.00", exact=True)).to_be_visible()
     expect(page.get_by_text("overspent")).to_have_count(0)  # nothing was ever set aside for it
     page.get_by_role("link", name="A summary of each month, to print").click()
     house.goes("/year")
