@@ -15,7 +15,7 @@ This page lists what Folkmoot prevents. Below each protection are the tests that
 [The threat model](../threat-model.md) says what is not protected. \
 `make docs` generates this page from `scripts/protections.toml`.
 
-The tests in `tests/attacks/` run under every version of the rules that they apply to, and random councils and \
+`make test-all` runs `tests/attacks/` under every version of the rules that each applies to, and random councils and \
 simulations draw from all versions. Other tests use the newest, unless they name another. \
 [A random adversary](../testing.md) also tries to break the guarantee."""
 
