@@ -25,11 +25,7 @@ FAULTS = {
     ),
     "any old polka opens the lock": (lambda: edit_steps("self.lock[0] <= valid_round", "True"), 3, TWO),
     "the lock never moves": (lambda: edit_steps(" or message.round > self.lock[0]", ""), 3, TWO),
-    "a restart forgets the step": (
-        lambda: edit_steps("= message.round, step", "= message.round, PROPOSE"),
-        1,
-        "contradicts itself",
-    ),
+    "a restart forgets the step": (lambda: edit_steps("step = step\n", "step = PROPOSE\n"), 1, "contradicts itself"),
     "proposals are not examined": (lambda: edit_steps("self.accepts(value, now) and ", ""), 1, UNACCEPTABLE),
     "a repeated value needs no polka": (lambda: edit_rules("len(polka) < self.outlook.q", "False"), 2, UNACCEPTABLE),
     "two precommits decide": (
