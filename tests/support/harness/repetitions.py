@@ -1,11 +1,11 @@
-"""Divide the repetitions of a random test among `make test`, CI and `make test-all`."""
+"""Leave repetitions to `make test-all`: further seeds, and stories whose steps have other tests in CI."""
 
 from collections.abc import Iterable
 from typing import Any
 
 import pytest
 
-__all__ = ["repetitions"]
+__all__ = ["covered_by", "repetitions"]
 
 
 def repetitions(values: Iterable[object], *, quick: int, long: int) -> list[Any]:
@@ -20,3 +20,12 @@ def repetitions(values: Iterable[object], *, quick: int, long: int) -> list[Any]
     return [
         pytest.param(value, marks=marks[index] if index < len(marks) else rest) for index, value in enumerate(values)
     ]
+
+
+def covered_by(*tests: str) -> pytest.MarkDecorator:
+    """Mark a test function whose every behaviour has another test in CI, so that only `make test-all` runs it.
+
+    tests: those tests, each as `tests/FOLDER/FILE.py::FUNCTION`. `tests/unit/test_ci_selection.py` checks them.
+    """
+    assert tests, "CI runs the only test of a behaviour"
+    return pytest.mark.exhaustive
