@@ -60,4 +60,9 @@ def test_ci_runs_a_test_of_each_protection() -> None:
     sections = tomllib.loads((ROOT / "scripts/protections.toml").read_text())["section"]
     tested = [protection for section in sections for protection in section["protection"] if protection.get("tests")]
     assert tested
-    assert [protection["text"] for protection in tested if not any(map(runs_in_ci, protection["tests"]))] == []
+    outside = set(list_covered_tests())
+    for file in {test.partition("::")[0] for test in outside}:
+        names = re.findall(r"def (test_\w+)", read_sources()[file])
+        if not any(runs_in_ci(f"{file}::{name}") for name in names):
+            outside.add(file)  # A protection may name a whole file.
+    assert [protection["text"] for protection in tested if outside.issuperset(protection["tests"])] == []
