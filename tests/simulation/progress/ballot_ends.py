@@ -116,15 +116,9 @@ class _BallotFacts:
         return len(self._list_counting_tellers() - declining) < quorum
 
     def lacks_key_holders(self) -> bool:
-        """Return whether it is secret, and no quorum of reliable tellers has the keys that it names.
-
-        A teller whose term ended before it had accepted the ballot is of no help.
-        """
+        """Return whether it is secret, and no quorum of reliable tellers has the keys that it names."""
         _, quorum = get_team(self._epoch)
-        present, _ = get_team(self._links[-1])
-        serving = present | self._list_promising_tellers()
-        holders = self._list_counting_tellers() & self._list_reliable_tellers() & serving
-        return self.sort == "secret" and len(holders - self._list_tellers_without_own_key()) < quorum
+        return self.sort == "secret" and len(self._list_key_holders()) < quorum
 
     def has_lost_keys(self) -> bool:
         """Return whether too few tellers have its keys. They also delete them after a withdrawal,
@@ -141,10 +135,25 @@ class _BallotFacts:
         return len(remaining) < quorum <= len(honest)
 
     def is_closed_but_sealed(self) -> bool:
-        """Return whether a quorum has closed it, although no quorum of reliable tellers can decrypt it."""
+        """Return whether a quorum has closed it, although no quorum of reliable tellers can and may decrypt it."""
         closing = {close.author for close in list_answers(self._story.said, "teller.close", self._id)}
         _, quorum = get_team(self._epoch)
-        return len(closing) >= quorum and self.lacks_key_holders()
+        decrypting = self._list_key_holders() - self._list_tellers_that_closed_as_withdrawn()
+        return self.sort == "secret" and len(decrypting) < quorum <= len(closing)
+
+    def _list_key_holders(self) -> set[bytes]:
+        """Return the reliable tellers that have its keys, except those whose term ended before they accepted it."""
+        present, _ = get_team(self._links[-1])
+        serving = present | self._list_promising_tellers()
+        holders = serving & self._list_counting_tellers() & self._list_reliable_tellers()
+        return holders - self._list_tellers_without_own_key()
+
+    def _list_tellers_that_closed_as_withdrawn(self) -> set[bytes]:
+        """Return the tellers that closed it early on a withdrawal, which the specification forbids to decrypt it."""
+        if not self.has_withdrawal():
+            return set()
+        closes = list_answers(self._story.said, "teller.close", self._id)
+        return {close.author for close in closes if close.body["at"] < self._body["deadline"]}
 
     def _list_promising_tellers(self) -> set[bytes]:
         """Return the tellers that accepted it before the next change of tellers, in operations that are not lost."""

@@ -6,6 +6,7 @@ from random import Random
 
 import pytest
 
+from node.views.messages.failure_reasons import BALLOT_NOT_OPENED
 from protocol.council.rules import NEWEST_RULES
 from tests.simulation.count.council import MINUTE, SECOND, build_setup
 from tests.simulation.count.fault_plan import FaultPlan, Partition
@@ -41,6 +42,14 @@ def test_tellers_finish_their_work_once_the_faults_stop(seeds):
     assert tally["ballots that were owed a result"] > 0
     assert tally["secret ballots that were opened"] > 0
     assert tally["ballots that name earlier tellers"] > 0
+
+
+@pytest.mark.long
+def test_a_secret_ballot_that_one_honest_teller_closed_as_withdrawn_lapses_with_a_true_reason():
+    """The liar is needed to decrypt it then, which docs/limits/council.md lists."""
+    result = run_story(Scenario("upheaval", "4", 7000506))
+    assert result.violation is None
+    assert result.story.tally[f"outcome: {BALLOT_NOT_OPENED}"] > 0
 
 
 def plant(fault, scene, profile, first, finding):
