@@ -2,6 +2,7 @@
 
 import fcntl
 import os
+import shutil
 import subprocess
 import sys
 from contextlib import AbstractContextManager
@@ -80,6 +81,15 @@ class Releases:
             if not program.exists():
                 extract_release(commit, program)
         return program
+
+    def preload(self, commit: str, folder: Path, beside: PreloadedMoot) -> AbstractContextManager[PreloadedMoot]:
+        """Do what `preload_release` does, with the compiled modules of the shared program."""
+        starting = preload_release(commit, folder, beside)
+        for name in ("node", "protocol"):
+            package = folder / "program" / name
+            shutil.rmtree(package)
+            package.symlink_to(self.get(commit) / name)
+        return starting
 
 
 def preload_release(commit: str, folder: Path, beside: PreloadedMoot) -> AbstractContextManager[PreloadedMoot]:

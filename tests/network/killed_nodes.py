@@ -22,6 +22,7 @@ from pathlib import Path
 from node.cli.actions.signing import Signer, connect_to_node
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.selection import own_membership, pick_council
+from node.client import process_of
 from node.client.signer import AttachmentList
 from node.engine.home.keystore import Keystore
 from node.engine.serialization.log_export import check_log
@@ -113,7 +114,7 @@ def list_received_ids(other: RunningNode) -> set[str]:
     return {format_operation_id(id) for council in other.node.service.councils.values() for id in council.dag.ids}
 
 
-def run_kill_rounds(folder: Path, kills: int, seed: int) -> KillReport:
+def run_kill_rounds(folder: Path, kills: int, seed: int, warm: PreloadedMoot | None = None) -> KillReport:
     """Kill a node this many times while someone writes through it, and check its disk after each time.
 
     seed: determines the moments at which it is killed.
@@ -125,12 +126,16 @@ def run_kill_rounds(folder: Path, kills: int, seed: int) -> KillReport:
     with run_in_thread(folder / "ben") as other:
         ben = other.home
         ben.person("ben")
-        with start_node(home):
+        with start_node(home, warm) as node:
             found_together(MemberPair(home, ben), "--min", "1")
+            os.kill(process_of(home.config), signal.SIGKILL)
+            node.wait()
         for _ in range(kills):
-            with start_node(home) as node:
+            with start_node(home, warm) as node:
                 signer = signer_of(home, "ana")
-                killer = threading.Timer(_MAX_KILL_DELAY * chance.random(), node.send_signal, (signal.SIGKILL,))
+                killer = threading.Timer(
+                    _MAX_KILL_DELAY * chance.random(), os.kill, (process_of(home.config), signal.SIGKILL)
+                )
                 killer.start()
                 results.acknowledged += write_until_stopped(signer)[0]
                 killer.join()
@@ -142,7 +147,7 @@ def run_kill_rounds(folder: Path, kills: int, seed: int) -> KillReport:
                     results.faults.append(
                         f"kill {results.kills}: {len(ids - on_disk)} operations were {what} and are lost"
                     )
-        with start_node(home):
+        with start_node(home, warm):
             log = folder / "log"
             home.moot("export", str(log))
     with log.open("rb") as file:

@@ -167,17 +167,11 @@ def both(
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("both", "rules"),
-    [((who, commit), rules) for who, (commit, rules) in zip(("ana", "ben"), LAST.items(), strict=True)],
-    indirect=["both"],
-)
-def test_earlier_and_current_programs_share_a_council_for_all_commands(
-    both: tuple[Installation, Installation], rules: str
-) -> None:
+@pytest.mark.parametrize("both", repetitions([("ana", FIRST), ("ben", SECOND)], quick=0, long=1), indirect=True)
+def test_earlier_and_current_programs_share_a_council_for_all_commands(both: tuple[Installation, Installation]) -> None:
     ana, ben = both
     newer, older = (ana, ben) if ana.program == ROOT else (ben, ana)
-    ben.sign("join", found_mill(ana, *(("--rules", rules) if newer is ana else ())))
+    ben.sign("join", found_mill(ana, *(("--rules", LAST[SECOND]) if newer is ana else ())))
     ana.do("admit", "--wait-for", "1", "--seconds", PATIENCE)
     ana.sign("admit", "ben", *WAIT)
     ben.do("council", "list", *WAIT)
@@ -282,7 +276,7 @@ def test_first_program_reports_that_it_cannot_read_secret_votes(both: tuple[Inst
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.parametrize("both", [("ben", FIRST), ("ben", SECOND)], indirect=True)
+@pytest.mark.parametrize("both", repetitions([("ben", FIRST), ("ben", SECOND)], quick=0, long=1), indirect=True)
 def test_applicant_with_an_older_program_learns_that_it_is_too_old(both: tuple[Installation, Installation]) -> None:
     ana, ben = both
     refused = ben.moot("join", found_mill(ana), sign=True)
@@ -293,7 +287,7 @@ def test_applicant_with_an_older_program_learns_that_it_is_too_old(both: tuple[I
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.parametrize("both", [("ben", FIRST), ("ben", SECOND)], indirect=True)
+@pytest.mark.parametrize("both", repetitions([("ben", SECOND), ("ben", FIRST)], quick=0, long=1), indirect=True)
 def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[Installation, Installation]) -> None:
     ana, ben = both
     ana.sign("council", "found", "--template", "federation", "--name", "Bay", "--min", "1", "--reason", "few")

@@ -16,6 +16,7 @@ from node.runtime.demo.village import free_ports
 from protocol.keys import derive_public_key
 from tests.pages.gateways import NAME, PROGRAM, offer_name, run_gateway
 from tests.pages.raw_requests import send_request, sign_in_headers
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, SETTINGS
 from tests.support.services.certificate_authority import run_authority
 
@@ -42,6 +43,11 @@ def fetch_page(hall: Installation, url: str, page: str) -> str:
 
 @pytest.mark.slow
 @pytest.mark.long
+@covered_by(
+    "tests/network/test_earlier_releases.py::test_earlier_and_current_programs_share_a_council_for_all_commands",
+    "tests/network/test_ways_in.py::test_earlier_node_reaches_a_keeper_while_the_holder_is_off",
+    "tests/network/test_gateway_client.py::test_other_nodes_reach_a_hall_at_the_name_that_its_phones_use",
+)
 def test_older_programs_share_entries_and_votes_with_a_hall_behind_a_gateway(
     tmp_path: Path, releases: Releases
 ) -> None:

@@ -3,6 +3,7 @@
 import ast
 import functools
 import logging
+import re
 from collections.abc import Awaitable, Callable
 from pathlib import Path
 from typing import Any, Final
@@ -82,6 +83,7 @@ def find_isolated_tasks() -> set[str]:
         task.attr if isinstance(task, ast.Attribute) else task.id
         for path in find_files("node/**/*.py")
         if "hosting" not in path.parts
+        if re.search(rb"start_isolated|keep_running", path.read_bytes())
         for call in ast.walk(parse_file(path))
         if isinstance(call, ast.Call)
         and isinstance(call.func, ast.Attribute)

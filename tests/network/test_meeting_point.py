@@ -2,6 +2,7 @@
 
 from functools import partial
 
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.hosts import HostHome
 
 from .lab import LAB_MARKS, Lab, run_together
@@ -40,6 +41,9 @@ def test_two_homes_connect_with_one_invitation_and_again_after_both_addresses_ch
     findings = mill.do("doctor").out
     assert "Other computers can reach this one through the gate, at mill.moot.test." in findings
     assert "lasting address" not in findings
+    for home in (mill, barn):
+        assert not (home.home / "settings.toml").exists()
+        assert home.get("/v1/node")["faults"] == []
 
     # Barn's name arrives in its record, and is all that is left when Mill gives up its own.
     use_meeting_point(gate, barn)
@@ -65,6 +69,12 @@ def test_host_of_councils_is_a_meeting_point_too(lab: Lab) -> None:
     assert barn.is_connected(mill)
 
 
+@covered_by(
+    "tests/network/test_meeting_point.py::test_two_homes_connect_with_one_invitation_and_again_after_both_addresses_changed",
+    "tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port",
+    "tests/network/test_epoch_delivery.py::test_decision_of_a_commune_arrives_two_councils_above",
+    "tests/network/test_reading_passes.py::test_delegate_alone_reads_and_votes_at_the_top_until_she_is_recalled_at_home",
+)
 def test_two_tiers_of_homes_stay_in_sync_after_every_address_changed(lab: Lab) -> None:
     """Alder and Birch form the district North, which joins Valley together with the commune Cedar.
 

@@ -23,9 +23,9 @@ from protocol.log.operation import Draft
 from tests.attacks.councils import membership
 from tests.network.test_hosted_rooms import MILL
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
-from tests.pages.gateways import start_warm_moot
 from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
 from tests.support.harness.clocks import use_clock
+from tests.warm_moot import PreloadedMoot
 
 NEEDS_TELLER = "The group “Garden” needs a new counting computer."
 
@@ -108,18 +108,13 @@ class GardenGroup:
         return int(self.move.home.ask("GET", path)["voted"])
 
 
+@pytest.mark.xdist_group("names")
 @pytest.mark.long
-def test_a_group_moves_though_a_computer_is_killed_at_each_step(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_group_moves_though_a_computer_is_killed_at_each_step(tmp_path: Path, resolving_moot: PreloadedMoot) -> None:
     world = World(charter=small_charter(rules=[NEWEST_RULES], durations={"notice": 1800, "discussion": 0, "grace": 1}))
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
-    with (
-        start_warm_moot(tmp_path, monkeypatch) as moot,
-        use_clock(moot.clock),
-        closing(MoveScenario(tmp_path, moot, world)) as move,
-    ):
+    with use_clock(resolving_moot.clock), closing(MoveScenario(tmp_path, resolving_moot, world)) as move:
         move.start()
         garden = GardenGroup(move, world)
         move.crash_server(lambda: trio.run(store_short_ballots, move.host.path / "rooms" / MILL))
@@ -139,7 +134,7 @@ def test_a_group_moves_though_a_computer_is_killed_at_each_step(
         move.crash_server()
         move.until(lambda: "The group “Garden” moves along" in move.see(CLEO, ""))
         assert "We can move once" in move.see(ADA)
-        moot.clock.reach(ends)
+        resolving_moot.clock.reach(ends)
         move.start_home()
         move.until(lambda: "The computer has a copy of everything" in move.see(ADA))
 
@@ -170,7 +165,7 @@ def test_a_group_moves_though_a_computer_is_killed_at_each_step(
         second, ends = move.ask_for_vote(CLEO, garden.id)
         for who in (BEN, CLEO):
             move.vote(who, second, garden.id)
-        moot.clock.reach(ends)
+        resolving_moot.clock.reach(ends)
         assert garden.count_voters(second) == 2
 
 

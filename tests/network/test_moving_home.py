@@ -21,7 +21,6 @@ from node.runtime.demo.village import free_ports
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.network.test_hosted_rooms import MILL, find_process
 from tests.pages.gateways import moot as run_moot
-from tests.pages.gateways import start_warm_moot
 from tests.support.councils.small_councils import Person, World, seed, small_charter
 from tests.support.harness.clocks import use_clock
 from tests.support.nodes.hosts import HostHome, Phone, host_council
@@ -170,25 +169,22 @@ class MoveScenario:
         self.phone(who).say(group or self.council, "ballot.cast", body, (ballot,))
 
 
+@pytest.mark.xdist_group("names")
 @pytest.mark.long
 def test_a_council_moves_though_everything_is_killed_at_each_step(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, resolving_moot: PreloadedMoot
 ) -> None:
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0, "grace": 1}))
     world.admit(BEN, ADA)
     world.admit(CLEO, ADA, BEN)
-    with (
-        start_warm_moot(tmp_path, monkeypatch) as moot,
-        use_clock(moot.clock),
-        closing(MoveScenario(tmp_path, moot, world)) as move,
-    ):
+    with use_clock(resolving_moot.clock), closing(MoveScenario(tmp_path, resolving_moot, world)) as move:
         move.start()
         assert "So ask them first" in move.see(ADA)
         first, ends = move.ask_for_vote(BEN)
         assert move.host.moot("gate", "move", MILL).code == 0
         assert "We can move once these votes have ended" in move.see(ADA)
         move.vote(BEN, first)
-        moot.clock.reach(ends)
+        resolving_moot.clock.reach(ends)
         move.until(lambda: "We can move once" not in move.see(ADA))
 
         answer = move.bring()
@@ -213,7 +209,7 @@ def test_a_council_moves_though_everything_is_killed_at_each_step(
         run_moot(move.home.home, "node", "resume")  # after a kill it would first wait for peers with newer data
         move.vote(BEN, second)
         move.vote(CLEO, second)
-        moot.clock.reach(ends)
+        resolving_moot.clock.reach(ends)
         path = f"/v1/councils/{format_operation_id(move.council)}/ballots"
         for ballot, voted in ((first, 1), (second, 3)):
             result = move.until(lambda ballot=ballot: _find_result(move.home.ask("GET", f"{path}/{ballot}")))

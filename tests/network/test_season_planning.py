@@ -42,10 +42,11 @@ def test_pledges_of_member_councils_add_up_in_the_federation(tmp_path: Path) -> 
         valley.asks(*SEASON, runs="6h")
         for council, people in ANSWERS.items():
             first, *others = people
-            valley.sign(first, "ballot", "open", *SEASON, "--in", "5m", *WAIT, "-c", council)
+            opened = valley.sign(first, "ballot", "open", *SEASON, "--in", "5m", *WAIT, "-c", council, "--json").json
             for who, answer in people.items():
                 valley.sign(who, "ballot", "cast", "The season", answer, "-c", council)
             home = valley.mill if council == "mill" else valley.above
+            valley.clock.reach(opened["deadline"])
             with valley.clock.hurrying():
                 home.moot("ballot", "show", "The season", "-c", council, "--wait", "final", *SECONDS, "--as", first)
             valley.sign(first, "mandate", "instruct", "The season", "-c", council)

@@ -1,6 +1,6 @@
-"""Test of secret ballots on separate processes: thirty voters, every kind of counting rule, and a killed teller."""
+"""Secret ballots on separate processes: up to thirty voters, every kind of counting rule, and a killed teller."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from random import Random
 from secrets import randbelow
@@ -31,6 +31,7 @@ from tests.network.test_ballots import FourTellerWorld, NodeCluster
 from tests.support.councils.secret_ballots import RULES as ALLOWED
 from tests.support.councils.small_councils import Person, Teller, seed, small_charter
 from tests.support.harness.clocks import Clock
+from tests.support.harness.repetitions import repetitions
 
 TELLERS = tuple(Teller(name) for name in ("north", "east", "south"))
 PEOPLE = tuple(Person(f"voter {number}") for number in range(30))
@@ -43,24 +44,24 @@ twenty ballots at once.
 """
 
 
-def build_council() -> FourTellerWorld:
-    """Return a council of thirty people and three tellers, one of whom may be absent."""
+def build_council(people: Sequence[Person]) -> FourTellerWorld:
+    """Return a council of these people and three tellers, one of whom may be absent."""
     size = {"min": 1, "max": 50, "reason": "a test"}
     terms = {"notice": 0, "discussion": 0, "grace": 1, "extension": 2}
     charter = small_charter(tellers="3-absence", durations=terms, rules=ALLOWED, size=size)
-    world = FourTellerWorld(PEOPLE[0], charter, TELLERS)
-    invitation = world.invite(PEOPLE[0], uses=len(PEOPLE) - 1)
-    for person in PEOPLE[1:]:
+    world = FourTellerWorld(people[0], charter, TELLERS)
+    invitation = world.invite(people[0], uses=len(people) - 1)
+    for person in people[1:]:
         request = world.request(invitation, person)
-        world.move(PEOPLE[0], {"kind": "admit", "request": request}, (request,))
+        world.move(people[0], {"kind": "admit", "request": request}, (request,))
     world.epoch()
-    assert len(world.council.head.members) == len(PEOPLE)
+    assert len(world.council.head.members) == len(people)
     return world
 
 
-@pytest.fixture
-def hall(tmp_path: Path, village_clock: Clock) -> Iterator[NodeCluster]:
-    hall = NodeCluster(tmp_path, build_council())
+@pytest.fixture(params=repetitions([7, 30], quick=0, long=1))
+def hall(request: pytest.FixtureRequest, tmp_path: Path, village_clock: Clock) -> Iterator[NodeCluster]:
+    hall = NodeCluster(tmp_path, build_council(PEOPLE[: request.param]))
     try:
         for teller in TELLERS:
             hall.start(teller.name, NodeKeys(seed("node", teller.name), teller.seed))
@@ -122,7 +123,7 @@ def cast_random_votes(hall: NodeCluster, ballot: str, question: BallotQuestion, 
     keys = [bytes.fromhex(key) for key in draft.secret.keys]
     id = parse_operation_id(ballot)
     assert bytes.fromhex(draft.secret.context) == id + members[PEOPLE[0].key]
-    for person in PEOPLE:
+    for person in PEOPLE[: len(members)]:
         choice = pick_random_choice(question, chance)
         part = seal_vote(
             encode_secret_choice(*get_choice_format(question), choice), keys, id + members[person.key], randbelow
@@ -142,8 +143,9 @@ def cast_random_votes(hall: NodeCluster, ballot: str, question: BallotQuestion, 
         envelopes.append(operation.signed(person.device_seed()).encode())
         chosen.append(choice)
     for start in range(0, len(envelopes), 10):
-        outcome = client.send(f"{hall.path}/operations", encode(envelopes[start : start + 10]), BundleTaken)
-        assert (outcome.accepted, outcome.in_vain) == (10, [])
+        batch = envelopes[start : start + 10]
+        outcome = client.send(f"{hall.path}/operations", encode(batch), BundleTaken)
+        assert (outcome.accepted, outcome.in_vain) == (len(batch), [])
     return chosen
 
 
@@ -151,6 +153,7 @@ def cast_random_votes(hall: NodeCluster, ballot: str, question: BallotQuestion, 
 @pytest.mark.long
 def test_secret_ballots_under_every_rule_survive_a_killed_teller(hall: NodeCluster, village_clock: Clock) -> None:
     chance = Random("thirty voters")
+    voters = len(hall.world.council.head.members)
     client = hall.homes["north"].client()
     hall.until("north", lambda: len(client.get(f"{hall.path}/secrecy", SecrecyAnswer).keys) == len(TELLERS))
     votes: dict[str, tuple[BallotQuestion, list[Any]]] = {}
@@ -158,13 +161,15 @@ def test_secret_ballots_under_every_rule_survive_a_killed_teller(hall: NodeClust
     forms = {get_choice_type(rule): rule for rule in COUNTING_RULES.values()}
     for rule in (rule for form, rule in forms.items() if form is not None):
         question = build_question(rule)
-        assert check_question(question, len(PEOPLE)) is None, rule.name
+        assert check_question(question, voters) is None, rule.name
         keys = client.get(f"{hall.path}/secrecy", SecrecyAnswer).keys
         opening = {"question": msgspec.to_builtins(question), "title": 0, "deadline": deadline}
         opening["secret"] = [parse_operation_id(key) for key in keys]
         ballot = hall.say("north", PEOPLE[0], "ballot.open", opening, keys, f"By {rule.name}?")
         votes[ballot] = (question, cast_random_votes(hall, ballot, question, chance))
     assert now_ms() < deadline, "the votes took longer than planned"
+    hall.alike("north", "east", "south", "member")
+    village_clock.reach(deadline - 60_000)  # The jump may break connections, which the last minute restores.
 
     # The tellers begin to close, and one disappears before any vote is opened: two of three are enough.
     last = next(reversed(votes))
@@ -188,7 +193,7 @@ def test_secret_ballots_under_every_rule_survive_a_killed_teller(hall: NodeClust
         closes = [parse_body(decode_envelope(close).operation) for close in proof.closes or []]
         nonces = [close.nonce for close in closes if isinstance(close, CloseBody)]
         lots = compute_lot_seed(parse_operation_id(ballot), answer.result.instance, nonces)
-        open_count = tally_votes(question, [(1, choice) for choice in chosen], len(PEOPLE), len(PEOPLE), lots)
+        open_count = tally_votes(question, [(1, choice) for choice in chosen], voters, voters, lots)
         assert proof.fields()["result"] == open_count, question.rule
         assert sorted(map(encode, answer.result.votes or [])) == sorted(map(encode, chosen))
     hall.homes["south"].start()

@@ -9,6 +9,7 @@ import pytest
 
 from protocol.ids import format_node_key, format_operation_id
 from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.node_processes import NodeProcess
 from tests.warm_moot import PreloadedMoot
 
@@ -20,7 +21,10 @@ pytestmark = [pytest.mark.slow, pytest.mark.long]
 ADA, BEN = make_people(2)
 
 
-@pytest.fixture(params=[(WITHOUT_SUGGESTIONS, "folkmoot/5"), (WITHOUT_DOOR, "folkmoot/6")], ids=["5", "6"])
+@pytest.fixture(
+    params=repetitions([(WITHOUT_SUGGESTIONS, "folkmoot/5"), (WITHOUT_DOOR, "folkmoot/6")], quick=0, long=1),
+    ids=["5", "6"],
+)
 def nodes(
     tmp_path: Path, request: pytest.FixtureRequest, releases: Releases, real_time_moot: PreloadedMoot
 ) -> Iterator[tuple[World, NodeProcess, NodeProcess, NodeProcess]]:

@@ -6,11 +6,12 @@ from functools import partial
 
 import pytest
 
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
-from .earlier_releases import WITHOUT_DOOR, preload_release
+from .earlier_releases import WITHOUT_DOOR, Releases
 from .lab import LAB_MARKS, NODE_PORT, Computer, Lab, run_together
-from .lab_councils import add_gate, use_meeting_point
+from .lab_councils import QUICK, add_gate, admit_members, propose, use_meeting_point, wait_for_sync
 from .lab_valley import Valley, add_homes, agree_at_home, sign_as_delegate
 
 pytestmark = LAB_MARKS
@@ -22,9 +23,11 @@ MINUTE = 60_000
 
 
 @pytest.fixture(scope="module")
-def earlier(tmp_path_factory: pytest.TempPathFactory, shared_moot: PreloadedMoot) -> Iterator[PreloadedMoot]:
+def earlier(
+    tmp_path_factory: pytest.TempPathFactory, shared_moot: PreloadedMoot, releases: Releases
+) -> Iterator[PreloadedMoot]:
     """A release in which a name at a gate leads only to its holder."""
-    with preload_release(WITHOUT_DOOR, tmp_path_factory.mktemp("earlier"), shared_moot) as moot:
+    with releases.preload(WITHOUT_DOOR, tmp_path_factory.mktemp("earlier"), shared_moot) as moot:
         yield moot
 
 
@@ -45,7 +48,9 @@ def wait_until_cut_off(homes: list[Computer]) -> None:
 def wait_for_name(home: Computer, other: Computer, name: str) -> None:
     """Wait until a home knows where to reach another. The `moot doctor` of an earlier release does not tell."""
     address = f"/dns/{name}/tcp/443"
-    home.lab.wait_until(lambda: address in home.find_peer(other)["addresses"], f"{home.name} learns {name}", hurry=True)
+    home.lab.wait_until(
+        lambda: address in home.find_peer(other).get("addresses", ()), f"{home.name} learns {name}", hurry=True
+    )
 
 
 def check_survives_each(valley: Valley, *computers: Computer) -> None:
@@ -69,17 +74,112 @@ def check_stops_without(valley: Valley, computer: Computer) -> str:
     return findings
 
 
+def check_stops_without_gate(valley: Valley, gate: Computer) -> None:
+    findings = check_stops_without(valley, gate)
+    assert re.search(r"Valley: these ways in failed: (.*; )?alder\.moot\.test \(.*\) does not answer", findings)
+    assert re.findall(r"(\w+): everything is up to date", findings) == ["Elm"]
+
+
+def check_outage_over_deadline(valley: Valley, gate: Computer, seconds_late: int) -> None:
+    """Check that votes count which were cast while the only gate was away, until after the deadline."""
+    lab = valley.lab
+    clock = lab.warm.clock
+    homes = valley.homes
+    alder, birch, cedar, dale, elm = homes
+    ballot = sign_as_delegate(birch, "ballot", "open", "Plant willows?", "--in", "8m")
+    route, deadline = f"/ballots/{ballot['ballot']}", ballot["deadline"]
+    valley.wait_for(homes, route, state="open")
+    with gate.unplugged():
+        for home, answer in ((alder, "yes"), (birch, "no"), (cedar, "yes"), (elm, "yes")):
+            sign_as_delegate(home, "ballot", "cast", "Plant willows?", answer)
+        agree_at_home(dale, "mandate", "instruct", "Plant willows?", "no")
+        clock.reach(deadline - 5_000)
+        lab.wait_until(lambda: clock.wall() / 1e6 > deadline + 1000 * seconds_late, "the deadline passes", hurry=True)
+    valley.wait_for(homes, route, state="open", missed=deadline, voted=5)
+    clock.reach(valley.get(elm, route)["deadline"] - 2 * MINUTE)
+    valley.wait_for(homes, route, state="certified")
+    for home in homes:
+        result = valley.get(home, route)["result"]
+        assert (result["outcome"], result["figures"], result["voted"]) == ("decided", "3-2", 5)
+
+
+def found_with_old_rules(gate: Computer, alder: Computer, *others: Computer) -> None:
+    """Give the first home a name at the gate, and let it found the council Alder with the others."""
+    use_meeting_point(gate, alder)
+    alder.sign("alder", "council", "found", "--name", "Alder", *QUICK, *OLD_RULES)
+    admit_members(alder, "Alder", others)
+
+
+def test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port(lab: Lab) -> None:
+    first = add_gate(lab)
+    homes = add_homes(lab)
+    alder, birch, *_ = homes
+    use_meeting_point(first, alder)
+    birch.write_settings(f'announce = ["/ip4/{birch.ip}/tcp/{NODE_PORT}"]')
+    valley = Valley(homes)
+    check_outage_over_deadline(valley, first, 40)
+    valley.wait_for_forecast(NEEDS_GATE)  # An address that is only announced is no way in.
+    check_survives_each(valley, alder)
+    check_stops_without_gate(valley, first)
+
+    second = add_gate(lab, "other.test")
+    use_meeting_point(second, birch)
+    valley.wait_for_forecast(GOES_ON)
+    first.kill_node()
+    valley.decide()
+    valley.wait_for_forecast("Valley stops if other.test is off.")
+
+    birch.forward_port()
+    valley.wait_for_forecast(GOES_ON)
+    second.kill_node()
+    valley.decide()
+
+
+def test_earlier_node_reaches_a_keeper_while_the_holder_is_off(lab: Lab, earlier: PreloadedMoot) -> None:
+    alder = lab.add_home("alder")
+    birch = lab.add_home("birch")
+    cedar = lab.add_home("cedar", random_ports=True, program=earlier)
+    found_with_old_rules(add_gate(lab), alder, birch, cedar)
+    wait_for_name(cedar, birch, "alder.moot.test")
+    alder.kill_node()
+    restart_at_new_addresses(birch, cedar)
+    propose(cedar, "Alder", "Without the holder")
+    wait_for_sync("Alder", birch, cedar)
+
+
+@pytest.mark.parametrize("outdated", ["gate", "alder"])
+def test_name_of_an_earlier_gate_or_holder_is_not_shared(lab: Lab, earlier: PreloadedMoot, outdated: str) -> None:
+    programs = {outdated: earlier}
+    gate = add_gate(lab, program=programs.get("gate"))
+    alder, birch, cedar = (lab.add_home(name, program=programs.get(name)) for name in ("alder", "birch", "cedar"))
+    found_with_old_rules(gate, alder, birch, cedar)
+    lab.wait_until(lambda: birch.is_connected(cedar), "the holder relays", hurry=True)
+    use_meeting_point(gate, birch)
+    wait_for_name(cedar, birch, "birch.moot.test")
+    names = [address for address in birch.get("/v1/node")["addresses"] if address.startswith("/dns/")]
+    assert names == ["/dns/birch.moot.test/tcp/443"]
+    alder.kill_node()
+    propose(cedar, "Alder", "Through the second name")
+    wait_for_sync("Alder", birch, cedar)
+
+
+@covered_by("tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port")
 def test_with_one_gate_any_home_can_be_off_but_not_the_gate(lab: Lab) -> None:
     gate, homes = add_gate(lab), add_homes(lab)
     use_meeting_point(gate, homes[0])
     valley = Valley(homes)
     valley.wait_for_forecast(NEEDS_GATE)
     check_survives_each(valley, *homes)
-    findings = check_stops_without(valley, gate)
-    assert re.search(r"Valley: these ways in failed: alder\.moot\.test \(.*\) does not answer", findings)
-    assert re.findall(r"(\w+): everything is up to date", findings) == ["Elm"]
+    check_stops_without_gate(valley, gate)
 
 
+@covered_by(
+    "tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port",
+    "tests/network/test_ways_in.py::test_earlier_node_reaches_a_keeper_while_the_holder_is_off",
+    "tests/network/test_meeting_point.py::test_two_homes_connect_with_one_invitation_and_again_after_both_addresses_changed",
+    "tests/network/test_shared_names.py::test_keeper_answers_without_the_holder_until_the_name_is_ended_for_all",
+    "tests/unit/runtime/gateway/test_circles.py::test_circle_outlives_all_its_first_computers",
+)
 def test_name_outlasts_its_holder_restarts_and_new_addresses(lab: Lab) -> None:
     gate, (alder, *others) = add_gate(lab), add_homes(lab)
     use_meeting_point(gate, alder)
@@ -100,6 +200,7 @@ def test_name_outlasts_its_holder_restarts_and_new_addresses(lab: Lab) -> None:
     valley.decide()
 
 
+@covered_by("tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port")
 def test_either_of_two_gates_can_be_off(lab: Lab) -> None:
     first, second, homes = add_gate(lab), add_gate(lab, "other.test"), add_homes(lab)
     use_meeting_point(first, homes[0])
@@ -109,6 +210,7 @@ def test_either_of_two_gates_can_be_off(lab: Lab) -> None:
     check_survives_each(valley, first, second)
 
 
+@covered_by("tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port")
 def test_gate_and_forwarded_port_stand_in_for_each_other(lab: Lab) -> None:
     gate, homes = add_gate(lab), add_homes(lab)
     alder, birch, *_ = homes
@@ -121,6 +223,10 @@ def test_gate_and_forwarded_port_stand_in_for_each_other(lab: Lab) -> None:
     check_survives_each(valley, gate, birch)
 
 
+@covered_by(
+    "tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port",
+    "tests/network/test_replacing_a_name.py::test_one_printed_line_reconnects_homes_after_their_name_was_ended_for_all",
+)
 def test_one_invitation_and_the_line_that_it_prints_replace_a_lost_gate(lab: Lab) -> None:
     lost, gate, homes = add_gate(lab), add_gate(lab, "other.test"), add_homes(lab)
     *others, elm = homes
@@ -136,6 +242,11 @@ def test_one_invitation_and_the_line_that_it_prints_replace_a_lost_gate(lab: Lab
     check_survives_each(valley, elm)
 
 
+@covered_by(
+    "tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port",
+    "tests/network/test_ways_in.py::test_earlier_node_reaches_a_keeper_while_the_holder_is_off",
+    "tests/network/test_earlier_releases.py::test_earlier_and_current_programs_share_a_council",
+)
 def test_nodes_of_an_earlier_release_reach_the_others_while_the_holder_is_off(lab: Lab, earlier: PreloadedMoot) -> None:
     gate, homes = add_gate(lab), add_homes(lab, cedar=earlier, dale=earlier)
     alder, birch, cedar, dale, elm = homes
@@ -151,6 +262,11 @@ def test_nodes_of_an_earlier_release_reach_the_others_while_the_holder_is_off(la
 
 
 @pytest.mark.parametrize("outdated", ["gate", "alder"])
+@covered_by(
+    "tests/network/test_ways_in.py::test_name_of_an_earlier_gate_or_holder_is_not_shared",
+    "tests/network/test_outage_warnings.py::test_commands_warn_about_the_home_with_the_only_way_in",
+    "tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port",
+)
 def test_gate_or_holder_of_an_earlier_release_needs_a_second_name(
     lab: Lab, earlier: PreloadedMoot, outdated: str
 ) -> None:
@@ -168,23 +284,10 @@ def test_gate_or_holder_of_an_earlier_release_needs_a_second_name(
 
 
 @pytest.mark.parametrize("seconds_late", [40, 130])
+@covered_by("tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port")
 def test_outage_over_a_deadline_counts_every_vote(lab: Lab, seconds_late: int) -> None:
-    gate, homes, clock = add_gate(lab), add_homes(lab), lab.warm.clock
-    alder, birch, cedar, dale, elm = homes
-    use_meeting_point(gate, alder)
+    gate = add_gate(lab)
+    homes = add_homes(lab)
+    use_meeting_point(gate, homes[0])
     valley = Valley(homes)
-    ballot = sign_as_delegate(birch, "ballot", "open", "Plant willows?", "--in", "8m")
-    route, deadline = f"/ballots/{ballot['ballot']}", ballot["deadline"]
-    valley.wait_for(homes, route, state="open")
-    with gate.unplugged():
-        for home, answer in ((alder, "yes"), (birch, "no"), (cedar, "yes"), (elm, "yes")):
-            sign_as_delegate(home, "ballot", "cast", "Plant willows?", answer)
-        agree_at_home(dale, "mandate", "instruct", "Plant willows?", "no")
-        clock.reach(deadline - 5_000)
-        lab.wait_until(lambda: clock.wall() / 1e6 > deadline + 1000 * seconds_late, "the deadline passes", hurry=True)
-    valley.wait_for(homes, route, state="open", missed=deadline, voted=5)
-    clock.reach(valley.get(elm, route)["deadline"] - 2 * MINUTE)
-    valley.wait_for(homes, route, state="certified")
-    for home in homes:
-        result = valley.get(home, route)["result"]
-        assert (result["outcome"], result["figures"], result["voted"]) == ("decided", "3-2", 5)
+    check_outage_over_deadline(valley, gate, seconds_late)

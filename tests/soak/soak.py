@@ -101,12 +101,18 @@ class Soak:
             )
 
     def run(
-        self, minutes: float, kills: int, patience: float, tell: Callable[[Report], None] = lambda _: None
+        self,
+        minutes: float,
+        kills: int,
+        patience: float,
+        tell: Callable[[Report], None] = lambda _: None,
+        is_enough: Callable[[Report], bool] = lambda _: False,
     ) -> Report:
         """Run rounds for this many minutes, and until this many nodes have been killed; return the results.
 
         patience: the seconds after each round within which all nodes must hold the same operations.
         tell: called with the results so far.
+        is_enough: whether to stop early, after a round with these results.
 
         Raises `InvariantError` if an invariant is violated.
         """
@@ -123,6 +129,8 @@ class Soak:
                 self._heal(patience)
                 self.report.rounds += 1
                 tell(self.report)
+                if is_enough(self.report):
+                    break
             for node in self._nodes:
                 self._stop_node(node, signal.SIGTERM)
             self._check_disks()

@@ -1,12 +1,14 @@
-"""Run the soak test for one minute; `make soak` runs it for as long as you like."""
+"""Run the soak test for up to a minute; `make soak` runs it for as long as you like."""
 
 import logging
 from pathlib import Path
 
 import pytest
 
+from tests.support.harness.repetitions import repetitions
+
 from .network_links import can_use_namespaces, create_namespaces, create_proxies
-from .soak import NODES, Soak, can_fake_clocks
+from .soak import NODES, Report, Soak, can_fake_clocks
 
 PATIENCE = 240.0
 """The time, in seconds, after which a node that lacks operations is a fault.
@@ -15,12 +17,22 @@ PATIENCE = 240.0
 """
 
 
+def has_met_every_fault(report: Report) -> bool:
+    """Return whether each kind of fault has occurred, and the council has done some work."""
+    has_leapt = report.leaps > 0 or not report.clocks
+    return has_leapt and report.kills > 0 and report.cuts > 0 and report.accepted > 50 and report.epochs > 6
+
+
+ENDS = {"each fault once": has_met_every_fault, "a whole minute": lambda _: False}
+
+
+@pytest.mark.parametrize("length", repetitions(ENDS, quick=0, long=1))
 @pytest.mark.slow
 @pytest.mark.long
-def test_seven_nodes_on_bad_connections_lose_no_accepted_operation(tmp_path: Path) -> None:
+def test_seven_nodes_on_bad_connections_lose_no_accepted_operation(tmp_path: Path, length: str) -> None:
     network = create_namespaces if can_use_namespaces() else create_proxies
     with network(NODES) as places:
-        report = Soak(places, tmp_path, 1, clocks=can_fake_clocks()).run(1.0, 1, PATIENCE)
+        report = Soak(places, tmp_path, 1, clocks=can_fake_clocks()).run(1.0, 1, PATIENCE, is_enough=ENDS[length])
     logging.getLogger(__name__).info("%s", report.data())
     assert report.rounds
     assert report.kills

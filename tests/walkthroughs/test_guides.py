@@ -137,6 +137,19 @@ def wait_for_sync(receiver: Terminal, sender: Terminal, clock: Clock) -> None:
                 local.wait(None, is_synced, 120)
 
 
+def approach_next_deadline(terminal: Terminal, clock: Clock) -> None:
+    """Skip most of the time until the next ballot ends. The rest lets nodes reconnect after the jump."""
+    client = Client(Config(terminal.home, LOOPBACK))
+    deadlines = [
+        ballot["deadline"]
+        for line in client.get("/v1/councils", list[CouncilLine])
+        for ballot in client.get(f"/v1/councils/{line.council}/ballots", list)
+        if ballot["state"] == "open"
+    ]
+    if deadlines:
+        clock.reach(min(deadlines) - 45_000)
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("page", [pytest.param(page, marks=list_marks(page)) for page in SETUP])
 def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_moot: PreloadedMoot) -> None:
@@ -148,5 +161,7 @@ def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_m
         if previous is not None and page not in OFFLINE_GUIDES:
             wait_for_sync(village[step.who], previous, warm_moot.clock)
         previous = village[step.who]
+        if "--wait final" in step.command:
+            approach_next_deadline(village[step.who], warm_moot.clock)
         shown = village[step.who].run(step)
         assert step.pattern.fullmatch(shown), f"{page}: {step.who}$ {step.command}\n{shown}"
