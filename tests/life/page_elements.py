@@ -66,10 +66,12 @@ class Element:
         return selector == self.tag
 
     def _walk(self) -> "Iterator[Element]":
-        for child in self.children:
+        stack = self.children[::-1]
+        while stack:
+            child = stack.pop()
             if isinstance(child, Element):
                 yield child
-                yield from child._walk()
+                stack += child.children[::-1]
 
 
 class _TreeBuilder(HTMLParser):

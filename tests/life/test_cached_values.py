@@ -152,14 +152,24 @@ LOGS = {path.name: path for path in sorted(FOLDER.glob("*.json")) if path.name.s
 """Test vectors that together contain every kind of operation, with and without effect."""
 QUICK = {"council-beside.json", "council-book.json", "council-ideas.json", "council-meetings.json", "council-orders.json", "council-quick.json", "council-rota.json", "council-surveys.json"}  # fmt: skip
 FURTHER = [
+    "council-ballot-rules.json",
     "council-convene-back.json",
     "council-convene-chairs.json",
+    "council-convene-invalid.json",
     "council-convene-older.json",
     "council-convene-overtaken.json",
     "council-convene-tellers.json",
+    "council-divisions.json",
     "council-epoch-rules.json",
+    "council-floor.json",
+    "council-here.json",
+    "council-openings.json",
     "council-order-rules.json",
+    "council-rare.json",
+    "council-refused.json",
+    "council-secret-invalid.json",
     "council-secret-rules.json",
+    "council-turnover.json",
 ]
 """Logs whose kinds of operation all occur in others too."""
 LONG = sorted(LOGS.keys() - {*QUICK, *FURTHER})

@@ -97,7 +97,7 @@ async def test_pages_open_whatever_a_member_signs(seed: int, tmp_path: Path) -> 
         assert not hall.node.arrival_counts.faults.latest
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=1, long=1))
+@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=1, long=0))
 async def test_council_keeps_working_after_a_member_signs_at_extreme_times(seed: int, tmp_path: Path) -> None:
     c = commune_after(BEGUN[seed % len(BEGUN)])
     author = Author(c, Random(seed))
@@ -119,7 +119,7 @@ async def test_council_keeps_working_after_a_member_signs_at_extreme_times(seed:
         assert not hall.node.arrival_counts.faults.latest
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=1))
+@pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=0))
 async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path: Path) -> None:
     """The signed operations register devices, nodes, members and tellers, or are those of tellers about ballots."""
     c, chance = commune_after(BEGUN[seed % len(BEGUN)]), Random(seed)

@@ -14,6 +14,7 @@ from tests.attacks.councils import copy_council, found_with_members, leave, memb
 from tests.attacks.test_roll import enrol
 from tests.support.councils.deciding_councils import V3World, cashier_effect
 from tests.support.councils.small_councils import Person
+from tests.support.harness.repetitions import repetitions
 from tests.support.harness.strategies import limit_examples
 from tests.vectors.council_histories import cast_in_ballot, decide, run_tellers
 
@@ -130,14 +131,8 @@ NIGHTS = st.lists(
 )
 
 
-RULES = pytest.mark.parametrize(
-    "rules",
-    [
-        pytest.param(name, marks=pytest.mark.long if name == "folkmoot/4" else ())
-        for name, rules in RULES_BY_VERSION.items()
-        if rules.decisions_in_sequence
-    ],
-)
+*OLDER, NEWEST = (name for name, rules in RULES_BY_VERSION.items() if rules.decisions_in_sequence)
+RULES = pytest.mark.parametrize("rules", repetitions([NEWEST, *OLDER], quick=1, long=1))
 
 
 def compute_final_state(

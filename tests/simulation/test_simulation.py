@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 import pytest
 
 from protocol.log.operation import Envelope
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by
 
 from .__main__ import main
 from .node import Node
@@ -14,7 +14,22 @@ from .simulation import InvariantViolation, Simulation, SimulationConfig
 SMALL = SimulationConfig(nodes=12, acts=150, cuts=2, crashes=15, restores=1, expulsions=12)
 
 
-@pytest.mark.parametrize("seed", repetitions((1, 2), quick=0, long=1))
+@pytest.mark.long
+def test_twelve_nodes_converge_to_one_state() -> None:
+    report = Simulation(SMALL, 1).run()
+    # The network was bad enough for faults to appear.
+    assert report.cuts == 2
+    assert report.crashes > 5
+    assert report.restores > 0
+    assert report.tail_lost > 0
+    assert report.effects.get("remove", 0) + report.effects.get("rekey", 0) > 2
+    assert report.lost["push"] > 10
+    assert report.broken > 0
+    assert report.effects["admit"] > 5
+
+
+@covered_by("tests/simulation/test_simulation.py::test_twelve_nodes_converge_to_one_state")
+@pytest.mark.parametrize("seed", [1, 2])
 def test_forty_nodes_converge_to_one_state(seed: int) -> None:
     report = Simulation(SimulationConfig.of(40), seed).run()
     # The network was bad enough for faults to appear.

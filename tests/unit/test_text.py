@@ -17,6 +17,7 @@ from protocol.counting.plain_data import to_plain_data
 from protocol.errors import Malformed
 from protocol.text import compose, fold_case, format_integer, is_blank, join_lines, quote, replace_unprintable, trim
 from scripts.unicode_tables import TARGET, VERSION, build_module
+from tests.support.harness.repetitions import repetitions
 
 needs_unicode_14 = pytest.mark.skipif(unicodedata.unidata_version != VERSION, reason="compares with Python 3.11")
 OLD_CHARACTERS = (
@@ -41,11 +42,14 @@ def test_old_characters_are_treated_as_python_treats_them() -> None:
     assert quote([b"\xe4", 1]) == r"[b'\xe4', 1]"
 
 
-@pytest.mark.long
 @needs_unicode_14
-def test_every_character_is_treated_as_in_unicode_14() -> None:
+@pytest.mark.parametrize("planes", repetitions([(0, 1, 2, 3, 14), range(17)], quick=0, long=1), ids=["used", "all"])
+def test_every_character_is_treated_as_in_unicode_14(planes) -> None:
     assert TARGET.read_text() == build_module()
     for start in range(0, sys.maxunicode, 256):
+        plane, offset = divmod(start, 1 << 16)
+        if offset and plane not in planes:
+            continue
         block = "".join(map(chr, range(start, start + 256)))
         assert_same_as_python(block)
         if (decomposed := unicodedata.normalize("NFD", block)) != block:

@@ -9,6 +9,7 @@ import trio
 from node.views.pending import unheard_seats
 from node.views.queries.federation.federation_margin import FederationMargin
 from tests.life.busy.stories import play_story
+from tests.support.harness.repetitions import repetitions
 
 pytestmark = pytest.mark.slow
 
@@ -48,18 +49,19 @@ def test_federations_decide_or_are_offered_a_new_start(tmp_path):
     }
 
 
-@pytest.mark.parametrize(
-    ("seed", "template", "old", "new", "fault"),
-    [
-        (NARROW_COUNCIL, "home.html", "find_margin()", "none", "Now does not warn of a narrow margin"),
-        (LOCKED_COUNCIL, "home.html", "find_margin()", "none", "Now does not warn of a dead end"),
-        (LOCKED_COUNCIL, "margin.html", "/continue", "/us", "the pages do not offer to continue"),
-        (LOCKED_COUNCIL, "margin.html", "can_tidy", "true", "the pages offer a removal that cannot pass"),
-        (LOCKED_FEDERATION, "federation_margin.html", "/continue", "/us", "the pages do not offer to continue"),
-        (LOCKED_FEDERATION, "federation_margin.html", "shortage.advice", "''", "the pages do not say why"),
-    ],
-)
-def test_the_law_notices_a_faulty_page(monkeypatch, tmp_path, seed, template, old, new, fault):
+FAULTY_PAGES = [
+    (NARROW_COUNCIL, "home.html", "find_margin()", "none", "Now does not warn of a narrow margin"),
+    (LOCKED_COUNCIL, "home.html", "find_margin()", "none", "Now does not warn of a dead end"),
+    (LOCKED_COUNCIL, "margin.html", "/continue", "/us", "the pages do not offer to continue"),
+    (LOCKED_COUNCIL, "margin.html", "can_tidy", "true", "the pages offer a removal that cannot pass"),
+    (LOCKED_FEDERATION, "federation_margin.html", "/continue", "/us", "the pages do not offer to continue"),
+    (LOCKED_FEDERATION, "federation_margin.html", "shortage.advice", "''", "the pages do not say why"),
+]
+
+
+@pytest.mark.parametrize("edit", repetitions(FAULTY_PAGES, quick=3, long=0))
+def test_the_law_notices_a_faulty_page(monkeypatch, tmp_path, edit):
+    seed, template, old, new, fault = edit
     get_template = jinja2.Environment.get_template
 
     def get_edited(environment, name, *arguments):

@@ -9,6 +9,7 @@ from node.web import visits
 from protocol.council.federation import seat_votes
 from tests.life.tiers.laws import LAWS
 from tests.life.tiers.stories import play_story
+from tests.support.harness.repetitions import repetitions
 
 pytestmark = pytest.mark.slow
 
@@ -72,8 +73,7 @@ FAULTS = {
 }
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("law", LAWS)
+@pytest.mark.parametrize("law", repetitions(LAWS, quick=0, long=2))
 def test_law_notices_a_fault(monkeypatch, tmp_path, law):
     owner, name, spoil, steps = FAULTS[law]
     monkeypatch.setattr(owner, name, spoil(getattr(owner, name)))

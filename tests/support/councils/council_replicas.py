@@ -7,6 +7,7 @@ Operations written at one computer reach the others during `run`. A computer may
 import random
 from collections.abc import Callable, Iterable, Set
 from dataclasses import dataclass, field
+from functools import lru_cache
 from importlib import import_module
 from typing import Any
 
@@ -31,7 +32,15 @@ class Program:
 
     def __getattr__(self, name: str) -> Any:
         modules = {"Council": "council.council", "Tellership": "council.tellership", "decode_envelope": "log.operation"}
-        return getattr(import_module(f"{self.package}.{modules.get(name, 'council.outcomes')}"), name)
+        value = getattr(import_module(f"{self.package}.{modules.get(name, 'council.outcomes')}"), name)
+        vars(self)[name] = value  # Each delivery needs it again.
+        return value
+
+
+@lru_cache(maxsize=1024)
+def _decode_once(decode: Callable[[bytes], Any], data: bytes) -> Any:
+    """Decode an envelope once for all computers that run the same program."""
+    return decode(data)
 
 
 @dataclass
@@ -79,7 +88,7 @@ class Computer(PunctualWitness):
         while waiting:
             remaining = []
             for id, data in waiting:
-                envelope = program.decode_envelope(data)
+                envelope = _decode_once(program.decode_envelope, data)
                 outcome = (
                     program.Inserted(0, 0, True, ())
                     if self.council is None

@@ -25,6 +25,8 @@ __all__ = ["find_undoing_faults"]
 
 _INPUTS = (Dag, Standings, Branch, BranchEpoch, Charter, Member)
 """The fold only reads these."""
+_PLAIN = (bytes, int, str, type(None))
+_EMPTY = ((), frozenset())
 _NEVER_UNDONE = {"council.found", "council.epoch"}
 _BOOKKEEPING = {
     # These tell readers that something has changed.
@@ -98,11 +100,13 @@ def _describe(council: Council, skipped: Set[str]) -> _State:
     objects, seen = [council.fold], {id(council.fold)}
 
     def freeze(value: object) -> Hashable:
-        if value is None or isinstance(value, bytes | int | str):
+        if isinstance(value, _PLAIN):
             return value
+        if type(value) in (tuple, list):  # Checks against abstract classes are slow.
+            return tuple(map(freeze, value))
         if isinstance(value, Mapping):
             entries = ((key, freeze(entry)) for key, entry in value.items())
-            return frozenset((freeze(key), entry) for key, entry in entries if entry not in ((), frozenset()))
+            return frozenset((freeze(key), entry) for key, entry in entries if entry not in _EMPTY)
         if isinstance(value, Set):
             return frozenset(map(freeze, value))
         if isinstance(value, Sequence | SortedList):
@@ -125,6 +129,8 @@ def _describe(council: Council, skipped: Set[str]) -> _State:
 
 
 def _list_differences(one: _State, other: _State) -> list[str]:
+    if one.items() == other.items():
+        return []
     return sorted({f"{cls.__name__}.{name}" for cls, name, _ in (one - other) + (other - one)})
 
 

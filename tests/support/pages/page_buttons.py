@@ -23,6 +23,7 @@ _TASK = re.compile(r'"(publish\w+)"')  # The outbox calls these functions by the
 _IDENTIFIER = re.compile(r"""(?<![/"\w.-])\w+""")
 """Matches the names in the code of a script, but not words in texts and addresses."""
 _KIND = re.compile(r'"([a-z]+\.[a-z-]+)"')
+_FORM_TAG = re.compile(r"""<(?:form|input)\b(?:[^>"']|"[^"]*"|'[^']*')*>""")
 _ID = re.compile(r"bafyrei[a-z2-7]{52}")
 
 
@@ -58,7 +59,7 @@ class _FormParser(HTMLParser):
 def find_buttons(html: str, address: str) -> list[Button]:
     """Return the buttons in the HTML of the page at `address`."""
     parser = _FormParser(address)
-    parser.feed(html)
+    parser.feed("".join(_FORM_TAG.findall(html)))  # Parsing all the other tags would be slow.
     return parser.found
 
 

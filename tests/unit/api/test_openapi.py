@@ -15,6 +15,7 @@ from node.api.token_auth import read_token
 from node.views.schemas import MemberAnswer, NodeAnswer, OperationAnswer, Outcome
 from node.views.schemas.maintenance import BundleTaken
 from protocol.codec import encode
+from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.api_requests import Api
 from tests.support.nodes.homes import Home, RunningNode, run_in_thread
 from tests.vectors.make import FOLDER
@@ -103,7 +104,7 @@ def test_random_requests_get_documented_responses(home: RunningNode) -> None:
     _fuzz_all_routes(home, ["council-ballots.json", "council-book.json"], 2, 1)
 
 
-@pytest.mark.long
-def test_random_requests_get_documented_responses_for_every_vector(home: RunningNode) -> None:
+@pytest.mark.parametrize("times", repetitions((5, 25), quick=0, long=1))
+def test_random_requests_get_documented_responses_for_every_vector(home: RunningNode, times: int) -> None:
     files = sorted((*FOLDER.glob("council-*.json"), *FOLDER.glob("federation*.json")))
-    _fuzz_all_routes(home, [file.name for file in files], 25, 2)
+    _fuzz_all_routes(home, [file.name for file in files], times, 2)

@@ -2,11 +2,13 @@
 
 import contextlib
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from node.testing import QUICK
 from node.views.schemas.ballot_drafts import SHORT_NOTICE
 from protocol.ids import format_node_key
 from tests.support.harness.clocks import Clock
@@ -25,7 +27,9 @@ def read_json(home: Home, *args: str) -> Any:
 
 
 @pytest.fixture
-def homes(tmp_path: Path, clock: Clock) -> Iterator[dict[str, Home]]:
+def homes(tmp_path: Path, clock: Clock, monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[str, Home]]:
+    # Minutes pass until the deadline, and each round of syncs in them takes real work.
+    monkeypatch.setattr("tests.support.nodes.homes.QUICK", replace(QUICK, every=15.0))
     with contextlib.ExitStack() as stack:
         homes = {name: stack.enter_context(run_in_thread(tmp_path / name, clock)).home for name in NAMES}
         for name, home in homes.items():

@@ -30,6 +30,7 @@ from tests.pages.halls import request_to_join
 from tests.support.councils.small_councils import Person, Teller, World, wire
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate, submit_application
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.phone_words import read_presses
 from tests.unit.views.messages.test_charter_sentences import BASES, list_pairs
@@ -229,7 +230,8 @@ def build_house():
 @pytest.mark.trio
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed")
 @pytest.mark.parametrize("build", [build_federation, build_house])
-async def test_effects_that_differ_in_any_field_read_differently_everywhere(tmp_path, capsys, build):
+@pytest.mark.parametrize("page_languages", repetitions([["en"], list(list_languages())], quick=0, long=1), ids=" ".join)
+async def test_effects_that_differ_in_any_field_read_differently_everywhere(tmp_path, capsys, build, page_languages):
     home, parents, cases = build()
     names, effects = zip(*cases, strict=True)
     assert list_alike(names, map(encode, effects)) == []
@@ -252,6 +254,7 @@ async def test_effects_that_differ_in_any_field_read_differently_everywhere(tmp_
             assert all(one.is_readable for one in said)
             words[f"dialog {language}"] = ["\n".join(one.dialog) for one in said]
             words[f"receipt {language}"] = ["\n".join(one.receipt) for one in said]
+        for language in page_languages:
             words[f"page {language}"] = [await read_page(pages, id, language) for id in ids]
 
     assert {place: alike for place, texts in words.items() if (alike := list_alike(names, texts))} == {}

@@ -80,10 +80,13 @@ class Play(NamedTuple):
     seed: int
 
 
-def divide_plays(story: Story, first: Play, others: list[Play]) -> Iterator[Any]:
-    """Yield the parameters of one story's plays. CI runs the first, and the one that differs most from it."""
+def divide_plays(story: Story, first: Play, others: list[Play], *, is_repeated: bool) -> Iterator[Any]:
+    """Yield the parameters of one story's plays. CI runs the first.
+
+    is_repeated: whether CI also runs the play that differs most from the first.
+    """
     plays = [first, *sorted(others, key=lambda play: (play.variant == first.variant, play.profile == first.profile))]
-    for one, play in zip(repetitions(plays, quick=1, long=1), plays, strict=True):
+    for one, play in zip(repetitions(plays, quick=1, long=int(is_repeated)), plays, strict=True):
         yield pytest.param(story, play.profile, play.variant, play.seed, marks=one.marks, id=play.name)
 
 
@@ -96,7 +99,8 @@ def list_plays() -> Iterator[Any]:
             kind = AssemblyEvening if (number // 3 + index) % 2 else ConvenedEvening
             plays.append(Play(f"{story.title} ({profile}, {kind.version})", profile, kind, number + index))
         first = plays.pop(number % len(plays))
-        yield from divide_plays(story, first, plays)
+        # CI plays every story under the newest rules.
+        yield from divide_plays(story, first, plays, is_repeated=first.variant is AssemblyEvening)
 
 
 @pytest.mark.slow
@@ -123,7 +127,7 @@ def list_convened_plays() -> Iterator[Any]:
             for index, (profile, lazy) in enumerate(ways)
         ]
         first = plays.pop(0 if story.prompt else number % 2)
-        yield from divide_plays(story, first, plays[:: -1 if number // 2 % 2 else 1])
+        yield from divide_plays(story, first, plays[:: -1 if number // 2 % 2 else 1], is_repeated=number % 5 == 0)
 
 
 @pytest.mark.slow

@@ -14,11 +14,12 @@ from tests.support.councils.restored_councils import replace_teller
 from tests.support.councils.small_councils import World, wire
 from tests.support.federations.federation_starts import ADA, decide, found_commune, join, run_founders_node
 from tests.support.federations.federations import found_test_commune
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.slow
 
-DEADLOCKS = [(2, 2, 0), (3, 2, 0), (4, 2, 0), (5, 3, 0), (9, 4, 0), (4, 1, 1)]
+DEADLOCKS = [(2, 2, 0), (4, 1, 1), (3, 2, 0), (4, 2, 0), (5, 3, 0), (9, 4, 0)]
 """The numbers of all communes, of rescued ones, and of dormant ones."""
 
 
@@ -49,8 +50,9 @@ def test_older_rules_or_fewer_rescues_recover_in_place(version, size, rescued, d
 
 
 @pytest.mark.trio
-@pytest.mark.parametrize(("size", "rescued", "dormant"), DEADLOCKS)
-async def test_locked_federation_continues_with_its_charter_and_decides_again(tmp_path, size, rescued, dormant):
+@pytest.mark.parametrize("deadlock", repetitions(DEADLOCKS, quick=2, long=0), ids=str)
+async def test_locked_federation_continues_with_its_charter_and_decides_again(tmp_path, deadlock):
+    size, rescued, dormant = deadlock
     valley = Valley(size, endorsement={"threshold": ["at_least", 2, 3], "notice": 8 * 86_400})
     assert not any(try_repair(valley, rescued, dormant))
     communes, old = valley.communes[: size - dormant], format_operation_id(valley.council.id)

@@ -3,7 +3,7 @@ withdraw it.
 """
 
 from collections import defaultdict, deque
-from collections.abc import Mapping, Set
+from collections.abc import Hashable, Mapping, Set
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -136,21 +136,39 @@ async def test_buttons_match_the_declared_actions(tmp_path: Path) -> None:
     await _check(tmp_path / "home", c, "Ada", "Ben", "Cyd")
 
 
+def _list_situations(c: Commune, name: str) -> set[Hashable]:
+    """Return what each pending item asks for, together with what a member can do about it and can undo."""
+    situations = set[Hashable]()
+    for item in all_open(c.shelf, c.council):
+        actions = get_member_actions(c.shelf, c.council, item.id, c.member(name) or b"")
+        requests = frozenset(one.kind for one in item.requests)
+        situations.add((requests, frozenset(actions.allowed), frozenset(actions.undoable)))
+    return situations
+
+
 @pytest.mark.long
-@pytest.mark.parametrize("story", USUAL)
-async def test_buttons_match_the_declared_actions_before_the_end_of_each_story(tmp_path: Path, story: str) -> None:
-    await _check_story(tmp_path, story, each_step=False)
+async def test_buttons_match_the_declared_actions_before_the_end_of_each_story(tmp_path: Path) -> None:
+    """A member's pages are read only if she is in a situation that no earlier story had."""
+    seen = set[Hashable]()
+    for number, story in enumerate(USUAL):
+        c = Start(4, above=True).begin()
+        steps = parse_steps(story)
+        for step in steps[:-1] or steps:
+            _do(c, step)
+        readers = []
+        for name in c.here()[:2]:
+            if new := _list_situations(c, name) - seen:
+                seen |= new
+                readers.append(name)
+        if readers:
+            print(story)  # noqa: T201  # pytest shows this after a failure.
+            await _check(tmp_path / str(number), c, *readers)
+    assert len(seen) > 60
 
 
 @pytest.mark.parametrize("story", repetitions([one for start in range(8) for one in USUAL[start::8]], quick=0, long=1))
 async def test_buttons_match_the_declared_actions_after_each_step(tmp_path: Path, story: str) -> None:
-    await _check_story(tmp_path, story, each_step=True)
-
-
-async def _check_story(tmp_path: Path, story: str, *, each_step: bool) -> None:
-    """Compare the buttons after each step of a story of simulated members, or only once, before its last step."""
-    c, steps = Start(4, above=True).begin(), parse_steps(story)
-    for number, step in enumerate(steps):
+    c = Start(4, above=True).begin()
+    for number, step in enumerate(parse_steps(story)):
         _do(c, step)
-        if each_step or number == max(len(steps) - 2, 0):
-            await _check(tmp_path / str(number), c, *c.here()[:2])
+        await _check(tmp_path / str(number), c, *c.here()[:2])
