@@ -2,18 +2,46 @@
 the engines.
 """
 
+import json
+import shutil
+from base64 import urlsafe_b64decode
+from collections.abc import Iterator
+
 import pytest
+from playwright.sync_api import Browser, Playwright
 
 from node.engine.home.recovery_words import seed_to_words
+from node.web.notifications.web_push import encrypt_message
+from protocol.ids import parse_operation_id
 from protocol.keys import derive_public_key
-from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect
+from tests.pages.halls import ADA, BEN, CLEO, PhonePool, Phones, RunningHall, expect, launch_firefox
+from tests.pages.idle_waits import NothingLeftToDo, idle_limit
+from tests.pages.push_service import PushService
 from tests.pages.secret_councils import UMA
+from tests.pages.test_apps import propose_app
 from tests.pages.test_keyboard import tab_to
 from tests.pages.test_phone_copies import COUNT_COPIES
 from tests.pages.test_voting import send_vote
+from tests.pages.test_web_push import RECORD_SUBSCRIPTIONS
+from tests.pages.webkit import Browser as WebKit
 
-pytestmark = pytest.mark.engines
+pytestmark = pytest.mark.long
 
+_WAIT_FOR_NOTIFICATIONS = """async () => {
+  const worker = await navigator.serviceWorker.ready;
+  for (;;) {
+    const found = await worker.getNotifications();
+    if (found.length) return found.map(({ title, data }) => [title, data]);
+    await new Promise((done) => setTimeout(done, 20));
+  }
+}"""
+_FEW_PROCESSES = {
+    "fission.webContentIsolationStrategy": 0,
+    "dom.ipc.processCount": 1,
+    "dom.ipc.keepProcessesAlive.web": 1,
+    "dom.ipc.processPrelaunch.enabled": False,
+}
+"""Settings with which Firefox shows all pages in one process, instead of starting several for each phone."""
 _USE_STORAGE_UNTIL_LEFT = """async () => {
     const store = new (await import(STATIC + "/copy_store.js")).CopyStore("other");
     addEventListener("pagehide", () => store.get(["state"]).catch(() => null));  // a browser may refuse by then
@@ -30,9 +58,24 @@ _USE_STORAGE_UNTIL_LEFT = """async () => {
 }"""
 
 
-@pytest.mark.long
-def test_member_signs_in_votes_and_comments(phones: Phones, hall: RunningHall) -> None:
-    """The member signs in on a new phone by keyboard alone, votes, comments while another is typing, and signs out."""
+@pytest.fixture(scope="module")
+def push_service() -> Iterator[PushService]:
+    with PushService() as service:
+        yield service
+
+
+@pytest.fixture(scope="module")
+def firefox(playwright: Playwright, push_service: PushService) -> Iterator[Browser]:
+    """One Firefox for this file, since it is slow to start, and uses the processor for as long as it is open."""
+    with launch_firefox(playwright, **push_service.preferences, **_FEW_PROCESSES) as browser:
+        yield browser
+
+
+@pytest.mark.engines
+def test_member_signs_in_votes_and_comments(
+    phones: Phones, hall: RunningHall, browser: Browser, pocket: PhonePool
+) -> None:
+    """The member signs in on a new phone by keyboard alone, votes, types while a comment arrives, and signs out."""
     cleo = phones.new()
     cleo.goto(hall.url)
     tab_to(cleo, "Set up this phone").press("Enter")
@@ -40,16 +83,17 @@ def test_member_signs_in_votes_and_comments(phones: Phones, hall: RunningHall) -
     tab_to(cleo, "Your 24 recovery words").type(seed_to_words(CLEO.seed))
     tab_to(cleo, "It’s me").press("Enter")
     expect(cleo.get_by_text("Now a member has to confirm it.")).to_be_visible()
-    ada = phones.of(ADA)
-    yes = ada.get_by_role("button", name="Yes, confirm it")
-    expect(yes).to_be_enabled()
-    tab_to(ada, "Yes, confirm it").press("Enter")
-    expect(cleo.get_by_role("navigation", name="Mill Lane")).to_be_visible()
+    with Phones(browser, hall.url, pocket, copies=0) as in_chromium:
+        ada = in_chromium.of(ADA)
+        yes = ada.get_by_role("button", name="Yes, confirm it")
+        expect(yes).to_be_enabled()
+        tab_to(ada, "Yes, confirm it").press("Enter")
+        expect(cleo.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     cleo.wait_for_load_state()  # Firefox fails a navigation that begins while the one before is not complete
 
     # Safari keeps a page in memory after it is left, together with any storage transaction that it has begun.
     address = hall.asks("Do we fix the fence?")
-    for _ in range(4):
+    for _ in range(4 if isinstance(phones.browser, WebKit) else 1):
         cleo.goto(hall.path)
         cleo.evaluate(
             "(href) => document.body.prepend(Object.assign(document.createElement('a'), { href, text: 'Leave now' }))",
@@ -62,17 +106,18 @@ def test_member_signs_in_votes_and_comments(phones: Phones, hall: RunningHall) -
     send_vote(cleo, "Yes")
 
     title = f"Firewood {address[-6:]}"  # Each engine has its own, at the top of the shared list.
-    hall.proposes(ADA, title, "Ash or oak.")
+    proposal = hall.proposes(ADA, title, "Ash or oak.").rpartition("/")[2]
     cleo.wait_for_load_state()
     cleo.goto(hall.path)  # On a phone, a vote's page has no tabs.
-    for phone in (ada, cleo):
-        phone.get_by_role("link", name="Topics").click()
-        phone.get_by_role("link", name=title).click()
-    ada.get_by_label("Your comment").fill("Half a sent")
-    cleo.get_by_label("Your comment").fill("Ash.")
+    cleo.get_by_role("link", name="Topics").click()
+    cleo.get_by_role("link", name=title).click()
+    cleo.get_by_label("Your comment").fill("Ash burns well.")
+    comment = {"on": parse_operation_id(proposal), "text": 0}
+    hall.node.say(ADA, hall.world.council.id, "comment.write", comment, ["Oak lasts."], [proposal])
+    expect(cleo.locator("#talk")).to_contain_text("Oak lasts.")
+    expect(cleo.get_by_label("Your comment")).to_have_value("Ash burns well.")
     cleo.get_by_role("button", name="Send").last.click()
-    expect(ada.locator("#talk")).to_contain_text("Ash.")
-    expect(ada.get_by_label("Your comment")).to_have_value("Half a sent")
+    expect(cleo.locator("#talk")).to_contain_text("Ash burns well.")
 
     # Neither an unfinished change nor a connection that such a page was just opening may hold up signing out.
     expect(cleo.get_by_label("Your comment")).to_have_value("")  # Otherwise she is warned of an unsent comment.
@@ -86,7 +131,7 @@ def test_member_signs_in_votes_and_comments(phones: Phones, hall: RunningHall) -
     assert cleo.evaluate(COUNT_COPIES) == 0
 
 
-@pytest.mark.long
+@pytest.mark.engines
 def test_secret_vote_is_encrypted_on_the_phone(phones: Phones, hall: RunningHall) -> None:
     uma = phones.of(UMA, council="Birch Close")
     uma.goto(hall.asks("Do we ask Tom to leave?", world=hall.others["Birch Close"], secret=True))
@@ -97,3 +142,54 @@ def test_secret_vote_is_encrypted_on_the_phone(phones: Phones, hall: RunningHall
     seed = bytes(32)
     derive_key = "(seed) => import(STATIC + '/key.js').then(({ keyOf }) => keyOf(Uint8Array.from(seed))).then((key) => [...key.publicKey])"
     assert bytes(uma.evaluate(derive_key, list(seed))) == derive_public_key(seed)
+
+
+@pytest.mark.engines
+def test_app_asks_for_confirmation_in_every_browser_engine(phones: Phones, hall: RunningHall) -> None:
+    """The app runs with the member's session, finds the functions of `moot.js`, and reads the existing entries."""
+    page = """<!doctype html><script type="module">import { list, say } from "/moot.js";
+while (await say("note", `Word ${(await list()).length + 1}`));</script>"""
+    ben = phones.of(BEN)
+    ben.goto(propose_app(hall, "Notes", page))
+    question = ben.locator("#ask")
+    expect(question.locator("#words")).to_contain_text("Word 1")
+    question.get_by_role("button", name="Yes").click()
+    expect(question.locator("#words")).to_contain_text("Word 2")
+    question.get_by_role("button", name="No").click()
+    expect(question).to_be_hidden()
+
+
+@pytest.mark.engines
+def test_a_missing_button_fails_with_the_words_of_the_page(phones: Phones) -> None:
+    phone = phones.new()
+    phone.evaluate("document.body.innerHTML = '<button>Send it</button>'")
+    with pytest.raises(NothingLeftToDo, match=r"(?s)Vote.*The page said.*Send it"), idle_limit(0.2):
+        phone.get_by_role("button", name="Vote").click()
+    expect(phone.get_by_role("button", name="Send it")).to_be_visible()
+
+
+@pytest.mark.xdist_group("engines")
+@pytest.mark.skipif(not shutil.which("firefox-esr"), reason="Firefox is not installed")
+def test_browser_decrypts_the_halls_push_message(
+    firefox: Browser, push_service: PushService, hall: RunningHall
+) -> None:
+    with Phones(firefox, hall.url, copies=0) as phones:
+        ben = phones.of(BEN, fresh=True, service_workers="allow")
+        ben.add_init_script(RECORD_SUBSCRIPTIONS)
+        ben.goto(f"{hall.path}/me?show=notifications")
+        ben.evaluate("async () => { await navigator.serviceWorker.ready; }")
+        ben.get_by_text("On this phone, even when the page is closed").click()
+        ben.get_by_role("button", name="Turn on notifications").click()
+        ben.wait_for_function("() => said.length")
+        (subscription,) = ben.evaluate("said")
+        point, secret = (urlsafe_b64decode(f"{subscription[name]}==") for name in ("point", "secret"))
+        message = {"title": "Ada fragt, bis 8 Uhr.", "body": "", "path": "/c/1", "icon": "/icon.png"}
+        push_service.send(encrypt_message(json.dumps(message).encode(), point, secret, length=1024))
+        ack = push_service.came.get(timeout=60)
+        assert (ack["messageType"], ack.get("updates", [ack])[0]["code"]) == ("ack", 100), ack
+        shown = ben.evaluate(_WAIT_FOR_NOTIFICATIONS)
+        assert shown == [[message["title"], message["path"]]]
+        # Ben signs out while the hall is off: the next person at this phone must not read notifications for him.
+        ben.goto(f"{hall.url}/off")
+        ben.get_by_role("button", name="Sign out").click()
+        assert push_service.came.get(timeout=60)["messageType"] == "unregister"

@@ -25,15 +25,6 @@ connection.sendall(b"HTTP/1.0 200 OK\\r\\ncontent-type: text/html\\r\\n\\r\\n<h1
 """
 
 
-@pytest.mark.engines
-def test_a_missing_button_fails_with_the_words_of_the_page(phones: Phones) -> None:
-    phone = phones.new()
-    phone.evaluate("document.body.innerHTML = '<button>Send it</button>'")
-    with pytest.raises(NothingLeftToDo, match=r"(?s)Vote.*The page said.*Send it"), idle_limit(0.2):
-        phone.get_by_role("button", name="Vote").click()
-    expect(phone.get_by_role("button", name="Send it")).to_be_visible()
-
-
 def test_assertions_and_events_fail_early_too(phones: Phones) -> None:
     phone = phones.new()
     with pytest.raises(NothingLeftToDo, match="Approved"), idle_limit(0.2):

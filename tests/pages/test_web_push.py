@@ -1,19 +1,16 @@
 """Tests of a phone that gets notifications while its pages are closed.
 
 They play the role of the browser maker's push service, and never contact a real one.
+`test_browser_engines.py` lets Firefox decrypt a message.
 """
 
 import json
-import shutil
-from base64 import urlsafe_b64decode
 
 import pytest
-from playwright.sync_api import Browser, Playwright, expect
+from playwright.sync_api import Browser, expect
 
-from node.web.notifications.web_push import encrypt_message
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, launch_firefox, set_page_hidden
-from tests.pages.push_service import PushService
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, set_page_hidden
 
 RECORD_SUBSCRIPTIONS = """
   const sends = self.fetch;  // the hall in these tests calls nobody: what it would be told is looked at here
@@ -43,14 +40,6 @@ RECORD_NOTIFICATION = """() => {
 WAIT_FOR_ADDRESS = """async () => {
   while (!said.length) await new Promise((done) => setTimeout(done, 20));
   return said[0].address;
-}"""
-WAIT_FOR_NOTIFICATIONS = """async () => {
-  const worker = await navigator.serviceWorker.ready;
-  for (;;) {
-    const found = await worker.getNotifications();
-    if (found.length) return found.map(({ title, data }) => [title, data]);
-    await new Promise((done) => setTimeout(done, 20));
-  }
 }"""
 CLICK_NOTIFICATION = """(data) => {
   const pressed = Object.assign(new Event("notificationclick"), { notification: { data, close() {} }, waitUntil() {} });
@@ -147,32 +136,3 @@ def test_notification_leads_to_its_message_in_a_page_that_is_still_open(phones: 
     set_page_hidden(ben, away=False)
     assert ben.context.service_workers[-1].evaluate(CLICK_NOTIFICATION, f"{address}#{id}") == "focused"
     expect(ben.locator(f"#{id}")).to_be_in_viewport()
-
-
-@pytest.mark.long
-@pytest.mark.skipif(not shutil.which("firefox-esr"), reason="Firefox is not installed")
-def test_browser_decrypts_the_halls_push_message(playwright: Playwright, hall: RunningHall) -> None:
-    with (
-        PushService() as service,
-        launch_firefox(playwright, **service.preferences) as browser,
-        Phones(browser, hall.url) as phones,
-    ):
-        ben = phones.of(BEN, fresh=True, service_workers="allow")
-        ben.add_init_script(RECORD_SUBSCRIPTIONS)
-        ben.goto(f"{hall.path}/me?show=notifications")
-        ben.evaluate("async () => { await navigator.serviceWorker.ready; }")
-        ben.get_by_text("On this phone, even when the page is closed").click()
-        ben.get_by_role("button", name="Turn on notifications").click()
-        ben.wait_for_function("() => said.length")
-        (subscription,) = ben.evaluate("said")
-        point, secret = (urlsafe_b64decode(f"{subscription[name]}==") for name in ("point", "secret"))
-        message = {"title": "Ada fragt, bis 8 Uhr.", "body": "", "path": "/c/1", "icon": "/icon.png"}
-        service.send(encrypt_message(json.dumps(message).encode(), point, secret, length=1024))
-        ack = service.came.get(timeout=60)
-        assert (ack["messageType"], ack.get("updates", [ack])[0]["code"]) == ("ack", 100), ack
-        shown = ben.evaluate(WAIT_FOR_NOTIFICATIONS)
-        assert shown == [[message["title"], message["path"]]]
-        # Ben signs out while the hall is off: the next person at this phone must not read notifications for him.
-        ben.goto(f"{hall.url}/off")
-        ben.get_by_role("button", name="Sign out").click()
-        assert service.came.get(timeout=60)["messageType"] == "unregister"
