@@ -105,10 +105,10 @@ def run(quick: bool) -> dict[str, Any]:
 
     `vote` is the time from a press to the signature, with as many records in the copy.
 
-    quick: create a hundredth of the events of one year.
+    quick: create a thousandth of the events of one year.
     """
     years = 1 if quick else _YEARS
-    commune, sizes, steps = Commune(years, 0.01 if quick else 1.0), list[int](), {}
+    commune, sizes, steps = Commune(years, 0.001 if quick else 1.0), list[int](), {}
     server = serve(LogInMemory(commune.council, commune.said), commune.council)
     with _serve_http(server, sizes) as address, sync_playwright() as playwright, TemporaryDirectory() as profile:
         program = shutil.which("chromium-headless-shell") or shutil.which("chromium")

@@ -45,7 +45,7 @@ def run(quick: bool) -> dict[str, Any]:
     page. `memory`: that of the gate, in bytes. `silent` and `slow`: the memory that 1,000 connections add to it that
     send nothing, or all but the end of their first message, and the seconds for a `page` through the gate meanwhile.
     """
-    times, phones = (5, 20) if quick else (50, 250)
+    times, phones = (1, 2) if quick else (50, 250)
     with TemporaryDirectory() as folder, _run_gate_and_hall(Path(folder)) as (gate, ways):
         result: dict[str, Any] = {"phones": phones, "ways": {}}
         pages = {name: _make_page_loader(hall) for name, hall in ways.items()}

@@ -60,9 +60,11 @@ Send = Callable[[bytes], Awaitable[None]]
 def run(quick: bool) -> dict[str, Any]:
     """Return the throughput and delays of gossip and of plain streams, with 4 receivers.
 
-    quick: send a tenth of the messages.
+    quick: send a tenth of the messages, to one receiver.
     """
-    receivers, operations, size = 4, 500, 240
+    receivers = 1 if quick else 4
+    operations = 500
+    size = 240
     fast, paced = (20, 20) if quick else (200, 200)
     spawn = multiprocessing.get_context("spawn")
     pipes, processes = [], []

@@ -38,7 +38,7 @@ def run(quick: bool) -> dict[str, Any]:
     `seconds`: the median from the request to the last byte; `cpu_seconds`; `bytes`; `ratio`: the time for the sign-in
     page over that for this page.
     """
-    proposals, comments = (20, 200) if quick else (200, 5_000)
+    proposals, comments = (8, 10) if quick else (200, 5_000)
     with TemporaryDirectory() as folder:
         village = DemoNetwork(Path(folder))
         try:

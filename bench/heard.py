@@ -55,7 +55,7 @@ def run(quick: bool) -> dict[str, Any]:
             return perf_counter() - start
 
         time_comment("The first of all.")  # the first request loads everything that the pages need
-        seconds = [time_comment(f"This is number {number}.") for number in range(5 if quick else 50)]
+        seconds = [time_comment(f"This is number {number}.") for number in range(1 if quick else 50)]
         start = perf_counter()
         for _ in seconds:
             is_shown("")

@@ -34,7 +34,7 @@ def run(quick: bool) -> dict[str, Any]:
     phones' own pages; `lost`: the number of phones that were disconnected; `page`: the seconds until a comment appears
     on a page without a meeting.
     """
-    presses = 2 if quick else 20
+    presses = 1 if quick else 20
     with (
         TemporaryDirectory() as folder,
         run_hall(Path(folder) / "home") as hall,
@@ -43,7 +43,7 @@ def run(quick: bool) -> dict[str, Any]:
     ):
         wall, rows = phones.of(CLEO), []
         proposal = hall.proposes(ADA, "A bench", "Of larch.")
-        for number in PHONES[:2] if quick else PHONES:
+        for number in (0, 2) if quick else PHONES:
             timings = _time_raised_hands(hall, wall, number, presses)
             rows.append({"phones": number, **timings, "page": _time_comments(hall, wall, proposal, number, presses)})
         return {"presses": presses, "rows": rows}

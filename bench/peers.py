@@ -54,7 +54,7 @@ def run(quick: bool) -> dict[str, Any]:
     be if Folkmoot did nothing but connect, send and verify; `bare` is the time for that. `missing`: the programs that
     were left out. `versions`: the installed versions of the others, and of Node.js.
     """
-    entries, times = (300, 5) if quick else (5_000, 100)
+    entries, times = (20, 1) if quick else (5_000, 100)
     others = () if quick and not _NODE.exists() else OTHERS
     if not quick:
         _install()

@@ -34,22 +34,22 @@ PACE = 20  # bursts a second at a human pace
 def run(quick: bool) -> dict[str, Any]:
     """Return how many operations a second reach the other nodes, and how old they are then.
 
-    quick: send fewer operations.
+    quick: send fewer operations, to one node.
 
     `latency` has these ages in ms, at the slowest node.
     """
     with TemporaryDirectory() as folder, ExitStack() as stack:
-        return trio.run(_publish, Path(folder), stack, 500 if quick else 5_000)
+        return trio.run(_publish, Path(folder), stack, 50 if quick else 5_000, 1 if quick else LISTENERS)
 
 
-async def _publish(folder: Path, stack: ExitStack, count: int) -> dict[str, Any]:
+async def _publish(folder: Path, stack: ExitStack, count: int, nodes: int) -> dict[str, Any]:
     village = BenchCouncil()
     async with node_at(folder / "publisher", keys=keys_of(village, 0), pace=SELDOM) as node:
         await node.service.submit(village.founding())
         args = ("listen", str(folder), address(node), str(count))
         listeners = [
             stack.enter_context(run_peer("listen", f"{folder}/{member}", str(member), args[2], args[3]))
-            for member in range(1, LISTENERS + 1)
+            for member in range(1, nodes + 1)
         ]
         for listener in listeners:
             await _read_report(listener)
@@ -72,7 +72,7 @@ async def _publish(folder: Path, stack: ExitStack, count: int) -> dict[str, Any]
         "push_per_s": per_s,
         "verify_per_s": verify_per_s,
         "operations": count,
-        "listeners": LISTENERS,
+        "listeners": nodes,
         "cores": os.cpu_count(),
         "latency": {"p50_ms": max(report["p50"] for report in slow), "p95_ms": max(report["p95"] for report in slow)},
     }

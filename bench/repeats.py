@@ -76,8 +76,8 @@ def _compare(name: str, count: int) -> dict[str, Any]:
     return {"few": few, "many": many}
 
 
-def _compare_all(count: int) -> dict[str, Any]:
-    return {"count": count, "rows": {name: _compare(name, count) for name in list_bodies()}}
+def _compare_all(count: int, rows: int | None = None) -> dict[str, Any]:
+    return {"count": count, "rows": {name: _compare(name, count) for name in list(list_bodies())[:rows]}}
 
 
 def run(quick: bool) -> dict[str, Any]:
@@ -85,8 +85,10 @@ def run(quick: bool) -> dict[str, Any]:
 
     Each has the seconds for the `replay` of the log with its open motions, those of a `teller` that works after every
     tenth repetition, and how many repetitions were `valid`.
+
+    quick: measure three rows, with one repetition and with ten.
     """
-    return _compare_all(1 if quick else 1000)
+    return _compare_all(1, rows=3) if quick else _compare_all(1000)
 
 
 def sample() -> dict[str, Any]:

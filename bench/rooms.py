@@ -37,7 +37,7 @@ def run(quick: bool) -> dict[str, Any]:
     council, in seconds. `results`: how many of the votes were counted, `extended`: how many were extended, and `late`:
     the seconds from the end of the votes until the last result has been read.
     """
-    councils, votes, ahead = (2, 2, 20) if quick else (100, 200, 60)
+    councils, votes, ahead = (1, 1, 20) if quick else (100, 200, 60)
     with TemporaryDirectory() as folder:
         result = _measure_sleep(Path(folder) / "asleep", councils, 2 if quick else 30)
         return {**result, **_measure_votes(Path(folder) / "votes", votes, ahead)}

@@ -42,7 +42,7 @@ def run(quick: bool) -> dict[str, Any]:
 
     quick: use fewer voters.
     """
-    return {str(voters): _measure(voters) for voters in ((10,) if quick else (30, 100, 500))}
+    return {str(voters): _measure(voters) for voters in ((4,) if quick else (30, 100, 500))}
 
 
 def table(result: dict[str, Any]) -> str:

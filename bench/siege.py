@@ -36,7 +36,7 @@ _STARTUP_SECONDS = 5  # seconds for a process to begin
 def run(quick: bool) -> dict[str, Any]:
     """Return the measurements for each type of hostile peer.
 
-    quick: measure for a shorter time.
+    quick: measure one type, for a shorter time.
 
     `quiet_ms`, `ms` and `p95_ms`: the times of an answer before the attack, and their median and 95th percentile during
     it; `before` and `after`: the node's memory in bytes.
@@ -46,7 +46,7 @@ def run(quick: bool) -> dict[str, Any]:
         world.admit(person, ADA, *FALSE[:number])
     for n in range(100):
         world.say(ADA, "comment.write", {"on": world.council.id, "text": 0}, (world.council.id,), texts=(f"{n}" * 200,))
-    names = list(BESIEGERS)[:2] if quick else list(BESIEGERS)
+    names = list(BESIEGERS)[:1] if quick else list(BESIEGERS)
     return {"seconds": 1 if quick else 15, "peers": {name: _besiege(world, name, 1 if quick else 15) for name in names}}
 
 

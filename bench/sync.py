@@ -36,7 +36,7 @@ LAPS = 5
 def run(quick: bool) -> dict[str, Any]:
     """Return the time in which a new node fetches a whole council, compared with verifying its signatures.
 
-    quick: use fewer operations.
+    quick: use fewer operations, and fetch them once.
 
     `ratio`: the time in which PyNaCl alone verifies the signatures over that for fetching, for operations without
     attachments and a new node with one process. `two_cores`: the same with an additional process that verifies
@@ -47,21 +47,22 @@ def run(quick: bool) -> dict[str, Any]:
     of the new node and its additional process. `operations`: the number of all that arrived.
     """
     count = 200 if quick else 7_000  # no examiner starts for fewer operations
+    laps = 1 if quick else LAPS
     return {
-        **_measure(count, "plain", 1),
-        "two_cores": _measure(count, "plain", 2),
-        "comments": _measure(count, "texts", 1),
+        **_measure(count, "plain", 1, laps),
+        "two_cores": _measure(count, "plain", 2, laps),
+        "comments": _measure(count, "texts", 1, laps),
     }
 
 
-def _measure(count: int, kind: str, cores: int) -> dict[str, Any]:
+def _measure(count: int, kind: str, cores: int, laps: int) -> dict[str, Any]:
     with TemporaryDirectory() as folder, run_peer("serve", f"{folder}/server", str(count), kind) as server:
         assert server.stdout is not None
         offer = json.loads(server.stdout.readline())
-        return trio.run(_fetch, Path(folder), offer, cores, server.pid)
+        return trio.run(_fetch, Path(folder), offer, cores, server.pid, laps)
 
 
-async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int) -> dict[str, Any]:
+async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int, laps: int) -> dict[str, Any]:
     village = BenchCouncil()
     signature_pool = SignaturePool(cores - 1, idle_seconds=600.0)
     sample = [decode_envelope(data) for data in village.talk(offer["operations"])]
@@ -78,7 +79,7 @@ async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int) -
         await nursery.start(signature_pool.run)
         peer_key = await host.dial(offer["address"])
         gc.freeze()  # like a node after its start
-        for lap in range(LAPS):
+        for lap in range(laps):
             store = Store(folder / f"fresh{lap}.db")
             service = CouncilService(store, lambda: 0, village.node(1), signature_pool=signature_pool)
             await service.fetch_council(village.id, [(village.node(0), ())])
@@ -99,13 +100,13 @@ async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int) -
             gc.collect()  # not during the next measurement
         examiner = sum(map(cpu_seconds, signature_pool.worker_pids))
         nursery.cancel_scope.cancel()
-    operations = LAPS * offer["operations"]
+    operations = laps * offer["operations"]
     return {
         "ratio": times["verifying"] / times["seconds"],
         "cpu_ratio": times["verification"] / (times["node"] + examiner),
         "sync_per_s": operations / times["seconds"],
         "verify_per_s": operations / times["verifying"],
-        "traffic": traffic / (LAPS * offer["bytes"]),
+        "traffic": traffic / (laps * offer["bytes"]),
         "operations": operations,
         "cores": cores,
         "bytes": offer["bytes"] / offer["operations"],

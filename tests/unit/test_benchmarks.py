@@ -1,6 +1,5 @@
 """Tests that the benchmarks still run, at their smallest sizes. No times are checked."""
 
-import gc
 import json
 import math
 import re
@@ -18,15 +17,28 @@ from bench._village import BenchCouncil
 from bench._years import Commune
 from protocol.council.rules import NEWEST_RULES
 from tests.network.lab import IS_AVAILABLE
+from tests.support.harness.repetitions import covered_by
 
 ROOT = Path(__file__).parents[2]
+TWO_AGES = ("book", "years")
+"""Benchmarks that repeat one measurement for one year and for ten."""
+IN_THIS_PROCESS = ("old_federation", "pages", "secret")
+"""Benchmarks that can use what the tests have loaded. Others change the process, such as the cores that it uses."""
+WITH_PRELOADED_NODES = ("copies", "hall", "heard", "loading", "meeting", "phones")
+USE_PRELOADED_NODES = """
+import sys
+from pathlib import Path
 
+from bench.__main__ import main
+from tests.pages import halls
+from tests.support.harness.clocks import Clock
+from tests.warm_moot.launcher import PreloadedMoot
 
-@pytest.fixture(autouse=True)
-def collect_garbage_again():
-    """Undo that the benchmarks exempt all objects from garbage collection, as a node does after its start."""
-    yield
-    gc.unfreeze()
+folder = Path(sys.argv[1])
+halls.default_moot = PreloadedMoot(folder, Clock(folder / "clock"))
+sys.executable = halls.default_moot.python
+sys.exit(main(sys.argv[2:]))
+"""
 
 
 @pytest.mark.slow
@@ -35,6 +47,7 @@ def test_years_gets_an_answer_from_every_page_and_every_route_of_the_api(tmp_pat
     result = years._create_and_measure(tmp_path / "home", 1, quick=True)
     assert {"…/p/{proposal}", "API …/proposals/{proposal}"} <= result["pages"].keys()
     assert "the first after a comment" in "".join(years._lines(result, result))
+    check_result("years", {"one": result, "ten": result})
 
 
 @pytest.mark.slow
@@ -60,6 +73,7 @@ def test_book_opens_each_page_and_writes_each_export():
     result = book._measure(24)
     assert list(result["pages"]) == ["hours", "money", "till", "year"]
     assert len(result["files"]) == 8
+    check_result("book", {"1": result, "10": result, "start": book._starts(10)})
 
 
 def list_items(value):
@@ -70,17 +84,17 @@ def list_items(value):
     return [item for key, inner in items for item in [(key, inner), *list_items(inner)]]
 
 
-@pytest.mark.long
-@pytest.mark.slow  # Some wait for minutes. At the end of a run, no other test would use that time.
-@pytest.mark.parametrize("name", list_benchmarks())
-def test_a_quick_run_gives_the_figures_that_the_benchmark_describes(name):
-    """Each runs in a process of its own, since benchmarks change the garbage collector and the cores that they use."""
-    if name == "homes" and not IS_AVAILABLE:
-        pytest.skip("needs root, ip, nft and conntrack")
-    command = [sys.executable, "-m", "bench", name, "--quick", "--json"]
+def run_in_new_process(name, program=("-m", "bench")):
+    command = [sys.executable, *program, name, "--quick", "--json"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
-    result, module = json.loads(done.stdout), import_module(f"bench.{name}")
+    return json.loads(done.stdout)
+
+
+def check_result(name, result):
+    """Check that a result has the figures that its benchmark describes, and can be shown as JSON and as a table."""
+    module = import_module(f"bench.{name}")
+    result = json.loads(json.dumps(result))
     items = list_items(result)
     figures = [value for _, value in items if type(value) in (int, float)]
     assert any(figures)
@@ -88,6 +102,31 @@ def test_a_quick_run_gives_the_figures_that_the_benchmark_describes(name):
     described = set(re.findall(r"`([a-z][a-z0-9_]*)`", module.run.__doc__))
     assert described <= {key for key, _ in items}, "the docstring of `run` names keys that the result lacks"
     assert re.search("[0-9]", module.table(result))
+
+
+@pytest.mark.long
+@pytest.mark.slow  # Some wait for minutes. At the end of a run, no other test would use that time.
+@pytest.mark.parametrize("name", [name for name in list_benchmarks() if name not in TWO_AGES])
+def test_a_quick_run_gives_the_figures_that_the_benchmark_describes(name, request):
+    if name == "homes" and not IS_AVAILABLE:
+        pytest.skip("needs root, ip, nft and conntrack")
+    if name in IN_THIS_PROCESS:
+        result = import_module(f"bench.{name}").run(quick=True)
+    elif name in WITH_PRELOADED_NODES:
+        moot = request.getfixturevalue("real_time_moot")
+        result = run_in_new_process(name, ("-c", USE_PRELOADED_NODES, moot.folder))
+    else:
+        result = run_in_new_process(name)
+    check_result(name, result)
+
+
+@covered_by(
+    "tests/unit/test_benchmarks.py::test_book_opens_each_page_and_writes_each_export",
+    "tests/unit/test_benchmarks.py::test_years_gets_an_answer_from_every_page_and_every_route_of_the_api",
+)
+@pytest.mark.parametrize("name", TWO_AGES)
+def test_a_quick_run_gives_the_figures_for_both_ages(name):
+    check_result(name, run_in_new_process(name))
 
 
 def test_every_benchmark_that_the_figures_name_exists():
