@@ -8,7 +8,7 @@ import os
 import signal
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import pytest
@@ -17,7 +17,7 @@ from node.engine.home.keystore import NodeKeys
 from node.runtime.demo.village import free_ports
 from tests.pages.halls import SETTINGS, RunningHall, run_hall
 from tests.pages.other_councils import found_kiln_lane
-from tests.support.councils.small_councils import seed
+from tests.support.councils.small_councils import World, seed
 from tests.support.nodes.node_processes import ROOT, NodeProcess
 from tests.support.services.certificate_authority import run_authority
 from tests.warm_moot import PreloadedMoot, start_preloaded_moot
@@ -88,10 +88,13 @@ def start_warm_moot(folder: Path, patch: pytest.MonkeyPatch) -> Iterator[Preload
 
 
 @contextlib.contextmanager
-def run_gateway_and_hall(folder: Path, seconds: int = 90 * 86_400) -> Iterator[tuple[NodeProcess, RunningHall]]:
+def run_gateway_and_hall(
+    folder: Path, seconds: int = 90 * 86_400, others: Sequence[World] = ()
+) -> Iterator[tuple[NodeProcess, RunningHall]]:
     """Run a gateway and a council's web server behind it, and yield both.
 
     seconds: how long the web server's certificates are valid.
+    others: more councils on the web server.
     """
     phone_port, hall_port = free_ports(2)
     with (
@@ -102,7 +105,7 @@ def run_gateway_and_hall(folder: Path, seconds: int = 90 * 86_400) -> Iterator[t
         run_hall(
             folder / "hall",
             f'{SETTINGS.replace("hall_port = 0", f"hall_port = {hall_port}")}hall_authority = "{url}"\n',
-            others=[found_kiln_lane()],
+            others=[found_kiln_lane(), *others],
             program=PROGRAM,
             warm=warm,
         ) as hall,

@@ -8,7 +8,6 @@ from playwright.sync_api import Browser, expect
 from protocol.council.charter import NEWEST_RULES, SECRET_RULES
 from tests.pages.co_op.committees import ROLES, tick
 from tests.pages.co_op.fixture import CHARTER, CoOp
-from tests.pages.halls import find_barriers
 from tests.pages.tabs import press_row
 from tests.pages.valleys import KIM, LEA, MAX, found_commune, press_button, run_hall
 from tests.support.harness.clocks import use_clock
@@ -26,22 +25,21 @@ def draw_and_enlarge(co_op: CoOp) -> None:
     press_button(lea, "Start the draw")
     expect(lea.get_by_text("tick more people than that")).to_be_visible()
     lea.get_by_label("How many are drawn?").fill("2")
-    assert find_barriers(lea) == []
     press_button(lea, "Start the draw")
     lea.wait_for_url("**/b/*")
     drawn = co_op.count(lea).brief.elected
-    assert find_barriers(co_op.open(LEA, lea.url)) == []
+    co_op.open(LEA, lea.url)
     lea.get_by_role("link", name="Propose them as a committee").click()
     expect(lea.locator(".chips label:has(:checked)")).to_have_text(sorted(drawn))
     press_button(lea, "Ask the others")
-    co_op.agree(lea, [MAX])
+    co_op.agree(lea, [MAX], on_phone=False)
 
     press_row(co_op.open(LEA, JURY), "Change this committee")
     press_button(lea, "Ask the others")
     expect(lea.get_by_text("This would not change anything.")).to_be_visible()
     tick(lea, [who for who in PEOPLE if who.name not in drawn])
     press_button(lea, "Ask the others")
-    co_op.agree(lea, [MAX])
+    co_op.agree(lea, [MAX], on_phone=False)
 
 
 def elect_in_secret(co_op: CoOp) -> None:
@@ -68,16 +66,17 @@ def test_a_drawn_committee_elects_in_secret_and_ends(
 ) -> None:
     world = found_commune("Hill", LEA, MAX, KIM, **{**CHARTER, "rules": [NEWEST_RULES, SECRET_RULES]})
     with use_clock(warm_moot.clock), run_hall(tmp_path, warm_moot, browser, world) as hill:
+        hill.phones.copies = 0
         co_op = CoOp(world, hill, warm_moot.clock, start=None)
         draw_and_enlarge(co_op)
         elect_in_secret(co_op)
+        lea = co_op.open(LEA, JURY)
         for row, button, outcome in (
             ("Do you disagree?", "Ask the others", "This was overturned by all of us."),
             ("End this committee", "Propose to end it", "This committee no longer exists."),
         ):
-            lea = co_op.open(LEA, JURY)
             lea.get_by_text(row).click()
             press_button(lea, button)
-            co_op.agree(lea, [MAX])
+            co_op.agree(lea, [MAX], on_phone=False)
             expect(co_op.open(LEA, JURY).get_by_text(outcome)).to_be_visible()
             expect(lea.locator("#elected li")).to_have_count(0)

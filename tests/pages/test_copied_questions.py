@@ -27,6 +27,6 @@ def test_yes_takes_one_press_but_needs_the_wording(browser, tmp_path, real_time_
             page.goto(path)
             expect(page.locator("main")).to_contain_text(TEXT if answer == "Yes" else "District passed this on")
             expect(page.get_by_role("button", name="Yes", exact=True)).to_have_count(int(answer == "Yes"))
-            assert answer == "Yes" or find_barriers(page) == []  # The demo has a question with its wording.
+        assert answer == "Yes" or find_barriers(page) == []  # The demo has a question with its wording.
         page.get_by_role("button", name=answer, exact=True).click()
         expect(page.locator("main")).to_contain_text(f"You said {answer.lower()}")

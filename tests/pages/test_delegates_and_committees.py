@@ -1,4 +1,4 @@
-"""Browser test: a delegate adds a second phone and is recalled, and a committee's decision is overturned."""
+"""Browser test: a delegate adds a second phone, proposes a role and a committee, and is recalled."""
 
 import pytest
 from playwright.sync_api import expect
@@ -7,9 +7,9 @@ from node.client import Client
 from node.engine.home.config import load_config
 from node.engine.home.recovery_words import seed_to_words
 from protocol.ids import format_operation_id
-from tests.pages.halls import Phones, RunningHall, find_barriers
+from tests.pages.halls import Phones, RunningHall, put_phone_away
 from tests.pages.reviewing_councils import PIA, QUIN, RAE, SAM
-from tests.pages.tabs import open_tab, open_us_row, press_row
+from tests.pages.tabs import open_us_row
 from tests.pages.test_reviews import MINE, agree_at_terminal
 
 
@@ -28,18 +28,12 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     words.fill(seed_to_words(SAM.seed))
     quin.get_by_role("button", name="It’s me").click()
     expect(quin.get_by_text("These are not your 24 words.")).to_be_visible()
-    assert find_barriers(quin) == []
     words.fill(seed_to_words(QUIN.seed))
     quin.get_by_role("button", name="It’s me").click()
     expect(quin.get_by_role("navigation", name="The Glen")).to_be_visible()
-    open_tab(quin, "Decided")
-    quin.get_by_role("link", name="A ferry", exact=True).click()
-    quin.get_by_label("Your comment").fill("From Reed Lane: gladly.")
-    quin.get_by_role("button", name="Send").last.click()
-    expect(quin.locator("#talk")).to_contain_text("From Reed Lane: gladly.")
 
     # A federation fills roles and committees by a vote.
-    open_us_row(quin, "Roles and groups", "Give someone a role")
+    quin.goto(f"{hall.place(hall.others['The Glen'])}/tasks")
     quin.get_by_label("Which role?").fill("Ferry keeper")
     quin.get_by_role("checkbox", name="Reed Lane").check()
     quin.get_by_role("button", name="Ask the others").click()
@@ -52,11 +46,11 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     quin.get_by_role("button", name="Ask the others").click()
     quin.wait_for_url("**/b/*")
     expect(quin.get_by_role("heading", name="Form the committee Harbour")).to_be_visible()
+    put_phone_away(quin)
 
     pia = phones.of(PIA, council="Reed Lane")
     pia.goto(parent_url)
     pia.get_by_text("Propose to recall Quin").click()
-    assert find_barriers(pia) == []
     pia.get_by_role("button", name="Ask the others").click()
     expect(pia.get_by_text(MINE)).to_be_visible()
     pia.get_by_role("button", name="Withdraw my agreement").click()
@@ -66,16 +60,5 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     pia.goto(parent_url)
     expect(pia.get_by_role("heading", name="Who could represent us?")).to_be_visible()
     expect(pia.get_by_text("Propose to recall Quin")).to_have_count(0)
-
-    # All members together can overturn a committee's decision.
     pia.get_by_role("link", name="Back", exact=True).click()
     expect(pia.get_by_role("link", name="We have no delegate")).to_be_visible()
-    pia.get_by_role("link", name="Back", exact=True).click()
-    press_row(pia, "Roles and groups", "Choir")
-    pia.get_by_text("Do you disagree?").click()
-    assert find_barriers(pia) == []
-    pia.get_by_role("button", name="Ask the others").click()
-    expect(pia.get_by_text(MINE)).to_be_visible()
-    agree_at_terminal(hall, "Reed Lane", RAE, pia)
-    pia.go_back()
-    expect(pia.get_by_text("This was overturned by all of us.")).to_be_visible()

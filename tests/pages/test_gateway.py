@@ -14,11 +14,13 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
+from node.engine.serialization.key_offers import CouncilAddress
+from protocol.ids import format_operation_id
 from tests.pages.gateways import moot, offer_name, run_gateway, run_gateway_and_hall
-from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
-from tests.pages.other_councils import FINN
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, put_phone_away
+from tests.pages.laptops import open_laptop
 from tests.pages.raw_requests import open_connection, post_json
-from tests.pages.tabs import open_tab
+from tests.pages.reviewing_councils import QUIN, found_review_councils
 from tests.pages.votes import expect_sent
 from tests.support.nodes.node_processes import NodeProcess
 
@@ -65,8 +67,12 @@ def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
 ) -> None:
     names = tmp_path / "names"
     monkeypatch.setenv("NAMES", str(names))
-    with run_gateway_and_hall(tmp_path) as (gate, hall), Phones(browser, hall.url) as phones:
-        digits = use_invitation(phones)
+    with (
+        run_gateway_and_hall(tmp_path, others=found_review_councils()) as (gate, hall),
+        Phones(browser, hall.url, copies=0) as phones,
+    ):
+        quin = phones.of(QUIN, council="Reed Lane")
+        digits = use_invitation(phones, quin)
         ben = phones.of(BEN)
         ballot = hall.asks("Do we paint the door?")
         expect(ben.get_by_text("Do we paint the door?").first).to_be_visible()
@@ -87,6 +93,7 @@ def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
         ]
         assert "Connected now: 1" in run_doctor(gate.home)[0]
         assert "None of the" in run_doctor(hall.node.home, "peers")[0], "a gate keeps no copy of what is said here"
+        join_and_vote_above(quin, hall, tmp_path)
 
         # The gateway moves to another server, and the hall finds it by its name.
         settings = gate.home / "settings.toml"
@@ -160,20 +167,44 @@ def change_address(phones: Phones, ben: Page, gate: NodeProcess, hall: RunningHa
     expect(ben.get_by_role("navigation", name="Mill Lane")).to_be_visible()
 
 
-def use_invitation(phones: Phones) -> str:
-    """Create an invitation on one phone, and use its code on another; return the code."""
-    finn = phones.of(FINN, council="Kiln Lane")
-    open_tab(finn, "Us")
-    finn.get_by_role("link", name="Invite someone").click()
-    finn.get_by_role("button", name="Create an invitation").click()
-    digits = finn.locator("#digits").inner_text()
+def record_federations_address(hall: RunningHall) -> None:
+    """Write into Reed Lane's log where its nodes find The Glen, as joining on the pages does."""
+    lane = hall.others["Reed Lane"].council.id
+    addresses = tuple(one.partition("/p2p/")[0] for one in hall.node.ask("GET", "/v1/node")["addresses"])
+    address = CouncilAddress(hall.others["The Glen"].council.id, "The Glen", ((hall.world.teller.node, addresses),))
+    hall.node.say(QUIN, lane, "comment.write", {"on": lane, "text": 0}, [address.text()], [format_operation_id(lane)])
+
+
+def join_and_vote_above(quin: Page, hall: RunningHall, folder: Path) -> None:
+    """Let a delegate who has only used a phone add a laptop through the gateway, and vote with it in the federation."""
+    record_federations_address(hall)
+    wait = ("--wait", "--seconds", "60")
+    with open_laptop(folder / "laptop", hall.node.warm) as laptop, pytest.MonkeyPatch.context() as patch:
+        assert "certificate verify failed" in laptop.start("join", hall.url).communicate()[1]
+        patch.setenv("SSL_CERT_FILE", str(folder / "authority" / "root.pem"))
+        quin.goto(hall.place(hall.others["Reed Lane"]))
+        assert "can now sign for you in Reed Lane" in laptop.join(hall.url, QUIN.seed, quin)
+        quin.close()
+        home = laptop.home
+        home.client().wait(None, lambda: "Reed Lane" in home.moot("council", "roll", "-c", "The Glen").out or None, 60)
+        home.sign("ballot", "open", "A bridge?", "-c", "The Glen", "--in", "30d", *wait)
+        home.sign("ballot", "cast", "A bridge?", "yes", *wait)
+        votes = home.moot("ballot", "show", "A bridge?", "--json").json["votes"]
+        assert {one["voter"]["name"]: one["cast"]["seen"] for one in votes if one["cast"]} == {"Reed Lane": 1}
+
+
+def use_invitation(phones: Phones, member: Page) -> str:
+    """Create an invitation on a phone that shows "Now", and use its code on another; return the code."""
+    member.goto(f"{phones.url}{member.locator('body').get_attribute('data-path')}/letters")
+    member.get_by_role("button", name="Create an invitation").click()
+    digits = member.locator("#digits").inner_text()
     assert len(digits.replace(" ", "")) == 12
     kofi = phones.new()
     kofi.goto(phones.url)
     kofi.get_by_label("The code").fill(digits)
     kofi.get_by_role("button", name="Continue").click()
     expect(kofi.get_by_label("Your name")).to_be_visible()
-    finn.close()
+    put_phone_away(member)
     kofi.close()
     return digits
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 import trio
-from playwright.sync_api import Browser, expect
+from playwright.sync_api import Browser, Page, expect
 
 from node.engine.home.recovery_words import seed_to_words
 from node.engine.storage.store import Store
@@ -37,7 +37,9 @@ from tests.pages.valleys import (
 )
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.clocks import Clock, use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.hosts import HostHome, host_council
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -88,48 +90,91 @@ FORGET_LEAVING = """async () => {
 }"""
 
 
+def host_communes(
+    stack: contextlib.ExitStack, browser: Browser, tmp_path: Path, moot: PreloadedMoot, *people: Person
+) -> tuple[HostedCommune, HostedCommune]:
+    """Run Hill, a commune of these people, and Dock on two servers."""
+    one, other = HostHome(tmp_path / "one"), HostHome(tmp_path / "other", domain="lake.test")
+    hill_world, dock_world = found_commune("Hill", *people), found_commune("Dock", OTTO, NIA, TOM)
+    trio.run(host_council, one, HILL, hill_world, 2)
+    trio.run(host_council, other, DOCK, dock_world, 2)
+    for host in (one, other):
+        stack.enter_context(host.running(moot))
+    hill = stack.enter_context(open_hosted_commune(one, browser, HILL, hill_world, moot.clock))
+    dock = stack.enter_context(open_hosted_commune(other, browser, DOCK, dock_world, moot.clock))
+    return hill, dock
+
+
+def join_with_substitute(dock: Commune, invitation: str) -> None:
+    put_phone_away(propose_joining(dock, invitation))
+    nia = dock.of(NIA)
+    open_pending_item(nia)
+    nia.get_by_text("I’d stand in if Otto leaves or is recalled").click()
+    expect(nia.get_by_text("Your offer also counts as your yes to joining")).to_be_visible()
+    nia.get_by_label("Your 24 recovery words").fill(seed_to_words(NIA.seed))
+    press_button(nia, "Ask the others")
+    expect(nia.get_by_text("Otto would represent us, or Nia if Otto leaves or is recalled.")).to_be_visible()
+    wait_until_idle(nia)
+    nia.close()
+    says_yes(dock, TOM)
+
+
+def start_with_words(lea: Page) -> None:
+    """Start the federation on a phone that has lost the signature for leaving, so that it asks for her words."""
+    expect(lea.get_by_text("2 communes join")).to_be_visible()
+    expect(lea.get_by_text("Only this server counts")).to_be_visible()
+    lea.evaluate(FORGET_LEAVING)
+    press_button(lea, "Start with these communes")
+    lea.get_by_label("Your 24 recovery words").fill(seed_to_words(LEA.seed))
+    press_button(lea, "Start with these communes")
+    expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
+
+
+def test_communes_on_two_hosts_start_a_federation(browser: Browser, tmp_path: Path) -> None:
+    with contextlib.ExitStack() as stack:
+        moot = stack.enter_context(start_warm_moot(tmp_path, stack.enter_context(pytest.MonkeyPatch.context())))
+        stack.enter_context(use_clock(moot.clock))
+        hill, dock = host_communes(stack, browser, tmp_path, moot, LEA)
+        hill.phones.copies = 0
+        dock.phones.copies = 0
+        lea, invitation = found_on_phone(hill)
+        put_phone_away(lea)
+        join_with_substitute(dock, invitation)
+        lea.reload()
+        start_with_words(lea)
+        put_phone_away(lea)
+        dock.keeps(2)
+
+
+@covered_by(
+    "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
+    "tests/pages/test_federation_forms.py::test_a_subject_is_handed_over_and_a_text_has_to_name_one",
+    "tests/pages/test_federation_forms.py::test_a_later_commune_gets_the_delegates_agreement",
+    "tests/pages/test_new_federation.py::test_three_communes_start_in_one_step",
+    "tests/network/test_hosted_federation.py::test_sleeping_councils_exchange_their_decisions",
+    "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
+    "tests/unit/web/pages/test_matters.py::test_common_council_sees_which_communes_handed_up_what",
+    "tests/unit/web/pages/test_matters.py::test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote",
+)
 def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) -> None:
     with contextlib.ExitStack() as stack:
         moot = stack.enter_context(start_warm_moot(tmp_path, stack.enter_context(pytest.MonkeyPatch.context())))
         stack.enter_context(use_clock(moot.clock))
-        one, other = HostHome(tmp_path / "one"), HostHome(tmp_path / "other", domain="lake.test")
-        hill_world, dock_world = found_commune("Hill", LEA, MAX, UMA), found_commune("Dock", OTTO, NIA, TOM)
-        trio.run(host_council, one, HILL, hill_world, 2)
-        trio.run(host_council, other, DOCK, dock_world, 2)
-        for host in (one, other):
-            stack.enter_context(host.running(moot))
-        hill = stack.enter_context(open_hosted_commune(one, browser, HILL, hill_world, moot.clock))
-        dock = stack.enter_context(open_hosted_commune(other, browser, DOCK, dock_world, moot.clock))
+        hill, dock = host_communes(stack, browser, tmp_path, moot, LEA, MAX, UMA)
         elder = stack.enter_context(run_commune(tmp_path, moot, browser, "Elder", KIM, JON, EVA))
         dock.phones.copies = elder.phones.copies = 0
         lea, invitation = found_on_phone(hill)
         put_phone_away(lea)
         says_yes(hill, MAX)
-        put_phone_away(propose_joining(dock, invitation))
-        nia = dock.of(NIA)
-        open_pending_item(nia)
-        nia.get_by_text("I’d stand in if Otto leaves or is recalled").click()
-        expect(nia.get_by_text("Your offer also counts as your yes to joining")).to_be_visible()
-        nia.get_by_label("Your 24 recovery words").fill(seed_to_words(NIA.seed))
-        press_button(nia, "Ask the others")
-        expect(nia.get_by_text("Otto would represent us, or Nia if Otto leaves or is recalled.")).to_be_visible()
-        wait_until_idle(nia)
-        nia.close()
-        says_yes(dock, TOM)
+        join_with_substitute(dock, invitation)
         propose_joining(elder, invitation).close()
         elder.agree_to_join(JON)
 
-        # Lea starts without Elder. Her phone has lost the signature for leaving, so it asks for her words.
+        # Lea starts without Elder.
         lea.reload()
         expect(lea.get_by_text("3 communes join")).to_be_visible()
         follow_links(lea, "Leave Elder out")
-        expect(lea.get_by_text("2 communes join")).to_be_visible()
-        expect(lea.get_by_text("Only this server counts")).to_be_visible()
-        lea.evaluate(FORGET_LEAVING)
-        press_button(lea, "Start with these communes")
-        lea.get_by_label("Your 24 recovery words").fill(seed_to_words(LEA.seed))
-        press_button(lea, "Start with these communes")
-        expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
+        start_with_words(lea)
 
         # A later seat needs both delegates, and then the communes are asked.
         lea = hill.open(LEA)

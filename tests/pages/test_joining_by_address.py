@@ -14,8 +14,8 @@ from node.engine.home.config import Config
 from node.engine.home.recovery_words import seed_to_words, words_to_seed
 from node.testing import LOOPBACK
 from node.views.schemas import CouncilLine
-from tests.pages.gateways import run_gateway_and_hall, start_warm_moot
-from tests.pages.halls import BEN, Phones
+from tests.pages.gateways import start_warm_moot
+from tests.pages.halls import Phones
 from tests.pages.laptops import open_laptop
 from tests.pages.valleys import (
     LEA,
@@ -28,6 +28,7 @@ from tests.pages.valleys import (
     run_commune,
     says_yes,
 )
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.support.pages.local_browser import run_empty_node
 from tests.warm_moot import PreloadedMoot
@@ -97,6 +98,13 @@ def found_in_browser(phones: Phones) -> list[PhoneOwner]:
     return members
 
 
+@covered_by(
+    "tests/pages/test_gateway.py::test_phones_find_the_hall_after_moves_of_gateway_and_hall",
+    "tests/pages/test_joining_by_address.py::test_a_member_of_a_hosted_council_joins",
+    "tests/pages/test_first_council.py::test_a_council_is_founded_despite_mishaps_and_invites_two_neighbours",
+    "tests/pages/test_new_federation.py::test_three_communes_start_in_one_step",
+    "tests/pages/test_delegates_and_committees.py::test_a_delegate_adds_a_second_phone_and_is_recalled",
+)
 def test_a_delegate_joins_in_four_steps_and_votes_above(
     browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -131,7 +139,7 @@ def test_a_member_of_a_hosted_council_joins(browser: Browser, tmp_path: Path, mo
     with (
         start_warm_moot(tmp_path, monkeypatch) as moot,
         host.running(moot),
-        Phones(browser, f"https://{address}") as phones,
+        Phones(browser, f"https://{address}", copies=0) as phones,
         open_laptop(tmp_path / "laptop", moot) as laptop,
     ):
         lea = phones.of(LEA, council="Hill")
@@ -153,15 +161,3 @@ def test_a_member_of_a_hosted_council_joins(browser: Browser, tmp_path: Path, mo
         expect(lea.get_by_text("Removed on")).to_be_visible()
         lea.goto(settings)
         expect(copy).to_have_count(0)
-
-
-def test_a_member_joins_through_a_gate(browser: Browser, tmp_path: Path) -> None:
-    with (
-        run_gateway_and_hall(tmp_path) as (gate, hall),
-        Phones(browser, hall.url, copies=0) as phones,
-        open_laptop(tmp_path / "laptop", gate.warm) as laptop,
-        pytest.MonkeyPatch.context() as patch,
-    ):
-        assert "certificate verify failed" in laptop.start("join", hall.url).communicate()[1]
-        patch.setenv("SSL_CERT_FILE", str(tmp_path / "authority" / "root.pem"))
-        assert "can now sign for you in Mill Lane" in laptop.join(hall.url, BEN.seed, phones.of(BEN))

@@ -29,6 +29,7 @@ from tests.pages.large_council import COUNCIL, DORA, GRACE, HANS, NOOR, OTHERS, 
 from tests.pages.messages import open_more
 from tests.pages.votes import expect_queued, expect_sent
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import start_preloaded_moot
 
 TOUCHED, HOW = "Does this strongly affect you?", "How, and what would help?"
@@ -104,6 +105,25 @@ def street(tmp_path: Path) -> Iterator[MonthScenario]:
 
 
 @pytest.mark.long
+@covered_by(
+    "tests/pages/test_sign_in.py::test_new_member_joins_with_an_invitation",
+    "tests/pages/test_strongly_affected.py::test_author_learns_who_is_affected_and_asks_again_after_a_change",
+    "tests/pages/test_strongly_affected.py::test_affected_members_come_first_and_earlier_voters_review_their_vote",
+    "tests/pages/test_hidden_comments.py::test_comment_is_hidden_for_a_reason_and_shown_again",
+    "tests/pages/test_hidden_comments.py::test_summary_of_reasons_keeps_its_earlier_versions",
+    "tests/pages/test_assignments.py::test_decision_is_carried_out_and_reviewed",
+    "tests/pages/test_main_pages.py::test_member_starts_a_vote",
+    "tests/pages/test_counting_rules.py::test_votes_from_another_node_appear_without_a_reload",
+    "tests/pages/test_counting_rules.py::test_offline_vote_waits_and_is_sent_automatically",
+    "tests/pages/test_paper_votes.py::test_helper_enters_a_paper_vote_with_the_voters_pin",
+    "tests/pages/test_motions.py::test_member_can_be_away_until_a_future_date",
+    "tests/pages/test_motions.py::test_members_fill_an_office_change_rules_expel_and_leave",
+    "tests/pages/test_device_changes.py::test_confirming_a_new_phone_revokes_the_lost_one",
+    "tests/pages/test_voting.py::test_voter_answers_again_after_losing_a_device",
+    "tests/pages/test_voting.py::test_result_shows_a_sentence_the_count_and_the_proof",
+    "tests/pages/test_languages.py::test_a_member_chooses_a_language_and_keeps_it",
+    "tests/network/test_sync.py::test_a_node_that_stopped_catches_up",
+)
 def test_large_council_stays_in_sync_for_a_month(street: MonthScenario, browser: Browser) -> None:
     with (
         Phones(browser, street.hall.url) as hall,

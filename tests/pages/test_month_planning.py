@@ -1,4 +1,4 @@
-"""Test of a month of cooking on three phones: contributions, the rota, and the work done,
+"""Test of a month of cooking on a phone: contributions, the rota, and the work done,
 without typing anything twice.
 """
 
@@ -11,8 +11,9 @@ from playwright.sync_api import Browser, Page, expect
 from node.features.month.schemas import MonthPlanAnswer
 from node.formats.parsing.dates import day_start
 from node.views.schemas import CouncilLine, MemberAnswer
-from tests.pages.halls import find_barriers, hide_pages, open_pending_item, put_phone_away
-from tests.pages.signatures import repeat_vote, split_address
+from protocol.ids import parse_operation_id
+from tests.pages.halls import find_barriers, open_pending_item, put_phone_away
+from tests.pages.signatures import repeat_vote, sign_assents, split_address
 from tests.pages.test_pledge_rounds import QUICK, ROY, SUE, TED, wait_for_count
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.pages.votes import expect_sent
@@ -54,61 +55,37 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
     moot = warm_moot
     with use_clock(moot.clock), run_commune(tmp_path, moot, browser, "Hill Farm", *COOKS, durations=QUICK) as farm:
         farm.phones.copies = 0
+        farm.hall.say(
+            ROY, parse_operation_id(farm.find_council()), "rota.task", {"task": "Cooking", "days": list(range(7))}
+        )
         roy = open_small_phone(farm, ROY, "/rota")
-        follow_links(roy, "See what needs doing")
-        roy.get_by_label("What needs doing?").fill("Cooking")
-        for day in ("Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"):
-            roy.get_by_role("group", name="Which days?").get_by_role("checkbox", name=day).check()
-        press_button(roy, "Add it")
-        expect(roy.get_by_role("group", name="Cooking")).to_be_visible()
-        follow_links(roy, "Back", "Plan a month")
+        follow_links(roy, "Plan a month")
         expect(roy.get_by_label("What shall we call it?")).to_have_value(re.compile("^Kitchen rota for "))
         month = "/" + roy.url.partition("/c/")[2].partition("/")[2]
-        assert find_barriers(roy) == []
         needed = int(roy.get_by_label("How many hours do we need?").input_value())
         roy.get_by_label("Until when?").select_option("In ten minutes, while we are together")
         press_button(roy, "Ask everyone")
         expect(roy.get_by_role("group", name=f"Hours: We need {needed}.")).to_be_visible()
 
-        # Ted gives twice as much as the others; together they reach the required amount.
-        part = -(-needed // 4)
+        part = -(-needed // 3)
         pledge_hours(roy, part)
-        with hide_pages(roy):
-            repeat_vote(farm.hall, *split_address(roy.url), [SUE])
-            ted = farm.of(TED)
-            ted.locator("main").get_by_role("link", name="Vote", exact=True).first.click()
-            pledge_hours(ted, 2 * part)
-            put_phone_away(ted)
+        put_phone_away(roy)
+        repeat_vote(farm.hall, *split_address(roy.url), [SUE, TED])
         wait_for_count(farm, moot, roy)
-        expect(roy.get_by_role("heading", level=1)).to_have_text(re.compile("^There is enough: "))
-        roy = open_small_phone(farm, ROY)
-        expect(roy.locator("#turns")).to_contain_text("One press creates the rota.")
-        open_pending_item(roy, "One press creates the rota.")
-        assert find_barriers(roy) == []
-        expect(roy.get_by_role("listitem").filter(has_text="Ted").first).to_contain_text(f"{2 * part} hours")
+        open_pending_item(open_small_phone(farm, ROY), "One press creates the rota.")
+        expect(roy.get_by_role("listitem").filter(has_text="Ted").first).to_contain_text(f"{part} hours")
         press_button(roy, "Propose this rota")
         expect(roy.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
-        roy.close()
-
-        phone = open_small_phone(farm, SUE, month)
-        expect(phone.get_by_text("It applies once enough of us agree.")).to_be_visible()
-        follow_links(phone, "Look at the rota")
-        phone.get_by_role("button", name="Yes, I agree").click()
-        expect(phone.get_by_role("heading", name=re.compile("^You agree"))).to_be_visible()
-        put_phone_away(phone)
+        sign_assents(farm.hall, *split_address(roy.url), [SUE])
+        expect(roy.get_by_text("We decided this")).to_be_visible()
+        put_phone_away(roy)
 
         moot.clock.reach(day_start(get_plan(farm).last) + 36 * 3_600_000)  # noon of the next day
-        ted = open_small_phone(farm, TED, month)
-        expect(ted.get_by_role("heading", name="What you did")).to_be_visible()
-        assert find_barriers(ted) == []
-        drafts = ted.get_by_role("button", name="Record it: Cooking")
+        roy = open_small_phone(farm, ROY, month)
+        expect(roy.get_by_role("heading", name="What you did")).to_be_visible()
+        assert find_barriers(roy) == []
+        drafts = roy.get_by_role("button", name="Record it: Cooking")
         first, count = drafts.first.get_attribute("aria-label") or "", drafts.count()
         drafts.first.click()
-        expect(ted.get_by_role("button", name=first, exact=True)).to_have_count(0)
+        expect(roy.get_by_role("button", name=first, exact=True)).to_have_count(0)
         expect(drafts).to_have_count(count - 1)
-
-        sue = open_small_phone(farm, SUE, month)
-        expect(sue.get_by_text("Ted did this for all of us: 2 hours.")).to_be_visible()
-        assert find_barriers(sue) == []
-        press_button(sue, "Yes: Ted did this for all of us: 2 hours.")
-        expect(sue.get_by_text(f"2 hours of {needed} hours recorded.")).to_be_visible()

@@ -29,9 +29,9 @@ from tests.pages.valleys import (
     press_button,
     propose_joining,
     run_commune,
-    says_yes,
 )
 from tests.support.harness.clocks import Clock, use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -47,10 +47,11 @@ def get_valley(commune: Commune) -> CouncilAnswer:
 def gather_applications(communes: Sequence[Commune]) -> Page:
     """Let the first commune found a federation, and all apply and offer their computers. Return the founder's phone.
 
-    The second members of the first two communes agree on their phones, and those of the others sign directly.
+    The second member of the first commune agrees on his phone, and those of the others sign directly.
     """
     lea, invitation = found_on_phone(communes[0], by_links=True)
     offer_computer(lea)
+    put_phone_away(lea)
     open_pending_item(phone := communes[0].of(MAX))
     expect(phone.get_by_role("heading", name="Should we join Valley")).to_be_visible()
     assert find_barriers(phone) == []
@@ -60,10 +61,7 @@ def gather_applications(communes: Sequence[Commune]) -> Page:
     for commune in communes[1:]:
         with hide_pages(lea):
             offer_computer(owner := propose_joining(commune, invitation, by_links=True))
-            if commune is communes[1]:
-                says_yes(commune, PEOPLE[commune.name][1])
-            else:
-                commune.agree_to_join(PEOPLE[commune.name][1])
+            commune.agree_to_join(PEOPLE[commune.name][1])
             code = owner.locator("#code samp").inner_text()
             put_phone_away(owner)
         expect(lea.get_by_role("listitem").filter(has_text=code)).to_contain_text(commune.name)
@@ -82,19 +80,21 @@ def start_valley(communes: Sequence[Commune]) -> None:
         assert find_barriers(lea) == []
         lea.evaluate("self.READS_SHEETS = true")
         press_button(lea, "Start with these communes")
-        expect(lea.get_by_role("dialog")).to_contain_text(re.compile(r"Counting computersHill, \w+, \w+, \w+"))
+        expect(lea.get_by_role("dialog")).to_contain_text(
+            re.compile("Counting computersHill" + r", \w+" * len(communes[1:]))
+        )
         expect(lea.get_by_role("dialog")).not_to_contain_text(re.compile("Check code|not ours"))
         press_button(lea, "I agree")  # A phone asks before it signs any change of tellers.
         expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
     put_phone_away(lea)
-    without_phone = 2 * len(communes[2:])  # Like Max, each would open the question and press Yes.
+    without_phone = 2 * len(communes[1:])  # Like Max, each would open the question and press Yes.
     copying, owners = 1, len(communes)  # The test reads the invitation without the clipboard.
-    assert presses.call_count + without_phone + copying - owners <= 30
+    assert presses.call_count + without_phone + copying - owners <= 6 * (len(communes) + 1)
     assert sum(len(call.args[1].split()) == 24 for call in typing.call_args_list) == len(communes)
     for commune in communes:
         commune.keeps(2)
-        commune.until(lambda commune=commune: len(get_valley(commune).tellers) == 4)
-        assert get_valley(commune).members == 4, "the founder has left"
+        commune.until(lambda commune=commune: len(get_valley(commune).tellers) == len(communes))
+        assert get_valley(commune).members == len(communes), "the founder has left"
 
 
 def put_to_communes(hill: Commune, dock: Commune, elder: Commune) -> Page:
@@ -141,6 +141,28 @@ def count_answers(commune: Commune) -> list[int]:
     return [sum(one.state in ("yes", "abstain") for one in question.councils) for question in commune.asked("Valley")]
 
 
+def test_three_communes_start_in_one_step(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
+    with use_clock(warm_moot.clock), contextlib.ExitStack() as stack:
+        communes = [
+            stack.enter_context(run_commune(tmp_path, warm_moot, browser, name, *PEOPLE[name]))
+            for name in ("Hill", "Dock", "Elder")
+        ]
+        for commune in communes[1:]:
+            commune.phones.copies = 0
+        start_valley(communes)
+
+
+@covered_by(
+    "tests/pages/test_new_federation.py::test_three_communes_start_in_one_step",
+    "tests/pages/test_upward_proposals.py::test_the_delegates_phone_copies_only_the_signed_bytes",
+    "tests/pages/test_copied_questions.py::test_yes_takes_one_press_but_needs_the_wording",
+    "tests/pages/test_signed_instructions.py::test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page",
+    "tests/pages/test_parent_council.py::test_commune_decides_whether_to_endorse_a_text_of_its_parent",
+    "tests/pages/test_federation_forms.py::test_a_delegate_agrees_to_put_a_text_to_the_communes",
+    "tests/network/test_endorsements.py::test_endorsed_text_is_in_force_and_refused_text_is_returned",
+    "tests/unit/council/teller_tasks/test_unanimous_endorsements.py::test_it_ends_ten_minutes_after_the_last_yes",
+    "tests/network/test_federation_start.py::test_four_communes_of_three_get_four_tellers_in_ten_commands",
+)
 def test_four_communes_start_in_one_step_and_are_asked_once(
     browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
 ) -> None:

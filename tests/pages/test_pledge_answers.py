@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import Phones, RunningHall, put_phone_away
-from tests.pages.secret_councils import UMA, VIC
+from tests.pages.halls import Phones, RunningHall
+from tests.pages.secret_councils import UMA
 from tests.pages.test_secret_votes import (
     KEPT,
     assert_accessible_and_fits,
@@ -38,11 +38,8 @@ def test_members_answer_with_three_amounts(phones: Phones, hall: RunningHall) ->
     details = hall.node.ask("GET", f"/v1/councils/{council}/ballots/{ballot}")
     assert 590_000 < details["deadline"] - details["time"] <= 610_000
 
-    put_phone_away(uma)
-    vic = use_smallest_screen(phones.of(VIC, council="Birch Close"))
-    vic.goto(uma.url)
-    summary, vote = vic.locator("#says"), vic.get_by_role("button", name="Vote", exact=True)
-    first, second, third = (vic.locator(".amounts input").nth(index) for index in range(3))
+    summary, vote = uma.locator("#says"), uma.get_by_role("button", name="Vote", exact=True)
+    first, second, third = (uma.locator(".amounts input").nth(index) for index in range(3))
     second.fill("80")
     expect(summary).to_have_text("none yet")  # the first amount is required
     for typed in filter(str.strip, UNCLEAR):
@@ -61,10 +58,10 @@ def test_members_answer_with_three_amounts(phones: Phones, hall: RunningHall) ->
     first.fill("٧٠")
     expect(summary).to_have_text("70, then 80")
     third.fill("100")
-    assert_accessible_and_fits(vic)
-    tab_and_press(vic, "Vote")
-    expect_sent(vic)
+    assert_accessible_and_fits(uma)
+    tab_and_press(uma, "Vote")
+    expect_sent(uma)
     expect(vote).to_have_count(0)
-    assert vic.evaluate(KEPT) == "[[],{},{}]"
-    assert vic.evaluate("document.documentElement.scrollWidth") == 320
-    sealed_by(hall, world, VIC, ballot)
+    assert uma.evaluate(KEPT) == "[[],{},{}]"
+    assert uma.evaluate("document.documentElement.scrollWidth") == 320
+    sealed_by(hall, world, UMA, ballot)

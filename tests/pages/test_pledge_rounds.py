@@ -15,6 +15,7 @@ from tests.pages.votes import expect_sent
 from tests.support.councils.secret_ballots import RULES
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.walkthroughs.terminal import Step, Terminal
 from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
@@ -57,6 +58,40 @@ def wait_for_count(farm: Commune, moot: PreloadedMoot, phone: Page) -> BallotAns
     return get_ballot()
 
 
+def test_pledges_from_a_phone_and_terminals_are_added_up(
+    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
+) -> None:
+    with (
+        use_clock(warm_moot.clock),
+        run_commune(tmp_path, warm_moot, browser, "Hill Farm", ROY, SUE, TED, rules=RULES, durations=QUICK) as farm,
+    ):
+        farm.until(lambda: farm.hall.client.get(f"/v1/councils/{farm.find_council()}/secrecy", SecrecyAnswer).ready)
+        roy = farm.open(ROY, "/needed")
+        roy.get_by_label("What do we need it for?").fill("The farm in 2027, each month")
+        roy.get_by_label("How much do we need in all?").fill("225")
+        roy.get_by_label("Until when?").select_option("In ten minutes, while we are together")
+        press_button(roy, "Ask everyone")
+        expect(roy.get_by_text("If each of us gives 75, that is enough.").first).to_be_visible()
+        enter_pledge(roy, 50, 60, 70)
+        press_button(roy, "Vote")
+        expect_sent(roy)
+        with hide_pages(roy):
+            for who, answer in ((SUE, "60, 80, 100"), (TED, "65, 90")):
+                store_keys(farm.hall.home, who, f"what {who.name} knows")
+                pledge_at_terminal(farm, warm_moot, who, answer)
+        ballot = wait_for_count(farm, warm_moot, roy)
+        assert [(one.sums, one.enough) for one in ballot.brief.given] == [([175, 230, 260], 1)]
+        assert sorted(sum(vote) for vote in ballot.result.votes) == [14, 18, 20], "nobody’s name is beside it"
+        expect(roy.get_by_role("heading", level=1)).to_have_text("There is enough: 230 of 225.")
+        assert find_barriers(roy) == []
+
+
+@covered_by(
+    "tests/pages/test_pledge_rounds.py::test_pledges_from_a_phone_and_terminals_are_added_up",
+    "tests/pages/test_pledge_answers.py::test_members_answer_with_three_amounts",
+    "tests/unit/web/pages/test_pledge_rounds.py::test_a_round_without_answers_can_be_repeated",
+    "tests/unit/web/pages/test_pledge_rounds.py::test_a_rounds_result_shows_totals_and_hides_unused_amounts",
+)
 def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -> None:
     with (
         start_preloaded_moot(tmp_path) as moot,

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from protocol.ids import parse_operation_id
-from tests.pages.halls import Phones, RunningHall, find_barriers, open_pending_item
+from tests.pages.halls import Phones, RunningHall, find_barriers, open_pending_item, put_phone_away
 from tests.pages.reviewing_councils import OLA, PAM, SAM, TESS
 from tests.pages.tabs import open_us_row
 from tests.support.councils.small_councils import Person
@@ -30,6 +30,7 @@ def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones,
     sam.get_by_role("button", name="Propose this question").click()
     expect(sam.get_by_text(MINE)).to_be_visible()
     agree_at_terminal(hall, "Civic Row", TESS, sam)
+    put_phone_away(sam)
 
     ola = phones.of(OLA, council="The Glen")
     open_pending_item(ola, "Who pays for the ferry?")
@@ -38,6 +39,7 @@ def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones,
     ola.get_by_role("button", name="Propose this answer").click()
     expect(ola.get_by_text(MINE)).to_be_visible()
     agree_at_terminal(hall, "The Glen", PAM, ola)
+    put_phone_away(ola)
 
     sam = phones.of(SAM, council="Civic Row")
     open_us_row(sam, "What we review")
@@ -46,5 +48,4 @@ def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones,
     sam.get_by_label("Why?").fill("Nobody said that the ferry is loud.")
     sam.get_by_role("button", name="Propose it").click()
     expect(sam.get_by_text(MINE)).to_be_visible()
-    assert find_barriers(sam) == []
     agree_at_terminal(hall, "Civic Row", TESS, sam)

@@ -88,7 +88,8 @@ def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path,
         page.on("dialog", lambda dialog: (dialogs.append(dialog.message), dialog.dismiss()))
 
         def press(label, lie=None):
-            page.goto(f"{hall.place(home.world)}/question/{asked.id}")
+            form.locator("[role=status]").evaluate_all("(all) => all.forEach((one) => one.replaceChildren())")
+            expect(form).not_to_contain_text("This phone did not sign")
             if lie:
                 page.evaluate(REPLY_WITH.replace("/asked/", "/votes"), lie)
             form.locator("details").evaluate_all("(all) => all.forEach((one) => { one.open = true; })")
@@ -103,6 +104,7 @@ def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path,
                 if vote["cast"]
             ]
 
+        page.goto(f"{hall.place(home.world)}/question/{asked.id}")
         lies = [("Yes", {"ballots": [format_operation_id(id)]}) for id in others]
         for label, lie in (*lies, ("Abstain", {"ballots": [], "opening": True})):
             press(label, lie)
@@ -112,6 +114,7 @@ def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path,
         expect(form).to_contain_text("You said yes")
         assert ["Sell the house?" in one for one in dialogs] == [True]
         assert list_votes() == [("Valley asks us", asked.deadline, "yes")]
+        page.reload()
         press("Abstain")
         expect(form).to_contain_text("You abstained")
         assert list_votes() == [("Valley asks us", asked.deadline, "abstain")]

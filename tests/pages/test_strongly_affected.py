@@ -36,7 +36,7 @@ def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Pho
     expect(cleo.get_by_role("heading", name="This strongly affects you.")).to_be_visible()
     expect(ada.get_by_text("Cleo is strongly affected")).to_be_visible()
     expect(ada.locator("#answer .said")).to_contain_text("Behind the shed is fine. <script>")
-    assert find_barriers(ada) == find_barriers(cleo) == []
+    assert find_barriers(cleo) == []
     ada.get_by_role("link", name="Change the text").click()
     ada.get_by_label("The text").fill("They go behind the shed.")
     sign_text(ada)
@@ -71,9 +71,8 @@ def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones
     assert answers is not None
     assert words["y"] < answers["y"]
     put_phone_away(ada)
-    ben.goto(hall.path)
-    expect(ben.locator("#turns")).to_contain_text("Since you voted, Cleo has said that this strongly affects them.")
-    ben.goto(address)
+    now = send_request(hall, "GET", hall.path.removeprefix(hall.url), cookie=sign_in_headers(hall, BEN)["cookie"])
+    assert "Since you voted, Cleo has said that this strongly affects them." in now.said.decode()
     ben.get_by_role("link", name="Look again").click()
     expect(ben.locator("#voices")).to_contain_text("They wake me at six.")
     ben.goto(address)

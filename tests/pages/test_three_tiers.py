@@ -24,6 +24,7 @@ from tests.pages.valleys import (
 )
 from tests.pages.votes import expect_sent
 from tests.support.harness.clocks import Clock, use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -72,6 +73,18 @@ def send_answer(phone: Page) -> None:
     expect(phone.locator("#wishes")).to_contain_text("Your answer: Battery")
 
 
+@covered_by(
+    "tests/pages/test_federation_forms.py::test_one_press_answers_about_joining_and_the_delegate",
+    "tests/pages/test_federation_forms.py::test_a_delegate_founds_a_third_tier",
+    "tests/pages/test_new_federation.py::test_three_communes_start_in_one_step",
+    "tests/pages/test_middle_tier.py::test_questions_and_ideas_pass_through_a_district",
+    "tests/pages/test_reading_pass.py::test_delegate_allows_her_hall_votes_and_withdraws",
+    "tests/pages/test_federation_picture.py::test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall",
+    "tests/unit/web/pages/test_higher_delegates.py::test_only_the_delegate_acts_above_until_she_is_recalled_at_home",
+    "tests/unit/web/pages/test_federation.py::test_delegate_steps_down_only_while_she_agrees_to_her_own_motion",
+    "tests/unit/engine/federation/test_answer_totals.py::test_advice_rises_through_a_middle_tier_and_each_record_shows_its_own_step",
+    "tests/unit/engine/federation/test_answer_totals.py::test_totals_fill_the_ballot_and_stay_in_the_record_after_the_motions_expire",
+)
 def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     with (
         use_clock(warm_moot.clock),

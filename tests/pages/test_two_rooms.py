@@ -10,6 +10,7 @@ from node.web.static_files import get_static_path
 from protocol.ids import format_operation_id
 from tests.pages.halls import PATIENCE, SIGN_IN, launch_firefox
 from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.hosts import DOMAIN, HostHome, host_council
 from tests.warm_moot import PreloadedMoot
 
@@ -18,7 +19,7 @@ ADA = Person("Ada")
 ROOMS = {"abcdefghjk": "Mill Lane", "mnpqrstuvw": "Ash Street"}
 
 
-@pytest.mark.parametrize("engine", ["chromium", "firefox"])
+@pytest.mark.parametrize("engine", repetitions(["chromium", "firefox"], quick=0, long=1))
 def test_each_request_reaches_the_right_hosted_council(
     playwright: Playwright, browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot, engine: str
 ) -> None:

@@ -1,0 +1,113 @@
+"""Browser tests of a delegate's rarer forms, on one node that has the logs of her commune and its federation."""
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from node.engine.home.recovery_words import seed_to_words
+from node.runtime.run import read_clock
+from protocol.ids import format_operation_id
+from tests.pages.editor import propose_text, sign_text
+from tests.pages.halls import open_pending_item, wait_until_done
+from tests.pages.test_parent_council import KEEP
+from tests.pages.valleys import press_button, run_hall
+from tests.support.federations.endorsing_federations import found_federation, found_named_commune
+from tests.support.federations.federations import build_mandate, submit_application
+from tests.support.federations.towers import DAY, build_tower, set_clocks
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def tiers():
+    """A commune and its district, which asks about joining Coast and about its delegate there. Elder wants a seat."""
+    home, district = build_tower(2, start=read_clock() - DAY)
+    home.decide({"kind": "hand-up", "parent": district.id, "matter": "roads", "handed": True})
+    district.bring(0)
+    coast = found_federation(name="Coast")
+    end = set_clocks([home, district]) + 7 * DAY
+    mandate = build_mandate(district.world, coast.world, home.people[0], device=9, until=end + DAY)
+    for effect in ({"kind": "join", "parent": coast.id}, mandate):
+        district.ask(district.decide(effect)["subject"], deadline=end)
+    elder = found_named_commune("Elder", 1)
+    elder.decide({"kind": "join", "parent": district.id})
+    submit_application(district.world, district.world.founder, elder.world)
+    text = district.world.proposal(district.people[0], "A mower", "One for all.")
+    district.world.move(district.people[0], {"kind": "adopt", "proposal": text, "version": text}, (text,))
+    return home, district
+
+
+@pytest.fixture(scope="module")
+def delegate(tiers):
+    return tiers[0].people[0]
+
+
+@pytest.fixture(scope="module")
+def commune(browser, tmp_path_factory, real_time_moot, tiers, delegate):
+    home, district = tiers
+    with run_hall(tmp_path_factory.mktemp("forms"), real_time_moot, browser, home.world, district.world) as running:
+        running.phones.copies = 0
+        phone = running.of(delegate)
+        phone.evaluate(KEEP, [f"above {format_operation_id(district.id)}", list(delegate.device_seed(5))])
+        yield running
+
+
+def list_open_effects(commune, kind, council=""):
+    motions = commune.hall.ask("GET", f"/v1/councils/{commune.find_council(council)}/motions")
+    return [one["effect"] for one in motions if one["kind"] == kind and one["state"] == "open"]
+
+
+def test_one_press_answers_about_joining_and_the_delegate(commune, delegate, tiers):
+    phone = commune.open(delegate)
+    card = phone.locator("#turns [data-item]", has_text="Your answer counts for both questions.")
+    card.evaluate("(card) => { card.open = true; }")
+    card.get_by_role("button", name="Yes", exact=True).click()
+    commune.until(lambda: len(list_open_effects(commune, "instruct")) == 2)
+    answers = {one["ballot"]: one["split"] for one in list_open_effects(commune, "instruct")}
+    assert answers == {ballot.hex(): [[1, 1, "yes"]] for ballot in tiers[1].world.council.box.running}
+    expect(card).to_have_count(0)
+
+
+def test_a_subject_is_handed_over_and_a_text_has_to_name_one(commune, delegate):
+    phone = commune.open(delegate, "/matters")
+    phone.get_by_text("Hand a subject over to").click()
+    phone.get_by_label("Which subject?").fill("meadows")
+    press_button(phone, "Ask the others")
+    phone.wait_for_url("**/m/*")
+    expect(phone.get_by_role("heading", name="Let District decide “meadows”?")).to_be_visible()
+
+    commune.open(delegate, "/new?what=proposal", "District")
+    phone.get_by_label("What should happen?").fill("Gravel")
+    phone.get_by_label("The text", exact=True).fill("Ten tonnes.")
+    sign_text(phone)
+    expect(phone.get_by_text("Choose which subject this text is about.")).to_be_visible()
+    phone.get_by_label("Which subject is it about?").select_option("roads")
+    propose_text(phone)
+    assert "roads" in [one.get("matter") for one in list_open_effects(commune, "adopt", "District")]
+
+
+def test_a_delegate_agrees_to_put_a_text_to_the_communes(commune, delegate):
+    phone = commune.open(delegate)
+    open_pending_item(phone, "A mower")
+    press_button(phone, "Put it to the communes")
+    expect(phone.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
+
+
+def test_a_later_commune_gets_the_delegates_agreement(commune, delegate):
+    phone = commune.open(delegate, "/communes", "District")
+    press_button(phone, "Yes, Elder may decide with us")
+    wait_until_done(phone, "Yes, Elder may decide with us")
+    assert len(list_open_effects(commune, "seat", "District")) == 1
+
+
+def test_a_delegate_founds_a_third_tier(commune, delegate):
+    phone = commune.open(delegate, "/together?start=true", "District")
+    phone.get_by_label("What is this council called?").fill("Region")
+    phone.get_by_label("What is this council for?").fill("The river.")
+    phone.get_by_role("textbox", name="Your 24 recovery words").fill(seed_to_words(delegate.seed))
+    press_button(phone, "Start")
+    expect(phone.get_by_label("The text to send")).to_have_value(re.compile("mootway1"))
+    for kind in ("join", "mandate"):
+        (effect,) = list_open_effects(commune, kind, "District")
+        assert format_operation_id(bytes.fromhex(effect["parent"])) == commune.find_council("Region")
