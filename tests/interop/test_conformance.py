@@ -10,12 +10,15 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.harness.repetitions import repetitions
 from tests.vectors.conform import check_program, main
 from tests.vectors.conformance_questions import Question, list_questions
 
 ANSWER = Path(__file__).parent / "client" / "answer.mjs"
 QUICK = {"council-refused", "council-programs", "council-openings", "council-early", "council-group", "rules-records"}
 """The test vectors of whole councils about which another program is asked in the quick tests."""
+SLOW = {"certificate", "count", "open votes", "secret vote", "trace"}
+"""The kinds of question of which the quick tests ask only a sample."""
 
 CARELESS = """
 import json, sys
@@ -38,23 +41,26 @@ questions about councils.
 
 
 def select_questions(*, whole: bool) -> list[Question]:
-    """Return the questions with which another program is checked, or without `whole` only those that are answered
-    quickly.
+    """Return the questions with which another program is checked, or without `whole` some of each kind.
 
-    Most of the councils `rules-` and `limits-` are left out, because `test_javascript_client.py` checks them too.
+    `test_javascript_client.py` checks the client against all vectors.
     """
-
-    def is_asked(question: Question) -> bool:
-        if question.asked["ask"] != "council":
-            return whole or question.chapter < 15
-        return Path(question.about).stem in QUICK or (whole and not question.about.startswith(("rules-", "limits-")))
-
-    return list(filter(is_asked, list_questions()))
+    if whole:
+        return list_questions()
+    selected = []
+    samples = {}
+    for question in list_questions():
+        kind = question.asked["ask"]
+        if kind in SLOW:
+            samples[kind, question.chapter, question.right.get("valid")] = question
+        elif kind != "council" or Path(question.about).stem in QUICK:
+            selected.append(question)
+    return sorted([*selected, *samples.values()], key=lambda question: question.chapter)
 
 
 @pytest.mark.slow
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the client in JavaScript needs it")
-@pytest.mark.parametrize("whole", [False, pytest.param(True, marks=pytest.mark.long)], ids=["quick", "whole"])
+@pytest.mark.parametrize("whole", repetitions([False, True], quick=1, long=0), ids=["quick", "whole"])
 def test_client_written_from_the_specification_conforms(whole: bool) -> None:
     questions, out = select_questions(whole=whole), io.StringIO()
     with subprocess.Popen(["node", ANSWER], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as program:

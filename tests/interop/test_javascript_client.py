@@ -25,7 +25,7 @@ from tests.support.assemblies.convened_evenings import ConvenedEvening
 from tests.support.councils.conflicting_decisions import RIVALS
 from tests.support.councils.council_steps import STEPS, play_steps
 from tests.support.councils.operation_delivery import build_replica
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.unit.council.assembly.test_random_evenings import random_events
 from tests.vectors.annotations import annotations_history
 from tests.vectors.chosen_people import group_history
@@ -86,6 +86,7 @@ def test_every_vector_file_is_verified_in_javascript() -> None:
     assert len(lines) == len(list(FOLDER.glob("*.json")))
 
 
+@covered_by("tests/interop/test_javascript_client.py::test_every_vector_file_is_verified_in_javascript")
 def test_documents_that_people_exchange_are_verified(tmp_path: Path) -> None:
     """The JavaScript client verifies the files and texts that people carry from one computer to another. It also
     recounts certified results, including those of hidden and secret ballots.
@@ -103,23 +104,22 @@ def test_documents_that_people_exchange_are_verified(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(
     "story",
-    [
-        teller_change_history,  # the vectors contain the other councils as well
-        group_history,
-        *(
-            pytest.param(story, marks=pytest.mark.long)
-            for story in (
-                changes_history,
-                annotations_history,
-                lapses_history,
-                ballots_history,
-                member_classes_history,
-                committees_history,
-                rules_v2_history,
-                withdrawals_history,
-            )
-        ),
-    ],
+    repetitions(
+        [
+            teller_change_history,
+            group_history,
+            annotations_history,
+            changes_history,
+            lapses_history,
+            ballots_history,
+            member_classes_history,
+            committees_history,
+            rules_v2_history,
+            withdrawals_history,
+        ],
+        quick=2,
+        long=1,  # The vectors contain the other councils as well.
+    ),
 )
 def test_exported_log_is_verified_in_javascript(
     story: Callable[[], tuple[Envelope, list[Envelope]]], tmp_path: Path
@@ -140,7 +140,7 @@ def test_log_with_a_false_digest_is_reported(tmp_path: Path) -> None:
         run_client("--log", log)
 
 
-SEEDS = repetitions([range(1), range(1, 2), range(2, 20)], quick=1, long=1)
+SEEDS = [range(1), range(1, 2), range(2, 20)]
 
 
 @pytest.mark.parametrize("seeds", repetitions([range(1), range(1, 3), range(3, 20)], quick=1, long=0))
@@ -164,7 +164,7 @@ def test_random_councils_have_the_same_state_in_javascript(tmp_path: Path, seeds
     run_client(tmp_path)
 
 
-@pytest.mark.parametrize("seeds", SEEDS)
+@pytest.mark.parametrize("seeds", repetitions(SEEDS, quick=1, long=1))
 def test_random_assemblies_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
     for seed in seeds:
         if seed % 2:
@@ -177,7 +177,7 @@ def test_random_assemblies_have_the_same_state_in_javascript(tmp_path: Path, see
     run_client(tmp_path)
 
 
-@pytest.mark.parametrize("seeds", SEEDS)
+@pytest.mark.parametrize("seeds", repetitions(SEEDS, quick=1, long=0))
 def test_random_ballots_and_endorsements_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
     for seed, (name, play) in product(seeds, {"council": play_council, "federation": play_federation}.items()):
         vector = play(Random(seed), 40).vector("at random")
@@ -186,7 +186,7 @@ def test_random_ballots_and_endorsements_have_the_same_state_in_javascript(tmp_p
     run_client(tmp_path)
 
 
-@pytest.mark.parametrize("seeds", repetitions([range(1), range(1, 3), range(3, 8)], quick=1, long=1))
+@pytest.mark.parametrize("seeds", repetitions([range(1), range(1, 3), range(3, 8)], quick=1, long=0))
 def test_random_counts_have_the_same_result_in_javascript(tmp_path: Path, seeds: range) -> None:
     """Python and JavaScript count random ballots under every rule, including drawn lots, fractions, and projects
     without costs.

@@ -10,6 +10,7 @@ import pytest
 
 from protocol.log.reconciliation import MIN_FRAME, Reconciliation
 from protocol.log.sorted_items import SortedItems
+from tests.support.harness.repetitions import repetitions
 from tests.unit.log.test_reconciliation import NOTHING, VECTORS, full_frame, vector_items, vector_name
 
 from .negentropy_reference import LARGEST_TIMESTAMP, Reference, ReferenceUnavailable, install
@@ -82,8 +83,9 @@ def draw_item_sets(random: Random) -> tuple[list[Pair], list[Pair]]:
     return ours, theirs
 
 
-def test_transcripts_are_byte_for_byte_those_of_the_reference(reference: Reference) -> None:
-    for seed in range(200):
+@pytest.mark.parametrize("seeds", repetitions([range(40), range(40, 200)], quick=0, long=1))
+def test_transcripts_are_byte_for_byte_those_of_the_reference(reference: Reference, seeds: range) -> None:
+    for seed in seeds:
         random = Random(seed)
         limits = (0, 0) if random.random() < 0.3 else (random.randint(MIN_FRAME, 8000), random.choice((0, MIN_FRAME)))
         exchange(reference, draw_item_sets(random), limits)

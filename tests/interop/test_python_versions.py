@@ -13,9 +13,12 @@ from pathlib import Path
 import pytest
 
 from scripts.libraries import PYTHONS
+from tests.support.harness.repetitions import repetitions
 
 ROOT = Path(__file__).parents[2]
 TESTS = ("tests/unit/test_vectors.py", "tests/unit/secret_ballots/test_vectors.py", "tests/unit/test_text.py")
+OTHER_PYTHONS = sorted({min(PYTHONS), max(PYTHONS)} - {sys.version_info.minor})
+"""The versions that CI needs here. It runs `TESTS` on its own Python anyway."""
 CANCEL_THREAD = """
 import asyncio, runpy
 
@@ -69,7 +72,9 @@ def create_environment(minor: int, folder: Path) -> Path:
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.parametrize("minor", [min(PYTHONS), max(PYTHONS)])
+@pytest.mark.parametrize(
+    "minor", repetitions([*OTHER_PYTHONS, sys.version_info.minor], quick=0, long=len(OTHER_PYTHONS))
+)
 def test_vectors_give_the_same_results_on_this_python(minor: int, tmp_path: Path) -> None:
     python = sys.executable if sys.version_info[:2] == (3, minor) else create_environment(minor, tmp_path)
     assert run(python, "--version").startswith(f"Python 3.{minor}.")

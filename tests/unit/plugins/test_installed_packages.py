@@ -23,6 +23,7 @@ from tests.support.nodes.installed_plugins import (
     write_plugin,
 )
 from tests.support.pages.page_client import open_pages
+from tests.warm_moot import PreloadedMoot
 
 SEEDS = "org.example.seeds"
 
@@ -40,7 +41,7 @@ def projects(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.mark.long
 @pytest.mark.xdist_group("installed plug-ins")
 def test_the_seed_library_works_across_a_node_without_it(
-    projects: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    projects: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, real_time_moot: PreloadedMoot
 ) -> None:
     write_plugin(tmp_path / "broken", "broken", "import no_such_module")
     paths = {"ana": [projects / "site"], "between": [], "ben": [projects / "site", tmp_path / "broken"]}
@@ -52,6 +53,7 @@ def test_the_seed_library_works_across_a_node_without_it(
             with monkeypatch.context() as patch:
                 patch.setenv("PYTHONPATH", os.pathsep.join(map(str, path)))
                 home.start()
+        monkeypatch.setattr(sys, "executable", real_time_moot.python)  # Only the nodes load plug-ins.
         for name, home in village.homes.items():
             home.wait_until_ready()
             home.moot("key", "new", name)
