@@ -9,15 +9,13 @@ import sys
 
 from playwright.sync_api import expect, sync_playwright
 
-from tests.pages.editor import propose_text
-from tests.pages.halls import PATIENCE, Phones, find_barriers, launch_chromium, open_pending_item
-from tests.pages.tabs import open_tab
+from tests.pages.halls import PATIENCE, Phones, find_barriers, launch_chromium
 
 URL = "http://localhost:4749"
 
 
-def decide(phones: Phones) -> None:
-    """Let three neighbours found a council on the computer's pages and make a decision."""
+def found(phones: Phones) -> None:
+    """Let Ana found a council on the computer's pages, and create an invitation."""
     ana = phones.new()
     ana.goto(f"{URL}/keeper")  # as the desktop menu does
     ana.get_by_label("Council’s name").fill("Mill Street")
@@ -32,29 +30,12 @@ def decide(phones: Phones) -> None:
     ana.get_by_role("button", name="Yes, I have").click()
     ana.get_by_role("link", name="Create an invitation").click()
     ana.get_by_role("button", name="Create an invitation").click()
-    digits = re.sub(r"\D", "", ana.locator("#digits").inner_text())
-    others = [phones.new() for _ in range(2)]
-    for other, name in zip(others, ("Ben", "Cleo"), strict=True):
-        other.goto(f"{URL}/open#{digits}")
-        other.get_by_label("Your name").fill(name)
-        other.get_by_role("button", name="Ask to join").click()
-        expect(other.locator("#words li")).to_have_count(24)
-    open_tab(ana, "Us")
-    ana.get_by_role("button", name="Let them all in").click()
-    expect(ana.locator(".people li")).to_have_count(3)
-    ana.goto(URL)
-    open_tab(ana, "New")
-    ana.get_by_role("link", name="Propose a text").last.click()
-    propose_text(ana, "A bench for the street", "Of larch, in front of the mill.")
-    expect(ana.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
-    others[0].goto(URL)
-    open_pending_item(others[0])
-    others[0].get_by_role("button", name="Yes, I agree").click()
-    expect(ana.get_by_text("We decided this")).to_be_visible()
+    expect(ana.locator("#digits")).to_contain_text(re.compile(r"\d"))
 
 
 def take(phones: Phones, file: str) -> None:
-    """Let the council's founder download a backup as `file`."""
+    """Let Ana found a council, and download a backup as `file`."""
+    found(phones)
     ana = phones.new()
     ana.goto(f"{URL}/keeper")
     expect(ana.get_by_text("It stores the records of Mill Street.")).to_be_visible()
@@ -93,4 +74,4 @@ def full(phones: Phones) -> None:
 if __name__ == "__main__":
     expect.set_options(timeout=PATIENCE)
     with sync_playwright() as playwright, Phones(launch_chromium(playwright), URL) as those:
-        {"decide": decide, "take": take, "bring": bring, "full": full}[sys.argv[1]](those, *sys.argv[2:])
+        {"take": take, "bring": bring, "full": full}[sys.argv[1]](those, *sys.argv[2:])

@@ -107,10 +107,10 @@ class SystemdComputer:
         """Type a line into root's shell there, as `run` does."""
         return self.run("sh", "-c", line, text=text)
 
-    def install(self, package: Path) -> None:
-        """Install a package from a file of this computer."""
+    def upload(self, package: Path) -> Path:
+        """Copy a package from this computer, and return its path there."""
         shutil.copy(package, f"/proc/{self._init}/root/root/new.deb")
-        self.run("dpkg", "--install", "new.deb")
+        return Path("/root/new.deb")
 
     def visit(self, work: Callable[[], T]) -> T:
         """Do something with the network of this computer, such as opening its pages, and return the result."""

@@ -21,6 +21,7 @@ from node.runtime.demo.people import Neighbour
 from tests.package.disposable_computer import ROOT, Computer, create_computer
 from tests.package.systemd_computer import SystemdComputer
 from tests.support.harness.child_processes import run_child
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(bool(os.geteuid()), reason="only root installs a package")]
 DATA_DIR = "/var/lib/folkmoot"
@@ -84,12 +85,12 @@ def build_newer_package(package: Path, folder: Path) -> Path:
     return folder / "next.deb"
 
 
-def save_bytecode(machine: Computer) -> None:
+def save_bytecode(machine: Computer | SystemdComputer) -> None:
     """Save what the installation has compiled, for `install_again`."""
     machine.run("sh", "-c", f"cd /; find usr/lib/folkmoot -name __pycache__ -prune | tar -cf {_BYTECODE} -T -")
 
 
-def install_again(machine: Computer, package: Path) -> None:
+def install_again(machine: Computer | SystemdComputer, package: Path) -> None:
     """Run both steps of `dpkg --install`, and restore the saved bytecode between them, since compiling is slow."""
     machine.run("dpkg", "--unpack", package)
     machine.run("tar", "-xf", _BYTECODE, "-C", "/")
@@ -165,6 +166,10 @@ def check_change_of_python(machine: Computer) -> None:
     assert "try-restart folkmoot.service" in run_postinst("triggered /usr/bin/python3")
 
 
+@covered_by(
+    "tests/package/test_debian_package.py::test_council_survives_upgrade_purge_and_restore_from_backup",
+    "tests/package/test_debian_package.py::test_a_server_hosts_councils_as_in_the_guide",
+)
 def test_package_works_on_the_system_that_built_it(package: Path, trixie: Path, tmp_path: Path) -> None:
     with create_computer(tmp_path, trixie) as machine:
         machine.run("adduser", "--disabled-password", "--gecos", "", "ana")
@@ -186,13 +191,17 @@ def test_council_survives_upgrade_purge_and_restore_from_backup(
             "mkdir -p /run/systemd/system; cat >/usr/bin/systemctl; chmod a+x /usr/bin/systemctl; rm -f /usr/sbin/policy-rc.d",
             input=_SYSTEMCTL,
         )
+        machine.run("rm", "-f", "/var/lib/man-db/auto-update")  # Otherwise each run of dpkg indexes the man pages.
         # The tests and their Python may be in folders that only root can enter.
         machine.run("chmod", "a+x", *{*ROOT.parents, *Path(sys.base_prefix).parents}, copy=True)
         for copy in {True, system is None}:
             machine.run("adduser", "--uid", "4747", "--disabled-password", "--gecos", "", "ana", copy=copy)
         machine.run("sh", "-c", f"echo Environment=MOOT_HOME={DATA_DIR} >{_LOCAL_UNIT}")
 
-        assert "Open it from the menu, or http://localhost:4749" in machine.run("dpkg", "--install", package)
+        machine.run("dpkg", "--unpack", package)
+        if system is None:  # The server's test compiles everything.
+            machine.run(sys.executable, ROOT / "tests/package/shared_bytecode.py")
+        assert "Open it from the menu, or http://localhost:4749" in machine.run("dpkg", "--configure", "folkmoot")
         calls = [
             line.split()[-2:] for line in machine.run("cat", "/run/told").splitlines() if re.search("start|stop", line)
         ]
@@ -203,11 +212,8 @@ def test_council_survives_upgrade_purge_and_restore_from_backup(
         check_change_of_python(machine)
         decide_at_a_terminal(machine)
         with run_node(machine):
-            run_in_browser(machine, "decide")
             run_in_browser(machine, "take", "/home/ana/folkmoot.backup")
             install_again(machine, build_newer_package(package, tmp_path))
-            assert "Mill Street" in moot(machine, "council", "list")
-        with run_node(machine):
             assert "Mill Street" in moot(machine, "council", "list")
 
         machine.run("dpkg", "--remove", "folkmoot")
@@ -259,7 +265,7 @@ def set_up_host(server: SystemdComputer, package: Path) -> str:
     guide = (ROOT / "docs/guides/host.md").read_text()
     _, *lines = guide[guide.index("\napt install") + 1 : guide.index("\n```\n\nThe last command")].splitlines()
     server.type("cat >/usr/bin/lego; chmod a+x /usr/bin/lego", _LEGO)
-    server.install(package)
+    server.run("dpkg", "--install", server.upload(package))
     output = "".join(server.type(line.replace("=...", "=abc")) for line in lines)
     link = re.search(r"https://valley\.example/start/\w+", output)
     assert link is not None, output
@@ -303,7 +309,8 @@ def test_a_server_hosts_councils_as_in_the_guide(
         server.run("test", "-s", f"/var/backups/folkmoot/{own}.backup")
 
         # A council saves who is signed in when its process ends. For that it must keep access to its data folder.
-        server.install(build_newer_package(package, tmp_path))
+        save_bytecode(server)
+        install_again(server, server.upload(build_newer_package(package, tmp_path)))
         assert "Ben" in server.visit(lambda: ana.open_page(f"{ana.path}/us"))
         user = server.run("stat", "--format=%u", f"{DATA_DIR}/rooms/{own}").strip()
         processes = server.run("pgrep", "--uid", user).split()

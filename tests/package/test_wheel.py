@@ -1,4 +1,4 @@
-"""Tests of Folkmoot in a separate environment, installed from a wheel and from a git URL."""
+"""Tests of Folkmoot in a separate environment, installed from the wheel that pip builds from a git URL."""
 
 import json
 import os
@@ -15,11 +15,24 @@ import pytest
 from scripts.links import list_linked_files
 from tests.package.disposable_computer import ROOT
 from tests.package.repositories import git
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.example_programs import EXAMPLES, check_delegate_app, run_program
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check"]
 OFFLINE = ["-q", "--no-deps", "--no-build-isolation", "--no-index"]
+DEMO_COMMAND = """
+from pathlib import Path
+from node.runtime.demo.village import Home
+
+print(Home("Ana", Path("home")).moot_text("--version"), end="")
+"""
+MYPY_SETTINGS = """
+[mypy]
+[mypy-node.embedding,node.runtime.*,node.engine.p2p.*,libp2p.*,litestar.*]
+follow_imports = skip
+"""
+"""The examples use no types of a running node, which are most of what mypy would read."""
 
 
 @pytest.fixture(scope="module")
@@ -49,9 +62,7 @@ def install(folder: Path, source: Path | str, *options: str) -> Path:
 @pytest.fixture(scope="module")
 def python(repository: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The Python of a new environment, in which the wheel is installed."""
-    folder = tmp_path_factory.mktemp("wheel")
-    subprocess.run([*PIP, "wheel", *OFFLINE, "-w", folder, repository], check=True)
-    return install(folder / "clean", next(folder.glob("*.whl")))
+    return install(tmp_path_factory.mktemp("wheel"), f"git+{repository.as_uri()}", "--no-compile", "--no-cache-dir")
 
 
 def check_version(python: Path, repository: Path) -> None:
@@ -60,12 +71,29 @@ def check_version(python: Path, repository: Path) -> None:
     assert shown.endswith(f" (commit {git(repository, 'rev-parse', 'HEAD')[:10]})\n")
 
 
-def test_installation_from_a_git_url_names_its_commit(repository: Path, tmp_path: Path) -> None:
-    check_version(install(tmp_path / "clean", f"git+{repository.as_uri()}", "--no-compile"), repository)
+def test_installation_from_a_git_url_names_its_commit(python: Path, repository: Path) -> None:
+    check_version(python, repository)
 
 
-def test_demo_runs_from_the_installed_wheel(python: Path, repository: Path, tmp_path: Path) -> None:
+def test_installed_commands_ignore_modules_in_the_current_folder(python: Path, tmp_path: Path) -> None:
+    folder = tmp_path / "some where"
+    folder.mkdir()
+    (folder / "cli.py").write_text("raise SystemExit('another program')")
+    for command in ([python.with_name("moot"), "--version"], [python, "-P", "-c", DEMO_COMMAND]):
+        result = run_program(*command, folder=folder, home=tmp_path / "home")
+        assert result.stdout.startswith("moot "), result.stderr
+
+
+@covered_by(
+    "tests/network/test_demo.py::test_five_nodes_decide_after_a_partition_and_a_killed_node",
+    "tests/package/test_wheel.py::test_installed_commands_ignore_modules_in_the_current_folder",
+    "tests/package/test_wheel.py::test_installation_from_a_git_url_names_its_commit",
+    "tests/package/test_wheel.py::test_ferry_example_runs_from_the_installed_wheel",
+)
+def test_demo_runs_from_the_installed_wheel(repository: Path, tmp_path: Path) -> None:
     """It runs from any folder, whatever files are in it."""
+    subprocess.run([*PIP, "wheel", *OFFLINE, "-w", tmp_path, repository], check=True)
+    python = install(tmp_path / "clean", next(tmp_path.glob("*.whl")))
     folder = tmp_path / "some where"
     check_version(python, repository)
     folder.mkdir()
@@ -108,5 +136,6 @@ def test_delegate_example_runs_from_the_installed_wheel(python: Path, tmp_path: 
 
 
 def test_examples_match_the_types_of_the_installed_wheel(python: Path, tmp_path: Path) -> None:
+    (tmp_path / "mypy.ini").write_text(MYPY_SETTINGS)
     result = run_program(python, "-m", "mypy", "--strict", *EXAMPLES.glob("*.py"), folder=tmp_path, home=tmp_path)
     assert result.returncode == 0, result.stdout + result.stderr
