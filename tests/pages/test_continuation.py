@@ -60,6 +60,19 @@ def sign_with_words(phone, who: Person, button: str) -> None:
     press_button(phone, button)
 
 
+def agree_to_join(commune) -> None:
+    """Let a commune's second member agree. After two rescues, joining takes more, which her phone has to sign."""
+    who = PEOPLE[commune.name][1]
+    if RESCUES[commune.name] < 2:
+        commune.agree_to_join(who)
+        return
+    phone = commune.of(who)
+    open_pending_item(phone, "Valley 2")
+    press_button(phone, "Yes")
+    expect(phone.locator("#code")).to_be_visible()
+    put_phone_away(phone)
+
+
 def continue_federation(hill, *others) -> Counter[str]:
     """Found and start the new federation. Return the presses in each hall, from the page "Now" onwards."""
     with mock.patch.object(Locator, "click", autospec=Locator.click, side_effect=Locator.click) as presses:
@@ -74,10 +87,7 @@ def continue_federation(hill, *others) -> Counter[str]:
                 if commune is not hill:
                     offer_computer(owner := propose_joining(commune, invitation, by_links=True))
                     put_phone_away(owner)
-                open_pending_item(phone := commune.of(PEOPLE[commune.name][1]), "Valley 2")
-                press_button(phone, "Yes")
-                expect(phone.locator("#code")).to_be_visible()
-                put_phone_away(phone)
+                agree_to_join(commune)
         expect(lea.get_by_text("3 computers count")).to_be_visible()
         expect(lea.get_by_role("link", name="Ask Valley")).to_have_count(0)
         lea.evaluate("self.READS_SHEETS = true")
@@ -118,8 +128,12 @@ def test_locked_federation_continues_in_ten_presses_for_each_commune(tmp_path, r
             )
             for name, world in worlds.items()
         )
-        others[0].phones.copies = 0
-        presses, copying = continue_federation(hill, *others), 1
+        for commune in others:
+            commune.phones.copies = 0
+        presses = continue_federation(hill, *others)
+        copying = 1
+        for commune in (hill, others[0]):
+            presses[urlsplit(commune.phones.url).netloc] += 2  # The second member would open the question and say yes.
         assert max(presses.values()) + copying <= 10
         lea = hill.of(LEA)
         follow_links(lea, "Propose the old texts")

@@ -23,7 +23,7 @@ from tests.pages.signatures import sign_answers
 from tests.support.councils.real_charters import DAY, build_adoption
 from tests.support.councils.small_councils import Person, Teller, World, wire
 from tests.support.federations.federations import build_mandate, decide, submit_application
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.support.nodes.node_processes import NodeProcess
 
 pytestmark = pytest.mark.long
@@ -224,6 +224,16 @@ def exchange_teller(lost, others, valley):
         commune.sign_yes(valley)
 
 
+@covered_by(
+    "tests/pages/test_destroyed_home.py::test_phone_proposes_the_tellers_that_remain",
+    "tests/pages/test_rescue.py::test_members_carry_on_at_the_same_address_after_their_computer_is_deleted",
+    "tests/pages/test_split_seat.py::test_delegates_tell_the_new_teller_from_an_impostor_by_its_code",
+    "tests/network/test_rescue_servers.py::test_rescued_council_reaches_its_common_council_again",
+    "tests/network/test_teller_exchange.py::test_a_rescued_computer_is_proposed_only_after_the_belief",
+    "tests/unit/engine/federation/test_rescue_reports.py::test_commune_records_new_tellers_at_once_and_new_addresses_daily",
+    "tests/unit/engine/federation/test_rescue_reports.py::test_new_invitation_lets_a_rescued_commune_report",
+    "tests/unit/web/pages/test_federation_margin.py::test_belief_is_offered_exactly_if_it_can_pass",
+)
 @pytest.mark.parametrize("name", repetitions(["Alder", "Dale"], quick=0, long=1))
 def test_four_tellers_again_within_eight_days(browser, tmp_path, warm_moot, village_clock, name):
     ports = iter(free_ports(9))
@@ -277,3 +287,35 @@ def test_four_tellers_again_within_eight_days(browser, tmp_path, warm_moot, vill
         wait_for_yeses(4)
         village_clock.pass_by(QUIET_SECONDS)
         witness.wait(lambda: len(list_entries("in-force")) == 2)
+
+
+def test_phone_proposes_the_tellers_that_remain(browser, tmp_path, warm_moot, village_clock):
+    ports = iter(free_ports(8))
+    communes = [Commune(one, next(ports), next(ports), warm_moot) for one in NAMES]
+    world = found_valley(communes)
+    valley = format_operation_id(world.council.id)
+    others = communes[1:]
+    birch = others[0]
+    with ExitStack() as stack:
+        for commune in others:
+            commune.start(stack, tmp_path / commune.name, commune.world.teller, commune.world, world)
+        birch.wait(lambda: birch.get(birch.id, "operations?kind=trace.bring"))  # It has recorded the other tellers.
+        birch.sign_in(stack.enter_context(Phones(browser, birch.url, copies=0)), valley, 1)
+        (phone,) = birch.phones
+        phone.goto(f"{birch.url}/keeper")
+        birch.press(phone, "This computer stays on")
+
+        page = f"{birch.url}/c/{valley}/computers"
+        birch.wait(lambda: "Propose this change" in phone.request.get(page, headers={"accept": "text/html"}).text())
+        phone.goto(page)
+        birch.press(phone, "Propose this change")
+        (motion,) = (one["motion"] for one in birch.get(valley, "motions") if one["state"] == "open")
+        nodes = {one.teller.node for one in others}
+        invitation = create_seat_invitation(Client(load_config(birch.node.home)), valley, "Valley")
+        assert {node for node, _ in CouncilAddress.parse(invitation).nodes} >= nodes
+
+        for commune in (communes[0], others[1]):
+            body = {"motion": parse_operation_id(motion)}
+            birch.node.say(commune.people[0], world.council.id, "motion.assent", body, needs=[motion], device=DELEGATE)
+        birch.answer("In Valley: Change the counting computers", "Yes")
+        assert [one["kind"] for one in birch.get(birch.id, "motions") if one["state"] == "open"] == ["instruct"]

@@ -4,8 +4,10 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from node.engine.home.recovery_words import seed_to_words
-from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers
+from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.other_councils import LEA, MAX, NOA
+from tests.pages.raw_requests import post_json, send_request, sign_in_headers
+from tests.pages.signatures import sign_assents, split_address
 from tests.pages.tabs import open_settings, open_tab
 from tests.pages.test_main_pages import propose
 
@@ -47,9 +49,13 @@ def find_other_phones(phones: Phones, hall: RunningHall) -> tuple[Page, Locator,
 @pytest.mark.long
 def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: RunningHall) -> None:
     first = add_phone_with_words(phones, hall)
-    open_confirmation(phones).get_by_role("button", name="Yes, confirm it").click()
+    cleo = open_confirmation(phones)
+    cleo.get_by_role("button", name="Yes, confirm it").click()
+    expect(cleo.get_by_text("Thank you. The new phone is confirmed.")).to_be_in_viewport()
+    put_phone_away(cleo)
     expect(first.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     propose(first, "A hammock", "Between the walnut and the wall.")
+    put_phone_away(first)
     second = add_phone_with_words(phones, hall, lost=True)
     expect(second.get_by_text("Tick the one that you have lost")).to_be_visible()
     assert find_barriers(second) == []
@@ -61,6 +67,7 @@ def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Runni
     assert find_barriers(cleo) == []
     cleo.get_by_role("button", name="Yes, confirm it").click()
     expect(second.get_by_role("heading", name="What you agreed to on your lost phone")).to_be_visible()
+    put_phone_away(cleo)
     assert find_barriers(second) == []
     second.locator("#fallen").get_by_role("link", name="Read it and answer").click()
     expect(second.get_by_text("Between the walnut and the wall.")).to_be_visible()
@@ -68,8 +75,10 @@ def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Runni
     expect(second.get_by_role("heading", name="You agree.")).to_be_visible()
     second.goto(hall.path)
     expect(second.get_by_role("heading", name="What you agreed to")).to_have_count(0)
+    put_phone_away(second)
     first.reload()
     expect(first.get_by_role("heading", name="This page is for members.")).to_be_visible()
+    phones.aside(first)
     # People can remove their other phones from any phone that they still have.
     ben, others, before = find_other_phones(phones, hall)
     others.first.click()
@@ -107,16 +116,11 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     lea.get_by_text("New recovery words").click()
     lea.get_by_role("button", name="Create an invitation for Noa").click()
     digits = lea.locator("#digits").inner_text()
-    assert find_barriers(lea) == []
-
-    def enter_invitation_code() -> Page:
-        phone = phones.new()
-        phone.goto(f"{hall.url}/open")
-        phone.get_by_label("The nine-digit code").fill(digits)
-        phone.get_by_role("button", name="Continue").click()
-        return phone
-
-    new = enter_invitation_code()
+    put_phone_away(lea)
+    new = phones.new()
+    code = {"text": digits.replace(" ", "")}
+    assert post_json(hall, "/open", code).status == 200
+    new.goto(f"{hall.url}/open#{code['text']}")
     expect(new.get_by_role("heading", name="Are you Noa?")).to_be_visible()
     assert find_barriers(new) == []
     new.get_by_role("button", name="Yes, it’s me").click()
@@ -124,7 +128,7 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     new.get_by_role("link", name="Remind me tomorrow").click()
     expect(new.get_by_text("Your neighbours have been asked.")).to_be_visible()
     # The invitation has been used: no one can join with it again.
-    expect(enter_invitation_code().get_by_text("This code is wrong or has expired.")).to_be_visible()
+    assert post_json(hall, "/open", code).status == 403
     lea.goto(hall.place(hall.others["Fir Lane"]))
     expect(lea.get_by_text("Once 2 of us have confirmed it, the new phone acts for Noa")).to_be_visible()
     assert find_barriers(lea) == []
@@ -132,10 +136,12 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     assert find_barriers(new) == []
     lea.get_by_role("button", name="Yes, it’s Noa").click()
     expect(lea.get_by_role("heading", name="Give Noa new recovery words?")).to_be_visible()
-    old, max_ = phones.of(NOA, council="Fir Lane"), phones.of(MAX, council="Fir Lane")
-    max_.goto(lea.url)
-    expect(max_.get_by_text("Only say yes if Noa has told you so")).to_be_visible()
-    max_.get_by_role("button", name="I agree", exact=True).click()
+    put_phone_away(lea)
+    motion = lea.url.removeprefix(hall.url)
+    page = send_request(hall, "GET", motion, cookie=sign_in_headers(hall, MAX)["cookie"])
+    assert b"Only say yes if Noa has told you so" in page.said
+    old_session = sign_in_headers(hall, NOA)["cookie"]
+    assert send_request(hall, "GET", motion, cookie=old_session).status == 200
+    sign_assents(hall.node, *split_address(motion), [MAX])
     expect(new.get_by_role("link", name="Noa", exact=True)).to_be_visible()
-    old.reload()
-    expect(old.get_by_role("heading", name="This page is for members.")).to_be_visible()
+    assert send_request(hall, "GET", motion, cookie=old_session).status == 403

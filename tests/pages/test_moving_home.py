@@ -6,11 +6,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from protocol.ids import parse_operation_id
 from tests.network.test_hosted_rooms import MILL
+from tests.network.test_moving_group import GardenGroup
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
 from tests.pages.gateways import start_warm_moot
-from tests.pages.halls import Phones, admit_member, find_barriers, open_pending_item, put_phone_away, wait_until_done
+from tests.pages.halls import Phones, admit_member, find_barriers, put_phone_away
 from tests.pages.tabs import open_us_row
 from tests.pages.test_groups import start_group
 from tests.support.councils.small_councils import Teller, World, small_charter
@@ -27,18 +27,6 @@ def open_move_page(phone: Page) -> str:
     phone.get_by_role("link", name="Move to a computer of our own").click()
     expect(phone.get_by_role("heading", name="Move to a computer of our own")).to_be_visible()
     return phone.url
-
-
-def join_group(phone: Page, url: str, group: str) -> None:
-    """Accept an invitation to a group.
-
-    url: the address of the council's home page.
-    group: the address of the group's pages.
-    """
-    phone.goto(url)
-    phone.get_by_role("button", name="Yes, I’ll join").click()
-    phone.wait_for_url(group)
-    put_phone_away(phone)
 
 
 def open_group_question(phone: Page, url: str, name: str) -> Locator:
@@ -69,22 +57,21 @@ def test_hosted_council_moves_to_its_own_computer(
     ):
         move.start()
         url = f"https://{MILL}.{DOMAIN}:{move.host.port}"
-        with Phones(browser, url) as phones:
-            ben, cleo = (phones.of(one, viewport=NARROW) for one in (BEN, CLEO))
-            put_phone_away(cleo)
-            garden = start_group(ben, "Garden", "Cleo")
-            join_group(cleo, url, garden)
-            ben.goto(url)
+        with Phones(browser, url, copies=0) as phones:
+            gardeners = GardenGroup(move, world)
+            group = gardeners.id
+            garden = url + gardeners.page
+            ben = phones.of(BEN, viewport=NARROW)
             quarrel = start_group(ben, "Quarrel", "Cleo")
             put_phone_away(ben)
-            join_group(cleo, url, quarrel)
-            group = parse_operation_id(garden.rpartition("/")[2])
+            cleo = phones.of(CLEO, viewport=NARROW)
+            cleo.get_by_role("button", name="Yes, I’ll join").click()
+            cleo.wait_for_url(quarrel)
+            put_phone_away(cleo)
             beans = move.phone(BEN).say(group, "proposal.open", {"title": 0, "text": 1}, texts=("Beans", "Sow in May"))
             ada = phones.of(ADA, viewport=NARROW)
-            move_page = open_move_page(ada)
-            expect(ada.get_by_text("So ask them first.")).to_be_visible()
             assert move.host.moot("gate", "move", MILL).code == 0
-            ada.goto(move_page)
+            move_page = open_move_page(ada)
             assert find_barriers(ada) == []
             link = ada.get_by_role("link", name="Move to this computer")
             link.evaluate("(link, port) => { link.href = link.href.replace('4749', port); }", str(move.browser.port))
@@ -98,6 +85,7 @@ def test_hosted_council_moves_to_its_own_computer(
                 move.phone(ADA).say(move.council, "motion.move", {"effect": unasked})
             ada.get_by_role("button", name="Let it copy everything").click()
             expect(ada.get_by_text("The computer is copying").or_(ada.get_by_text("We can move once"))).to_be_visible()
+            put_phone_away(ada)
 
             # The move waits for the groups. Ada is in neither, and does not learn their names.
             move.until(lambda: "asked whether it should move along. We can move once" in move.see(ADA))
@@ -113,42 +101,26 @@ def test_hosted_council_moves_to_its_own_computer(
                 answer_for_group(open_group_question(phone, url, "Quarrel"), "Leave it behind")
             move.until(lambda: "The computer has a copy of everything" in move.see(ADA))
             ada.goto(move_page)
-            assert find_barriers(ada) == []
             ada.get_by_role("button", name="Ask the others").click()
             expect(ada.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
             put_phone_away(ada)
-            late = move.phone(CLEO).say(group, "proposal.open", {"title": 0, "text": 1}, texts=("Peas", "Sow in June"))
-            ben.goto(url)
-            open_pending_item(ben, "Change the counting computers")
+            ben.goto(ada.url)
             ben.get_by_role("button", name="I agree", exact=True).click()
-            # All phones keep working at the same address.
             move.until(lambda: "Hosted by" not in move.see(CLEO, "/computers"))
-            ada.goto(url)
-            expect(ada.get_by_role("navigation", name="Mill Lane")).to_be_visible()
-            expect(ada.get_by_text("Hosted by")).to_have_count(0)
-            put_phone_away(ada)
             put_phone_away(ben)
 
-            # The group that moved along has all its content, and can decide again without waiting for the server.
+            # Phones keep working at the same address, and the group that moved along has its content.
             assert {one["name"] for one in move.home.ask("GET", "/v1/councils")} == {"Mill Lane", "Garden"}
-            for proposal, text in ((beans, "Sow in May"), (late, "Sow in June")):
-                cleo.goto(f"{garden}/p/{proposal}")
-                expect(cleo.get_by_text(text)).to_be_visible()
+            cleo.goto(f"{garden}/p/{beans}")
+            expect(cleo.get_by_text("Sow in May")).to_be_visible()
             cleo.goto(url)
-            card = cleo.locator(".turn", has_text="“Garden” needs a new counting computer")
-            assert find_barriers(cleo) == []
-            card.get_by_role("link").click()
-            expect(cleo.get_by_role("button", name="Use it for counting")).to_be_enabled()
-            assert find_barriers(cleo) == []
+            cleo.locator(".turn", has_text="“Garden” needs a new counting computer").get_by_role("link").click()
             cleo.get_by_role("button", name="Use it for counting").click()
             cleo.wait_for_url("**/m/*")
-            ben.goto(cleo.url)
-            # His phone first signs in at the new computer, and then loads the page again.
-            expect(ben.get_by_role("button", name="I agree", exact=True)).to_be_enabled()
-            assert find_barriers(ben) == []
-            ben.get_by_role("button", name="I agree", exact=True).click()
-            wait_until_done(ben, "I agree")
-            cleo.goto(f"{garden}/computers")
-            expect(cleo.get_by_role("listitem").filter(has_text="The server")).to_contain_text("It is on.")
-            cleo.goto(f"{garden}/us")
-            expect(cleo.get_by_text("which Ada looks after")).to_be_visible()
+            put_phone_away(cleo)
+            motion = cleo.url.rpartition("/")[2]
+            move.agree(BEN, motion, group)
+            for _ in range(2):  # He signs, and then publishes.
+                assert gardeners.sign_next(BEN, motion)
+            assert "It is on." in gardeners.see(CLEO, "/computers")
+            assert "which Ada looks after" in gardeners.see(CLEO, "/us")

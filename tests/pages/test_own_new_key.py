@@ -5,7 +5,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
+from tests.pages.halls import put_phone_away
 from tests.pages.laptops import open_laptop
+from tests.pages.signatures import sign_assents, split_address
 from tests.pages.tabs import open_settings
 from tests.pages.valleys import LEA, MAX, UMA, follow_links, press_button, run_commune
 from tests.support.nodes.homes import PASSPHRASE
@@ -23,15 +25,18 @@ def test_laptop_and_phone_sign_again_after_a_new_key(
     ):
         phone, home, address = hill.of(LEA), laptop.home, hill.phones.url
         laptop.join(address, LEA.seed, phone)
+        put_phone_away(phone)
         home.sign("key", "new", "fresh")
         moved = home.moot("motion", "rekey", "--to", "fresh", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
         assert moved.code == 0, moved.err
-        for who in (MAX, UMA):
-            other = hill.of(who)
-            follow_links(other, "Take a look")
-            expect(other.get_by_text(moved.err.split()[-1])).to_be_visible()
-            press_button(other, "I agree")
+        other = hill.of(MAX)
+        follow_links(other, "Take a look")
+        expect(other.get_by_text(moved.err.split()[-1])).to_be_visible()
+        other.wait_for_url("**/m/*")
+        sign_assents(hill.hall, *split_address(other.url), [UMA])
+        press_button(other, "I agree")
         home.client().wait(None, lambda: "no open motions" in home.moot("motion", "list").out or None, 60)
+        put_phone_away(other)
 
         phone.goto(f"{address}/phone")
         phone.get_by_text("My key is on a computer").click()

@@ -13,12 +13,13 @@ from tests.pages.test_outbox import count_operations
 from tests.pages.test_vote_queue import no_vote_waits
 from tests.pages.test_voting import cast_of
 from tests.pages.waiting import wait_until
+from tests.support.harness.repetitions import repetitions
 
 pytestmark = pytest.mark.long
 
 
-@pytest.mark.parametrize("release", [WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES])
-def test_key_draft_and_queued_votes_and_comment_outlast_an_upgrade(browser, tmp_path, release):
+@pytest.mark.parametrize("release", repetitions([WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES], quick=0, long=1))
+def test_key_draft_and_queued_votes_and_comment_outlast_an_upgrade(browser, tmp_path, real_time_moot, release):
     program = extract_release(release, tmp_path / "program")
     with run_hall(tmp_path / "home", program=str(program)) as hall, Phones(browser, hall.url, copies=0) as phones:
         vote, proposal = hall.asks("Do we heat with wood?"), hall.proposes(CLEO, "A bell", "For the door.")
@@ -47,6 +48,7 @@ def test_key_draft_and_queued_votes_and_comment_outlast_an_upgrade(browser, tmp_
         ben.goto("about:blank")
 
         hall.node.program = ROOT
+        hall.node.warm = real_time_moot
         restart_node(hall)
         ben.goto(proposal)
         expect(ben.locator(f'script[src^="{static}"]')).to_have_count(0)

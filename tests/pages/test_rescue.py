@@ -30,19 +30,19 @@ from tests.pages.halls import (
     find_barriers,
     launch_chromium,
     run_hall,
-    wait_until_done,
 )
 from tests.pages.other_councils import found_council_of_three
 from tests.pages.tabs import open_tab, open_us_row
-from tests.pages.test_restored_backup import download_backup, restore_backup
+from tests.pages.test_phone_copies import adopt_long_text
+from tests.pages.test_restored_backup import OPEN_COPY, pay
 from tests.pages.votes import expect_sent
 from tests.pages.waiting import wait_until
 from tests.pages.webkit import Page as WebKitPage
-from tests.support.councils.small_councils import Person, World, seed, small_charter, wire
+from tests.support.councils.small_councils import Person, World, seed, small_charter
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.support.nodes.node_processes import NodeProcess
-from tests.support.pages.local_browser import run_empty_node
-from tests.support.pages.rescues import enrol_device, replace_teller
+from tests.support.pages.rescues import enrol_device
 
 pytestmark = pytest.mark.long
 
@@ -53,8 +53,6 @@ READ_KEY = """() => new Promise((resolve) => {
     request.onsuccess = () => resolve(request.result ? { extractable: request.result.secret.extractable } : null);
   };
 })"""
-KEPT = "(name) => import(STATIC + '/browser_storage.js').then(({ kept }) => kept(name))"
-OPEN_COPY = "(await import(STATIC + '/copy_requests.js')).openCopy(location.pathname.split('/')[2])"
 TRY_MOVING = """() => import(STATIC + '/rescue_move.js')
   .then(({ listBelongings }) => listBelongings(location.pathname.split('/')[2])).then(() => 'moves', ({ message }) => message)"""
 HOLD_TIME_LIMIT = """{
@@ -63,27 +61,16 @@ HOLD_TIME_LIMIT = """{
 }"""
 
 
-def admit_dan_and_adopt_long_text(world):
-    admit_member(world, PEOPLE[3], PEOPLE[:3])
-    proposal = world.proposal(ADA, "A ferry", "Of larch. " * 6000)
-    motion = world.move(
-        ADA, {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}, (proposal,)
-    )
-    for who in PEOPLE[1:4]:
-        world.assent(who, motion)
-    assert world.epoch() is not None
-
-
 def test_members_carry_on_at_the_same_address_after_their_computer_is_deleted(browser, tmp_path, real_time_moot):
     settings = SETTINGS.replace("hall_port = 0", f"hall_port = {free_ports(1)[0]}")
     with (
-        run_hall(tmp_path / "old", settings, past=admit_dan_and_adopt_long_text) as hall,
+        run_hall(tmp_path / "old", settings, past=adopt_long_text) as hall,
         Phones(browser, hall.url, copies=None) as phones,
     ):
         vote, members = hall.asks("Paint the door?"), []
-        for who in PEOPLE[:4]:
-            members.append(phone := phones.of(who, fresh=True, service_workers="allow" if who is BEN else "block"))
-            if who is CLEO:
+        for who in PEOPLE[:3]:
+            members.append(phone := phones.of(who, fresh=True, service_workers="allow" if who is ADA else "block"))
+            if who is BEN:
                 phone.goto(vote)
                 phone.get_by_role("radio", name="Yes", exact=True).check()
                 phone.get_by_role("button", name="Vote", exact=True).click()
@@ -91,14 +78,14 @@ def test_members_carry_on_at_the_same_address_after_their_computer_is_deleted(br
             phone.goto(f"{hall.path}/us?show=server")
             expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
             phones.aside(phone)
-        ada, ben, cleo, dan = members
-        # Dan comes last. His copy has the first payment, and has had no time for the second.
-        pay(dan, hall, 30)
-        wait_until(dan, f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind === 'book.entry')")
-        dan.route("**/copy", lambda route: route.abort())
-        pay(dan, hall, 7)
-        phones.aside(dan)
-        dan.unroute_all(behavior="ignoreErrors")
+        ada, ben, cleo = members
+        # Cleo comes last. Her copy has the first payment, and has had no time for the second.
+        pay(cleo, hall, 30)
+        wait_until(cleo, f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind === 'book.entry')")
+        cleo.route("**/copy", lambda route: route.abort())
+        pay(cleo, hall, 7)
+        phones.aside(cleo)
+        cleo.unroute_all(behavior="ignoreErrors")
         hall.node.end(signal.SIGKILL)
         old_node = hall.node
         (tmp_path / "old").rename(tmp_path / "lost")
@@ -115,27 +102,26 @@ def test_members_carry_on_at_the_same_address_after_their_computer_is_deleted(br
             screen.get_by_role("button", name="Begin").click()
             link = screen.locator("#rescue-link").get_attribute("href")
             assert find_barriers(screen) == []
+            ada.goto(hall.path)
+            expect(ada.get_by_text("The first phone has to open the link")).to_be_visible()
+            open_rescue(ada, link)
+            expect_summary(ada)
+            assert find_barriers(ada) == []
+            ada.get_by_role("button", name="I agree").click()
+            expect(ada.get_by_text("You have agreed. So far: 1 of the 2")).to_be_visible()
+            meet_refusals(phones, ben, hall)
             ben.goto(hall.path)
-            expect(ben.get_by_text("The first phone has to open the link")).to_be_visible()
-            for signed, phone in enumerate((ada, ben, cleo), 1):
-                if signed == 2:
-                    meet_refusals(phones, cleo, hall)
-                phone.goto(link if signed == 1 else hall.path)
-                expect(phone.get_by_role("listitem")).to_have_text("Paint the door?")
-                expect(phone.get_by_text("The newest decision that it has is “A ferry”")).to_be_visible()
-                assert signed > 1 or find_barriers(phone) == []
-                phone.get_by_role("button", name="I agree").click()
-                if signed < 3:
-                    expect(phone.get_by_text(f"You have agreed. So far: {signed} of the 3")).to_be_visible()
-                if phone is ben:
-                    phones.aside(phone)
-            for phone in (cleo, ada):  # Ada's page was waiting.
+            expect_summary(ben)
+            ben.get_by_role("button", name="I agree").click()
+            for phone in (ben, ada):  # Ada's page was waiting.
                 expect(phone.get_by_role("navigation", name="Mill Lane")).to_be_visible()
+            phones.aside(ben)
             expect(screen.get_by_role("heading", name="This computer", exact=True)).to_be_visible()
-            phones.aside(cleo)
-            dan.goto(f"{hall.path}/money")
+            phones.aside(screen)
+            cleo.goto(f"{hall.path}/money")
             for euros in (30, 7):
-                expect(dan.get_by_text(f"You paid €{euros}.00.")).to_have_count(1)
+                expect(cleo.get_by_text(f"You paid €{euros}.00.")).to_have_count(1)
+            phones.aside(cleo)
             lost = ada.get_by_text("“Paint the door?” was cut short")
             expect(lost).to_be_visible()
 
@@ -145,14 +131,14 @@ def test_members_carry_on_at_the_same_address_after_their_computer_is_deleted(br
             ada.goto(hall.path)
             expect(ada.get_by_text("was brought back from our phones")).to_be_visible()
             expect(lost).to_have_count(0)
-            dan.goto(f"{hall.path}/decided")
-            dan.get_by_role("link", name="A ferry").first.click()
-            expect(dan.get_by_text("Of larch. Of larch.").first).to_be_visible()
+            phones.aside(ada)
+            cleo.goto(f"{hall.path}/decided")
+            cleo.get_by_role("link", name="A ferry").first.click()
+            expect(cleo.get_by_text("Of larch. Of larch.").first).to_be_visible()
             hall.node = node
             assert hall.asks("Paint the door, again?") != vote  # It waits until the teller has accepted the ballot.
-            wait_until(dan, f"async () => (await {OPEN_COPY}.listReplacements()).length")
-            for phone in (ada, dan, screen):
-                phones.aside(phone)
+            wait_until(cleo, f"async () => (await {OPEN_COPY}.listReplacements()).length")
+            phones.aside(cleo)
         finally:
             node.end(signal.SIGTERM)
 
@@ -161,23 +147,16 @@ def test_members_carry_on_at_the_same_address_after_their_computer_is_deleted(br
         hall.node = old_node
         old_node.begin()
         old_node.ready()
-        with dan.expect_response("**/rescue/api/replaced*"):
-            dan.goto(f"{hall.path}/us")
-        dan.goto(hall.path)
-        expect(dan.get_by_text("This is our old computer")).to_be_visible()
-        expect(dan.get_by_role("link", name="Choose another computer")).to_have_count(0)
+        with cleo.expect_response("**/rescue/api/replaced*"):
+            cleo.goto(f"{hall.path}/us")
+        cleo.goto(hall.path)
+        expect(cleo.get_by_text("This is our old computer")).to_be_visible()
+        expect(cleo.get_by_role("link", name="Choose another computer")).to_have_count(0)
 
 
-def pay(phone, hall, euros):
-    phone.goto(f"{hall.path}/money")
-    noted = f"((await ({KEPT})('signed {hall.path.rpartition('/')[2]}')) ?? []).length"
-    before = phone.evaluate(f"async () => {noted}")
-    bill = phone.locator("form[data-act=paid]")
-    bill.get_by_label("How much?").fill(f"{euros} EUR")
-    bill.get_by_label("What was it?").fill("supper")
-    bill.get_by_role("button", name="Record it").click()
-    expect(phone.get_by_text(f"You paid €{euros}.00.")).to_be_visible()
-    wait_until(phone, f"async () => {noted} > {before}")  # The page can be updated before that.
+def expect_summary(phone):
+    expect(phone.get_by_role("listitem")).to_have_text("Paint the door?")
+    expect(phone.get_by_text("The newest decision that it has is “A ferry”")).to_be_visible()
 
 
 def meet_refusals(phones, phone, hall):
@@ -209,42 +188,6 @@ def test_key_that_has_signed_in_to_a_second_council_stays(browser, tmp_path):
             expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
             outcomes.append(phone.evaluate(TRY_MOVING))
         assert outcomes == ["moves", "rescue-several"]
-
-
-def test_phone_gives_a_restored_hall_what_happened_after_its_backup(browser, tmp_path, real_time_moot):
-    (port,) = free_ports(1)
-    settings = SETTINGS.replace("hall_port = 0", f"hall_port = {port}")
-    with run_hall(tmp_path / "old", settings) as hall, Phones(browser, hall.url, copies=None) as phones:
-        ben = phones.of(BEN, fresh=True)
-        download_backup(ben, hall.url, tmp_path / "backup")
-        vote = hall.asks("Paint the door?")
-        pay(ben, hall, 30)
-        signed = f"signed {format_operation_id(hall.world.council.id)}"
-        ben.goto(f"{hall.path}/us?show=server")
-        wait_until(ben, f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind.startsWith('book.'))")
-        expect(ben.get_by_text("This phone’s copy is from")).to_be_visible()
-        phones.aside(ben)
-        hall.node.end(signal.SIGKILL)
-        with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
-            screen = restore_backup(phones, tmp_path / "backup")
-            expect(screen.get_by_text("The phones of 0 members have done so.")).to_be_visible()
-            ben.goto(hall.path)
-            expect(ben.get_by_text("Paint the door?").first).to_be_visible()
-            replacement = wire(replace_teller(hall.world.council, [ADA, BEN]))
-            screen.request.post(f"{hall.url}/rescue/api/replaced", data=replacement)
-            screen.reload()
-            expect(screen.get_by_text("A phone reports that your members have replaced this computer.")).to_be_visible()
-            expect(screen.get_by_text("One member’s phone has done so.")).to_be_visible()
-            assert find_barriers(screen) == []
-            ben.goto(vote)
-            expect(ben.get_by_role("heading", name="Paint the door?")).to_be_visible()
-            phones.aside(ben)
-            screen.get_by_role("button", name="It is gone for good: start counting").click()
-            wait_until_done(screen, "It is gone for good: start counting")
-            ben.goto(f"{hall.path}/money")
-            wait_until(ben, f"async () => (await ({KEPT})('{signed}')).every(({{ done }}) => done)")
-            ben.goto(f"{hall.path}/money")
-            expect(ben.get_by_text("You paid €30.00.")).to_have_count(1)
 
 
 def test_server_that_does_not_know_a_phone_leaves_it_the_rescue_page(browser, tmp_path):
@@ -295,12 +238,14 @@ def move_without_a_second_window(ada):
         there.get_by_role("button", name="It’s me").click()
     ada.get_by_role("button", name="Confirm my phone there").click()
     expect(there.get_by_role("navigation", name="Mill Lane")).to_be_visible()
+    there.close()
 
 
 @pytest.fixture
 def trusting_browser(playwright, installed_chromium):
     """Chromium, which installs service workers although the hosts' certificates are self-signed."""
-    with closing(launch_chromium(playwright, "--ignore-certificate-errors")) as browser:
+    no_optimising = "--js-flags=--max-lazy --no-opt --no-maglev --single-threaded"
+    with closing(launch_chromium(playwright, "--ignore-certificate-errors", no_optimising)) as browser:
         yield browser
 
 
@@ -357,8 +302,9 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
         ada.get_by_role("button", name="Yes, send this phone’s copy").click()
         ada.get_by_role("button", name="I agree").click()
         expect(ada.get_by_text("Two thirds of us have agreed.")).to_be_visible()
-        open_rescue(cleo, f"{origin}/rescue")  # as on an iPhone's home screen, which links do not open
-        paste(cleo, link)
+        open_rescue(cleo, f"{origin}/rescue#to=")
+        expect(cleo.get_by_text("This link is incomplete.")).to_be_visible()
+        paste(cleo, link)  # as on an iPhone's home screen, which links do not open
         move_without_a_second_window(ada)
         cleo.context.add_init_script("self.opener = null")
         for phone in (ben, cleo):
@@ -369,6 +315,7 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
         there = opened.value
         assert (cleo.evaluate(READ_KEY), there.evaluate(READ_KEY)) == (None, {"extractable": False})
         open_us_row(there, "Server and copies")
+        expect(there.get_by_text("This phone’s copy is from")).to_be_visible()
         there.get_by_role("link", name="Help someone to move their phone").click()
         expect(there.get_by_role("button", name="Send the link")).to_be_enabled()
         assert find_barriers(there) == []
@@ -385,6 +332,11 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
         assert stranger.exchange("/rescue/api/start", encode(request), origin) == {"refused": "host-link"}
 
 
+@covered_by(
+    "tests/pages/test_rescue.py::test_phones_carry_a_council_from_a_deleted_host_to_another",
+    "tests/unit/web/test_rescue_elsewhere.py::test_older_copy_counts_a_signer_with_a_new_phone_but_not_a_revoked_one",
+    "tests/unit/web/test_rescue_elsewhere.py::test_starter_pastes_only_a_start_link_or_a_first_link",
+)
 @pytest.mark.engines
 def test_older_copy_moves_to_a_host_with_its_key(phones, tmp_path, real_time_moot):
     """Ben's copy is older than the phone with which Ada signs."""

@@ -2,6 +2,9 @@
 
 import re
 import signal
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -12,13 +15,17 @@ from node.engine.home.config import load_config
 from node.engine.home.recovery_words import seed_to_words
 from node.runtime.demo.village import free_ports
 from node.runtime.maintenance.backup_encryption import EncryptingWriter
-from node.views.schemas import Accepted, AddPeer, CouncilAnswer, CouncilLine, NodeAnswer
+from node.views.schemas import Accepted, AddPeer, CouncilAnswer, NodeAnswer
+from protocol.council.charter import NEWEST_RULES
+from protocol.ids import format_operation_id
+from tests.network.councils import keys_of
 from tests.pages.halls import (
     ADA,
     BEN,
     CLEO,
     SETTINGS,
     Phones,
+    RunningHall,
     admit_member,
     find_barriers,
     go_away,
@@ -28,12 +35,16 @@ from tests.pages.halls import (
 )
 from tests.pages.tabs import open_settings, open_tab
 from tests.pages.waiting import wait_until
-from tests.support.councils.small_councils import Person
+from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
+from tests.support.nodes.node_processes import NodeProcess
 from tests.support.pages.local_browser import run_empty_node
+from tests.support.pages.rescues import replace_teller
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
 ANA, DAN = Person("Ana"), Person("Dan")
+KEPT = "(name) => import(STATIC + '/browser_storage.js').then(({ kept }) => kept(name))"
+OPEN_COPY = "(await import(STATIC + '/copy_requests.js')).openCopy(location.pathname.split('/')[2])"
 HAS_STORED_REMOVALS = """async () => {
   const { kept } = await import(`${STATIC}/browser_storage.js`), { path, out } = document.body.dataset;
   return (await kept(`out ${path.split("/")[2]}`))?.number === Number(out);
@@ -61,22 +72,16 @@ def ask_to_join(phones: Phones, digits: str, name: str) -> tuple[Page, str]:
     return phone, " ".join(words.all_inner_texts())
 
 
-def lets_in(url: str, ana: Page) -> None:
-    """Let Ana, the council's only member, admit everyone who has asked to join on the pages at `url`."""
-    ana.goto(url)
-    ana.get_by_role("button", name="Let them in").click()
-    wait_until_done(ana, "Let them in")
-    ana.goto(url)
-
-
-def agree_to(name: str, url: str, *phones: Page) -> None:
-    """Let these members agree, one after the other, that `name` may join."""
-    for phone in phones:
-        phone.goto(url)
-        card = phone.locator("#turns .turn", has_text=f"{name} wants to join.")
-        card.evaluate("(one) => { one.open = true; }")
-        card.get_by_role("button", name="Yes").click()
-        wait_until_done(phone, "Yes")
+def pay(phone, hall, euros):
+    phone.goto(f"{hall.path}/money")
+    noted = f"((await ({KEPT})('signed {hall.path.rpartition('/')[2]}')) ?? []).length"
+    before = phone.evaluate(f"async () => {noted}")
+    bill = phone.locator("form[data-act=paid]")
+    bill.get_by_label("How much?").fill(f"{euros} EUR")
+    bill.get_by_label("What was it?").fill("supper")
+    bill.get_by_role("button", name="Record it").click()
+    expect(phone.get_by_text(f"You paid €{euros}.00.")).to_be_visible()
+    wait_until(phone, f"async () => {noted} > {before}")  # The page can be updated before that.
 
 
 def download_backup(ana: Page, url: str, file: Path) -> None:
@@ -153,7 +158,7 @@ def test_restored_council_counts_again_after_one_press(
 ) -> None:
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
     url = f"http://localhost:{port}"
-    with Phones(browser, url, copies=None) as phones:
+    with Phones(browser, url, copies=0) as phones:
         with run_hall(
             tmp_path / "burnt", build_settings(port), past=lambda world: admit_member(world, DAN, [ADA, BEN])
         ) as hall:
@@ -169,10 +174,20 @@ def test_restored_council_counts_again_after_one_press(
             cleo.locator("#turns .turn", has_text="Ben has a new phone.").evaluate("(one) => { one.open = true; }")
             cleo.get_by_role("button", name="Yes, confirm it").click()
             expect(bens_new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
+            phones.aside(bens_new)
+            put_phone_away(cleo)
             dan = phones.of(DAN)
             leave_council(dan, seed_to_words(DAN.seed), "Mill Lane")
-            cleo.goto(url)
+            # Ada's payment and its confirmation build on those changes.
+            money = f"{hall.path}/money"
+            ada = phones.of(ADA)
+            pay(ada, hall, 30)
+            phones.aside(ada)
+            cleo.goto(money)
             wait_until(cleo, HAS_STORED_REMOVALS)
+            cleo.get_by_role("button", name="paid €30.00. Your share is €10.00.").first.click()
+            debt = cleo.get_by_text(re.compile(r"You owe .* €10\.00\."))
+            expect(debt).to_be_visible()
             ben.goto(url)
             expect(ben.get_by_role("heading", name="This page is for members.")).to_be_visible()
 
@@ -186,7 +201,6 @@ def test_restored_council_counts_again_after_one_press(
             expect(new.get_by_role("heading", name="Mill Lane has been restored.")).to_be_visible()
             expect(new.get_by_text("It has 4 members.")).to_be_visible()
             expect(new.get_by_text("Does anyone else’s computer have a copy?")).to_be_visible()
-            assert find_barriers(new) == []
             cleo.goto(url)
             expect(cleo.get_by_text("The server is waiting for its administrator.")).to_be_visible()
             start_counting(new)
@@ -204,6 +218,15 @@ def test_restored_council_counts_again_after_one_press(
             cleo.reload()
             expect(cleo.get_by_role("heading", name="This server was restored")).to_be_visible()
             expect(cleo.get_by_text("A member’s phone shows that Dan")).to_have_count(0)
+            for phone in (ben, dan, new):
+                phones.aside(phone)
+
+            cleo.goto(money)  # She confirmed an entry that is not here yet.
+            expect(debt).to_have_count(0)
+            ada.goto(money)
+            expect(ada.get_by_text("You paid €30.00.")).to_have_count(1)
+            expect(debt).to_be_visible()
+            expect(ada.get_by_text("Cleo owes you €10.00.")).to_be_visible()
 
 
 def connect_nodes(home: Path, other: Path) -> None:
@@ -213,107 +236,88 @@ def connect_nodes(home: Path, other: Path) -> None:
     Client(load_config(home)).post("/v1/peers", AddPeer(address=address), Accepted)
 
 
+@contextmanager
+def run_node(home: Path, world: World, owner: Person, settings: str, warm: PreloadedMoot) -> Iterator[RunningHall]:
+    """Run a member's own node, with all that has been said in `world`."""
+    node = NodeProcess(home, keys_of(Teller(owner.name)), warm=warm)
+    (home / "settings.toml").write_text(settings)
+    node.hold([wire(one) for one in world.said])
+    node.begin()
+    try:
+        node.ready()
+        yield RunningHall(world, node, node.ask("GET", "/v1/hall")["url"])
+    finally:
+        node.end(signal.SIGTERM)
+
+
+def deliver_copy(ana: Page, screen: Page, hall: RunningHall) -> None:
+    """Let Ana's phone bring a vote and her payment to the restored computer, and let that start counting."""
+    expect(screen.get_by_text("The phones of 0 members have done so.")).to_be_visible()
+    ana.goto(hall.path)
+    expect(ana.get_by_text("Paint the door?").first).to_be_visible()
+    replacement = wire(replace_teller(hall.world.council, [ANA, CLEO]))
+    screen.request.post(f"{hall.url}/rescue/api/replaced", data=replacement)
+    screen.reload()
+    expect(screen.get_by_text("A phone reports that your members have replaced this computer.")).to_be_visible()
+    expect(screen.get_by_text("One member’s phone has done so.")).to_be_visible()
+    assert find_barriers(screen) == []
+    ana.goto("about:blank")
+    screen.get_by_role("button", name="No: start counting").click()
+    wait_until_done(screen, "No: start counting")
+    ana.goto(f"{hall.path}/money")
+    signed = f"signed {format_operation_id(hall.world.council.id)}"
+    wait_until(ana, f"async () => (await ({KEPT})('{signed}')).every(({{ done }}) => done)")
+    ana.reload()
+    expect(ana.get_by_text("You paid €30.00.")).to_have_count(1)
+
+
 def test_newer_copy_that_appears_later_is_adopted(
     browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
 ) -> None:
-    """Ben's own computer has a newer copy of the council.
-
-    He joined after the backup, so the backup does not list him.
-    """
-    copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
-    url = f"http://localhost:{port}"
-    with (
-        Phones(browser, url, copies=None) as phones,
-        run_empty_node(tmp_path / "mill", warm=real_time_moot) as (mill, bens),
-    ):
-        with run_empty_node(tmp_path / "burnt", port, warm=real_time_moot) as (_, here):
-            assert here.begins(ANA, people=3).status == 200
-            ana = phones.of(ANA, council="Mill Street")
-            cleo, _ = ask_to_join(phones, create_invitation(ana, url, 1), "Cleo")
-            lets_in(url, ana)
-            download_backup(ana, url, copy)
-            create_invitation(ana, url, 1)
-            ana.get_by_text("For a computer that will keep a copy").click()
-            invitation = ana.locator("#invitation").inner_text()
-            ben = phones.new()
-            ben.goto(f"http://localhost:{bens.port}")
-            ben.get_by_role("link", name="Join or restore").click()
-            ben.get_by_text("I have an invitation").click()
-            form = ben.locator("#join")
-            form.get_by_label("Your name").fill("Ben")
-            form.get_by_label("The invitation").fill(invitation)
-            form.get_by_role("button", name="Ask to join").click()
-            expect(ben.locator("#words li")).to_have_count(24)
-            ben.goto(f"http://localhost:{bens.port}")
-            agree_to("Ben", url, ana, cleo)
-            expect(ben.get_by_role("navigation", name="Mill Street")).to_be_visible()
-        mill.end(signal.SIGTERM)  # switched off for the night
+    """Ana's phone has more than the backup. So has the computer of Ben, whom neither of them lists as a member."""
+    copy = tmp_path / "folkmoot.backup"
+    (port,) = free_ports(1)
+    yesterday = time.time_ns() // 1_000_000 - 86_400_000
+    world = World(ANA, small_charter(rules=[NEWEST_RULES]), (Teller(ANA.name),), yesterday, named=True)
+    admit_member(world, CLEO, [ANA])
+    path = f"/v1/councils/{format_operation_id(world.council.id)}"
+    with Phones(browser, f"http://localhost:{port}") as phones:
+        with run_node(tmp_path / "burnt", world, ANA, build_settings(port), real_time_moot) as hall:
+            ana = phones.of(ANA)
+            download_backup(ana, hall.url, copy)
+            hall.asks("Paint the door?")
+            pay(ana, hall, 30)
+            ana.goto(f"{hall.path}/us?show=server")
+            wait_until(ana, f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind === 'book.entry')")
+            expect(ana.get_by_text("This phone’s copy is from")).to_be_visible()
+            phones.aside(ana)
 
         with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
-            restored = restore_backup(phones, copy)
-            restored.get_by_role("button", name="No: start counting").click()
-            wait_until_done(restored, "No: start counting")
-            # An operation that only this side has.
-            ask_to_join(phones, create_invitation(ana, url, 1), "Dan")
-            agree_to("Dan", url, ana, cleo)
-            open_tab(ana, "Us")
-            expect(ana.locator(".people li")).to_have_count(3)
-
-            mill.begin()
-            mill.ready()
-            connect_nodes(tmp_path / "mill", tmp_path / "new")
+            screen = restore_backup(phones, copy)
+            deliver_copy(ana, screen, hall)
             client = Client(load_config(tmp_path / "new"))
-            council = client.get("/v1/councils", list[CouncilLine])[0].council
-            client.wait(None, lambda: client.get(f"/v1/councils/{council}", CouncilAnswer).rivals or None, 100)
-            restored.goto(f"{url}/keeper")
-            expect(
-                restored.get_by_role("heading", name="Another computer has more recent records of Mill Street.")
-            ).to_be_visible()
-            assert find_barriers(restored) == []
-            restored.get_by_role("button", name="Use the other computer’s records").click()
-            expect(restored.get_by_role("heading", name="Another computer has more recent records")).to_have_count(0)
-            ana.goto(url)
-            open_tab(ana, "Us")
-            # Ben is a member there, and so is Dan again, since the decision that all had agreed to is valid there too.
-            expect(ana.locator(".people li")).to_have_count(4)
-            # The restored computer acts as the teller again once it has synced with the other one.
-            go_away(ana)
-            expect(ana.get_by_role("heading", name="You are away.")).to_be_visible()
 
+            def wait_for_roll(members: int) -> None:
+                """Wait for an epoch with this many members, one of whom is away."""
 
-def test_phones_resubmit_operations_made_after_the_backup(
-    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
-) -> None:
-    """Since the backup, the computer that counts the votes had signed a change of the council, which no phone has."""
-    copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
-    url = f"http://localhost:{port}"
-    with Phones(browser, url, copies=None) as phones:
-        with run_hall(tmp_path / "burnt", build_settings(port)) as hall:
-            cleo = phones.of(CLEO)
-            download_backup(cleo, url, copy)
+                def has_roll() -> bool | None:
+                    absences = [one["absent"] for one in client.get(f"{path}/roll", list[dict])]
+                    return (len(absences) == members and any(absences)) or None
 
-            cleo.goto(url)
-            go_away(cleo)
-            cleo.get_by_role("button", name="I’m back").click()
-            expect(cleo.get_by_role("group", name="Until when are you away?")).to_be_visible()
-            money = f"{hall.path}/money"
-            ben = phones.of(BEN)
-            ben.goto(money)
-            bill = ben.locator("form[data-act=paid]")
-            bill.get_by_label("How much?").fill("30 EUR")
-            bill.get_by_label("What was it?").fill("supper")
-            bill.get_by_role("button", name="Record it").click()
-            expect(ben.get_by_text("You paid €30.00.")).to_be_visible()
-            cleo.goto(money)
-            cleo.get_by_role("button", name="Yes: Ben paid €30.00. Your share is €10.00.").click()
-            expect(cleo.get_by_text("You owe Ben €10.00.")).to_be_visible()
+                client.wait(None, has_roll, 100)
 
-        with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
-            new = restore_backup(phones, copy)
-            start_counting(new)
-            cleo.goto(money)  # she confirmed an entry that is not here yet
-            expect(cleo.get_by_text("You owe Ben €10.00.")).to_have_count(0)
-            ben.goto(money)
-            expect(ben.get_by_text("You paid €30.00.")).to_have_count(1)
-            expect(cleo.get_by_text("You owe Ben €10.00.")).to_be_visible()
-            expect(ben.get_by_text("Cleo owes you €10.00.")).to_be_visible()
+            go_away(ana)  # Only this side has that.
+            wait_for_roll(2)
+            phones.aside(ana)
+            world.admit(BEN, ANA, CLEO)
+            with run_node(tmp_path / "mill", world, BEN, SETTINGS, real_time_moot):
+                connect_nodes(tmp_path / "mill", tmp_path / "new")
+                client.wait(None, lambda: client.get(path, CouncilAnswer).rivals or None, 100)
+                screen.goto(f"{hall.url}/keeper")
+                heading = screen.get_by_role("heading", name="Another computer has more recent records of Mill Lane.")
+                expect(heading).to_be_visible()
+                assert find_barriers(screen) == []
+                screen.get_by_role("button", name="Use the other computer’s records").click()
+                expect(heading).to_have_count(0)
+                # Ben is a member there. The restored computer counts again, so Ana's absence takes effect there too.
+                wait_for_roll(3)

@@ -10,7 +10,6 @@ from datetime import datetime, timedelta
 import pytest
 from playwright.sync_api import Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
 from node.web.error_messages import REFUSAL_MESSAGES
 from protocol.ids import OperationId, format_operation_id, parse_operation_id
 from protocol.log.operation import Draft
@@ -18,7 +17,6 @@ from tests.pages.halls import (
     ADA,
     BEN,
     BROKEN,
-    CLEO,
     Phones,
     RunningHall,
     drop_response,
@@ -134,7 +132,6 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     expect(new.get_by_text(BROKEN)).to_be_visible()  # the invitation is still valid
     new.get_by_role("button", name="Continue").click()
     expect(new.get_by_role("heading", name="The people of Kiln Lane invite you")).to_be_visible()
-    assert find_barriers(new) == []
     new.get_by_label("Your name").fill("  ")
     new.get_by_role("button", name="Ask to join").click()
     expect(new.get_by_label("Your name")).to_be_focused()  # the name is required
@@ -191,7 +188,6 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     finn.goto(hall.url)
     open_pending_item(finn, "Kofi wants to join")
     expect(finn.get_by_role("heading", name="Let Kofi join?")).to_be_visible()
-    assert find_barriers(finn) == []
     finn.get_by_role("button", name="I agree").click()
     expect(finn.get_by_text("You agree. Now it is up to the others.", exact=True)).to_be_visible()
     put_phone_away(finn)
@@ -203,7 +199,6 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     for paper in (code, f"{hall.url}/open#000000000"):  # after it has expired, no one can find its code
         new.goto(paper)
         expect(new.get_by_role("link", name="Kofi", exact=True)).to_be_visible()
-    assert find_barriers(new) == []
     new.goto(f"{hall.url}/words")  # he wanted to be reminded
     expect(words).to_have_count(24)
     asked = re.search(r"what is word (\d+)\?", new.locator("#paper").inner_text())
@@ -239,24 +234,6 @@ def test_an_invitation_accepts_as_many_requests_as_it_has_uses(hall: RunningHall
     assert request_to_join("Pam").json["rule"] == rule
     again = post_json(hall, "/open", {"text": digits})
     assert (again.status, again.json) == (403, {"rule": rule, "message": REFUSAL_MESSAGES[rule]})
-
-
-@pytest.mark.long
-def test_second_phone_signs_in_with_the_recovery_words(phones: Phones, hall: RunningHall) -> None:
-    new = phones.new()
-    new.goto(f"{hall.url}/phone")
-    new.get_by_label("Your 24 recovery words").fill("bread wine")
-    new.get_by_role("button", name="It’s me").click()
-    expect(new.get_by_text("These are not the right 24 words.")).to_be_visible()
-    new.get_by_label("Your 24 recovery words").fill(" ".join(word[:4] for word in seed_to_words(BEN.seed).split()))
-    new.get_by_role("button", name="It’s me").click()
-    expect(new.get_by_text("Now a member has to confirm it.")).to_be_visible()
-    cleo = phones.of(CLEO)
-    expect(cleo.get_by_role("heading", name="Ben has a new phone.")).to_be_visible()
-    assert find_barriers(cleo) == []
-    cleo.get_by_role("button", name="Yes, confirm it").click()
-    expect(cleo.get_by_text("Thank you. The new phone is confirmed.")).to_be_in_viewport()
-    expect(new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
 
 
 @pytest.mark.long

@@ -14,7 +14,7 @@ from node.engine.home.config import load_config
 from node.engine.home.keystore import NodeKeys
 from node.views.schemas import CouncilAnswer
 from protocol.ids import format_operation_id
-from tests.pages.halls import SETTINGS, Phones, RunningHall, find_barriers, run_adas_node, store_keys
+from tests.pages.halls import SETTINGS, Phones, RunningHall, find_barriers, put_phone_away, run_adas_node, store_keys
 from tests.support.councils.former_tellers import BARN, GrownStreet
 from tests.support.councils.small_councils import seed, wire
 from tests.support.nodes.node_processes import NodeProcess
@@ -47,7 +47,7 @@ def test_members_cancel_a_forged_removal_by_reappointing_the_teller(tmp_path, br
     with (
         run_teller(tmp_path / "barn", street.world, hall_moot) as barn,
         run_adas_node(tmp_path / "ada", barn) as hall,
-        Phones(browser, hall.url) as phones,
+        Phones(browser, hall.url, copies=0) as phones,
     ):
 
         def moot(*words, who=None):
@@ -74,7 +74,9 @@ def test_members_cancel_a_forged_removal_by_reappointing_the_teller(tmp_path, br
             printed = moot(*words)
             assert ON_HOLD in printed
             assert "moot council tellers replace --same" in printed
-        expect(sign(victim, "Sign to appoint them again").get_by_text("1 of the 4 needed")).to_be_visible()
+        phone = sign(victim, "Sign to appoint them again")
+        expect(phone.get_by_text("1 of the 4 needed")).to_be_visible()
+        put_phone_away(phone)
         assert "2 of the 4 signatures" in moot("council", "tellers", "replace", "--same", who=first)
         assert "3 of the 4 signatures" in moot("council", "tellers", "replace", "--same", who=second)
         path = f"/v1/councils/{format_operation_id(street.council.id)}"

@@ -14,7 +14,7 @@ def test_members_sign_and_follow_an_overtaken_offer(browser, tmp_path):
         run_adas_node(tmp_path / "ada", hall) as own,
         Phones(browser, own.url) as phones,
     ):
-        ada, ben = phones.of(ADA), phones.of(BEN)
+        ada = phones.of(ADA)
         ada.goto(f"{own.path}/computers")
         expect(ada.get_by_text("It is on.")).to_be_visible()
         ada.reload()
@@ -26,6 +26,8 @@ def test_members_sign_and_follow_an_overtaken_offer(browser, tmp_path):
         expect(ada.get_by_text("Cleo is away")).to_be_visible()
         ada.get_by_role("button", name="Add my signature").click()
         expect(ada.get_by_text("Now it is up to the others.")).to_be_visible()
+        phones.aside(ada)
+        ben = phones.of(BEN)
         ben.goto(f"{own.path}/computers")
         ben.get_by_role("button", name="Add my signature").click()
         follow = ben.get_by_role("button", name="Go back, and make the change")

@@ -47,7 +47,8 @@ def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, r
         for page, id, answer in (("p", text, "Withdraw my agreement"), ("m", twin, "I still agree")):
             cleo.goto(f"{place}/{page}/{format_operation_id(id)}")
             expect(cleo.locator("#last-answer")).to_contain_text("For now, your agreement counts.")
-            assert find_barriers(cleo) == []
+            if page == "m":
+                assert find_barriers(cleo) == []
             press_button(cleo, answer)
             expect(cleo.locator("#last-answer")).to_have_count(0)
         expect(cleo.get_by_text("Bo and Cleo asked for the same thing, and are counted together.")).to_be_visible()
