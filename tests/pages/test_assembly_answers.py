@@ -1,16 +1,28 @@
-"""One button sends all ticks at an assembly, and each answer has its own line."""
+"""One button sends all ticks at an assembly, and each answer has its own line. Proxies come by phone or letter."""
 
 import re
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, expect
+from playwright.sync_api import Browser, Page, expect
 
+from node.engine.home.recovery_words import seed_to_words
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.ids import parse_operation_id
-from tests.pages.halls import find_barriers, intercept_next
-from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, ITEMS, PhoneAssembly
+from tests.pages.halls import find_barriers, intercept_next, put_phone_away, wait_until_idle
+from tests.pages.test_assembly_evening import (
+    ANA,
+    BEN,
+    CLEO,
+    DOV,
+    EVA,
+    ITEMS,
+    MINUTE,
+    PhoneAssembly,
+    cut_power,
+    paste_agenda,
+)
 from tests.pages.test_voting import corrupt_request
 from tests.pages.valleys import press_button, run_commune
 from tests.support.harness.clocks import use_clock
@@ -19,22 +31,56 @@ from tests.warm_moot import PreloadedMoot
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
 
+def enter_proxy_from_letter(ana: Page, address: str) -> None:
+    """Let Ana print the letter of Dov, whom she helps, and appoint Cleo with its code."""
+    ana.goto(f"{address.partition('/assembly/')[0]}/paper")
+    ana.get_by_text("Someone with 24 recovery words").click()
+    ana.get_by_label("Their 24 recovery words").fill(seed_to_words(DOV.seed))
+    ana.get_by_label("A 4-digit PIN that only they know").first.fill("1618")
+    press_button(ana, "Help them vote")
+    expect(ana.get_by_role("heading", name="Dov votes on paper.")).to_be_visible()
+    ana.goto(f"{address}/letters")
+    expect(ana.get_by_role("checkbox", name="Dov")).to_be_checked()
+    press_button(ana, "Show the letters")
+    expect(ana.get_by_text("get their code by typing their PIN")).to_be_visible()
+    ana.get_by_label("reads this and types their PIN.").fill("1618")
+    press_button(ana, "Show the code")
+    expect(ana.locator(".digits")).to_have_text(re.compile(r"^(\d{4} ){3}\d{4}$"))
+    assert find_barriers(ana) == []
+    code = ana.locator(".digits").inner_text()
+    ana.goto(f"{address}/slips")
+    ana.get_by_label("Who signed the letter?").select_option(label="Dov")
+    ana.get_by_label("Who votes for them?").select_option(label="Cleo")
+    ana.get_by_label("The code on the letter").fill(code)
+    press_button(ana, "Enter it")
+    expect(ana.locator("#entered")).to_contain_text("Cleo votes for Dov.")
+    assert find_barriers(ana) == []
+
+
 def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
-    charter = {"rules": [NEWEST_RULES, ASSEMBLY_RULES], "assembly": build_assembly_rules(SUGGESTED_RULES["coop-de"])}
+    charter = {
+        "rules": [NEWEST_RULES, ASSEMBLY_RULES],
+        "assembly": build_assembly_rules(SUGGESTED_RULES["coop-de"]),
+        "durations": {"notice": 0, "discussion": 0, "grace": 1},
+    }
     with (
         use_clock(warm_moot.clock),
         run_commune(tmp_path, warm_moot, browser, "Mill House", ANA, BEN, CLEO, DOV, EVA, **charter) as house,
     ):
+        house.phones.copies = 0
         ana = house.of(ANA)
         ana.goto(f"{ana.url}/assembly/new")
-        for number, title in enumerate(ITEMS[:3], 1):
-            ana.get_by_label(f"Item {number}", exact=True).fill(title)
+        paste_agenda(ana, ITEMS[:4])
+        ana.get_by_text("More: chairs, majorities").click()
+        ana.locator("#how4").select_option("special")
         begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
         press_button(ana, "Call the assembly")
         expect(ana.get_by_text("The server had the invitation on")).to_be_visible()
+        expect(ana.locator(".points > li", has_text="3 of 4 votes")).to_contain_text(ITEMS[3])
         evening = PhoneAssembly(house, warm_moot, ana.url)
         warm_moot.clock.reach(begins)
-        ana.reload()
+        enter_proxy_from_letter(ana, evening.address)
+        ana.goto(evening.address)
         ana.locator("[name=minutes]").select_option("10")
         votes = sorted(evening.open(ana, 0, 1, 2), key=lambda vote: ITEMS.index(vote.title))
         items, bar = [ana.get_by_role("region", name=title) for title in ITEMS[:3]], ana.locator(".send")
@@ -59,7 +105,6 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         evening.answer(votes, [BEN], "yes")
         expect(items[2]).to_contain_text("1 of 5 voted.")
         expect(bar).to_contain_text("Items 2 and 3 Press Vote to send", use_inner_text=True)
-        assert find_barriers(ana) == []
 
         # A refused answer is named, stops no other, and stays ticked.
         intercept_next(ana, "**/operations", corrupt_request)
@@ -70,8 +115,11 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         expect(bar).to_be_hidden()
         assert list_choices("Ana") == ["yes", "no", "abstain"]
 
-        appointment = {"call": parse_operation_id(evening.call), "to": evening.members["Ana"], "revision": 0}
-        evening.say(EVA, "proxy.give", appointment, evening.call)
+        eva = house.open(EVA, f"/assembly/{evening.call}/proxy")
+        eva.get_by_role("radio", name="Ana", exact=True).check()
+        press_button(eva, "Confirm")
+        eva.wait_for_url(evening.address)
+        put_phone_away(eva)
         tick(1, "Yes", "Eva’s answer")
         press_button(ana, "Vote")
         expect(items[1]).to_contain_text("3 of 5 voted.")
@@ -93,3 +141,21 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         expect(items[0]).to_contain_text("Your “No” was received.")
         expect(items[0].get_by_role("radio", name="No").first).to_be_checked()
         assert (list_choices("Ana"), list_choices("Eva")) == (["no", "no", "abstain"], [None, "no", None])
+
+        # The answers outlast a power cut, and a tick that is never sent does not hold up the next vote.
+        wall = house.open(EVA, f"/assembly/{evening.call}/wall")
+        expect(wall.get_by_text("2 of 5 have answered.")).to_be_visible()
+        expect(wall.get_by_text(f"{ITEMS[1]}: 3 of 5")).to_be_visible()
+        assert find_barriers(wall) == []
+        ana.unroute_all()  # An intercepted request would stall while the test waits for the node.
+        tick(2, "No")
+        warm_moot.clock.reach(min(vote.deadline for vote in votes) - MINUTE)  # The votes end during the cut.
+        cut_power(evening)
+        evening.end(votes)
+        expect(wall.locator(".shout")).to_be_visible()
+        wall.close()
+        expect(ana.locator("#agenda")).to_contain_text("Approved. 1 yes, 0 no, 1 abstention")
+        wait_until_idle(ana)
+        evening.open(ana, 3)
+        expect(ana.get_by_role("region", name=ITEMS[3]).get_by_role("group", name="Your answer")).to_be_visible()
+        expect(ana.locator("[data-fate=sent], [data-fate=confirmed]")).to_have_count(0)

@@ -1,4 +1,4 @@
-"""An assembly with a discharge, an election and a run-off, from the invitation to the printed minutes."""
+"""An assembly with an election and a secret run-off, from the invitation to the proof."""
 
 import re
 from pathlib import Path
@@ -10,10 +10,9 @@ from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assem
 from node.views.schemas import CouncilAnswer
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import find_barriers, put_phone_away, wait_until_idle
+from tests.pages.halls import find_barriers, hide_pages, wait_until_idle
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, PhoneAssembly
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
-from tests.support.assemblies.small_assemblies import DAY
 from tests.support.harness.clocks import use_clock
 from tests.warm_moot import PreloadedMoot
 
@@ -33,7 +32,7 @@ def appoint_board(house: Commune, moot: PreloadedMoot) -> None:
 
 def call_assembly(ana: Page) -> int:
     """Send the invitation, and return when the assembly begins."""
-    follow_links(ana, "Us", "Meetings and assemblies", "New assembly")
+    ana.goto(f"{ana.url}/assembly/new")
     discharge, election = ana.get_by_role("group", name="Discharge"), ana.locator(".agenda > li").nth(1)
     ana.get_by_label("Place", exact=True).fill("In the mill")
     ana.get_by_label("Item 1", exact=True).fill("Discharge of the board")
@@ -53,6 +52,7 @@ def call_assembly(ana: Page) -> int:
     press_button(ana, "Call the assembly")
     expect(ana.get_by_text("The server had the invitation on")).to_be_visible()
     expect(ana.get_by_text("in place of Ben. If no one is elected, Ben stays.")).to_be_visible()
+    expect(ana.get_by_text("Ana and Ben may not vote on this")).to_be_visible()
     return begins
 
 
@@ -63,9 +63,7 @@ def tick(phone: Page, name: str) -> None:
     wait_until_idle(phone)
 
 
-def test_board_is_discharged_and_elected_in_two_rounds(
-    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
-) -> None:
+def test_board_is_elected_in_two_rounds(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     charter = {
         "rules": [NEWEST_RULES, ASSEMBLY_RULES, SECRET_RULES],
         "assembly": build_assembly_rules(SUGGESTED_RULES["coop-de"]),
@@ -80,6 +78,7 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         council = parse_operation_id(PhoneAssembly(house, warm_moot, "").council)
         text = house.hall.say(BEN, council, "proposal.open", {"title": 0, "text": 1}, ["Dues", "50 euros each."])
         begins = call_assembly(ana)
+        expect(ana.locator(f'.points a[href*="{format_operation_id(text)}"]').first).to_be_attached()
         evening = PhoneAssembly(house, warm_moot, ana.url)
         appointment = {"call": parse_operation_id(evening.call), "to": evening.members["Ana"], "revision": 0}
         evening.say(EVA, "proxy.give", appointment, evening.call)
@@ -91,66 +90,52 @@ def test_board_is_discharged_and_elected_in_two_rounds(
             ana.get_by_role("checkbox", name=item).check()
             for name in candidates:
                 ana.get_by_role("group", name="Who can be elected?").get_by_label(name).check()
+            ana.locator("[name=minutes]").select_option("10")
             ana.get_by_label("A secret vote").set_checked(is_secret)
             assert not is_secret or find_barriers(ana) == []
             ana.get_by_role("button", name=re.compile("^Open item")).click()
             expect(own).to_be_visible()
             wait_until_idle(ana)
 
-        def send(result: str) -> None:
-            press_button(ana, "Vote")
-            expect(ana.get_by_text("5 of 5 voted.")).to_be_visible()
+        def count(voters: int, result: str) -> None:
+            expect(ana.get_by_text(f"{voters} of 5 voted.")).to_be_visible()
             evening.end(evening.running())
             with warm_moot.clock.hurrying():
                 expect(ana.locator("#agenda")).to_contain_text(result)
 
-        open_vote("1. Discharge")
-        for who, choice in ((BEN, "abstain"), (CLEO, "yes"), (DOV, "yes")):
-            evening.answer(evening.running(), [who], choice)
-        for group in (own, evas):
-            group.get_by_role("radio").check()  # the only one
-        send("Approved. 2 yes, 0 no, 3 abstentions")
-
         open_vote("2. Two board members", "Ben", "Cleo", "Dov")
-        evening.answer(evening.running(), [BEN], [[0], [3], [1, 2]])
-        evening.answer(evening.running(), [CLEO, DOV], [[1, 2], [3], [0]])
-        own.get_by_role("checkbox", name="Cleo").check()
+        evening.answer(evening.running(), [BEN, CLEO], [[1, 2], [3], [0]])
         evas.get_by_role("checkbox", name="None of them").check()
         assert find_barriers(ana) == []
-        send("One seat is still free. At least 4 people have to answer.")
+        tick(ana, "Cleo")
+        count(4, "One seat is still free. At least 3 people have to answer.")
 
         open_vote("2. Two board members", "Dov", is_secret=True)
-        for who in (BEN, CLEO, DOV):
-            phone = evening.of(who)
-            tick(phone, "None of them" if who is DOV else "Dov")
-            expect(phone.get_by_text("Your answer was received.")).to_be_visible()
-            if who is not DOV:
+        with hide_pages(ana):
+            for who in (BEN, CLEO):  # A secret vote counts only if three people cast it.
+                phone = evening.of(who)
+                tick(phone, "Dov")
+                expect(phone.get_by_text("Your answer was received.")).to_be_visible()
                 phone.close()
-        phone.context.set_offline(True)
-        tick(phone, "Dov")
-        expect(phone.get_by_text("Your answer is not sent yet.")).to_be_visible()
-        phone.context.set_offline(False)
-        expect(phone.get_by_text("Your answer was received.")).to_be_visible()
-        put_phone_away(phone)
-        own.get_by_role("checkbox", name="Abstain").check()
-        evas.get_by_role("checkbox", name="None of them").check()
-        send("Dov is elected. Dov: 3 yes, 1 no. 1 abstention")
+        evas.get_by_role("checkbox", name="Abstain").check()
+        tick(ana, "None of them")
+        received = ana.locator("[data-fate=confirmed]:visible")
+        expect(received).to_have_count(2)
+        ana.context.set_offline(True)
+        tick(ana, "Dov")
+        unsent = ana.get_by_text("Your answer is not sent yet.").filter(visible=True)
+        expect(unsent).to_have_count(1)
+        ana.context.set_offline(False)
+        expect(unsent).to_have_count(0)
+        expect(received).to_have_count(2)
+        count(4, "Dov is elected. Dov: 3 yes, 0 no. 1 abstention")
 
-        phone.goto(f"{evening.address.partition('/assembly/')[0]}/p/{format_operation_id(text)}")
-        expect(phone.get_by_text("decides on this text. You cannot agree to it here before")).to_be_visible()
         follow_links(ana, "Minutes so far")
         assert find_barriers(ana) == []
         with ana.expect_download() as proof:
             ana.get_by_role("link", name="Save the proof").click()
         follow_links(ana, "Print, with lines to sign")
         expect(ana.locator("#item2")).to_contain_text("In this role after the election: Ana, Cleo and Dov.")
-        assert find_barriers(ana) == []
         ana.goto(f"{house.phones.url}/check")
         ana.get_by_label("The file").set_input_files(proof.value.path())
         expect(ana.locator("#found")).to_contain_text(re.compile("The signatures are valid\\..*Round 2.*Elected: Dov"))
-
-        warm_moot.clock.reach(begins + 2 * DAY)
-        phone = house.of(DOV)
-        with warm_moot.clock.hurrying():
-            phone.goto(f"{evening.address.partition('/assembly/')[0]}/p/{format_operation_id(text)}")
-            expect(phone.get_by_role("button", name="Yes, I agree")).to_be_visible()

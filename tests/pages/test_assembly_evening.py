@@ -23,7 +23,7 @@ from tests.pages.halls import SETTINGS, find_barriers, hide_pages, put_phone_awa
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -143,17 +143,22 @@ class PhoneAssembly:
             self.house.until(is_over)
 
 
+def paste_agenda(ana: Page, items: Sequence[str]) -> None:
+    """Type the first item into the form for a new assembly, and paste the others."""
+    # Enter leads to the next line and sends nothing, and a pasted list becomes one item for each line.
+    ana.get_by_label("Item 1", exact=True).fill(items[0])
+    ana.keyboard.press("Enter")
+    ana.evaluate(PASTE, "\r\n\n".join(f"{number}. {item}" for number, item in enumerate(items[1:], 1)))
+    expect(ana.get_by_role("button", name="Put them back")).to_be_visible()
+    assert [field.input_value() for field in ana.locator(".agenda input:visible").all()] == [*items, ""]
+
+
 def call_assembly(house: Commune) -> tuple[str, int]:
     """Call the assembly as Ana; return the address of its page and its start time in ms."""
     ana = house.of(ANA)
     follow_links(ana, "Us", "Meetings and assemblies", "New assembly")
     wait_until_idle(ana)
-    # Enter leads to the next line and sends nothing, and a pasted list becomes one item for each line.
-    ana.get_by_label("Item 1", exact=True).fill(ITEMS[0])
-    ana.keyboard.press("Enter")
-    ana.evaluate(PASTE, "\r\n\n".join(f"{number}. {item}" for number, item in enumerate(ITEMS[1:], 1)))
-    expect(ana.get_by_role("button", name="Put them back")).to_be_visible()
-    assert [field.input_value() for field in ana.locator(".agenda input:visible").all()] == [*ITEMS, ""]
+    paste_agenda(ana, ITEMS)
     ana.get_by_text("More: chairs, majorities").click()
     ana.locator("#how4").select_option("special")
     ana.locator("#about12").select_option("election")
@@ -203,7 +208,13 @@ def cut_power(evening: PhoneAssembly) -> None:
     hall.ask("POST", f"/v1/councils/{evening.council}/teller", b"{}")
 
 
-@pytest.mark.parametrize("size", repetitions([16, 40], quick=0, long=1))
+@pytest.mark.parametrize("size", [16, 40])
+@covered_by(
+    "tests/pages/test_assembly_answers.py::test_one_button_sends_every_tick",
+    "tests/pages/test_assembly_election.py::test_board_is_elected_in_two_rounds",
+    "tests/unit/features/test_assembly_pages.py::test_an_assembly_goes_from_the_invitation_to_the_minutes",
+    "tests/unit/features/test_assembly_pages.py::test_a_proxy_answers_for_others_unless_they_vote_themselves",
+)
 def test_assembly_ends_in_time(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot, size: int) -> None:
     absent = [*REPRESENTED, *ON_PAPER]
     present = PEOPLE[: size - len(absent)]

@@ -7,6 +7,7 @@ import pytest
 from tests.pages.co_op import committees, controls, money, plan, service
 from tests.pages.co_op.earlier_node import expect_agreement, run_earlier_node
 from tests.pages.co_op.fixture import CoOp, co_op  # noqa: F401  # pytest finds fixtures by name
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -25,6 +26,29 @@ STEPS = (
 """The steps that need the second commune come last, so that its node runs only then."""
 
 
+@covered_by(
+    "tests/pages/test_co_op_forms.py::test_groups_and_an_elected_board_are_proposed",
+    "tests/pages/test_co_op_forms.py::test_a_committee_votes_on_the_text_that_was_handed_to_it",
+    "tests/pages/test_co_op_forms.py::test_a_service_is_commissioned_put_to_its_assessors_and_ended",
+    "tests/pages/test_co_op_forms.py::test_payments_are_assigned_to_pledges_and_to_a_budget",
+    "tests/pages/test_co_op_forms.py::test_pledges_can_be_asked_for_in_public",
+    "tests/pages/test_plans.py::test_a_plan_is_passed_down_answered_and_proposed",
+    "tests/pages/test_plans.py::test_a_text_is_taken_up_only_with_its_subject",
+    "tests/pages/test_rule_form.py::test_a_rule_is_proposed_only_with_its_difference_on_the_screen",
+    "tests/pages/test_committee_changes.py::test_a_drawn_committee_elects_in_secret_and_ends",
+    "tests/pages/test_federation_forms.py::test_a_subject_is_handed_over_and_a_text_has_to_name_one",
+    "tests/unit/features/test_plans.py::test_plan_travels_through_five_tiers",
+    "tests/unit/features/test_services.py::test_pages_tell_a_false_assessment_from_the_true_one",
+    "tests/unit/features/test_services.py::test_ended_service_is_not_shown_as_in_force",
+    "tests/unit/features/test_decision_money.py::test_a_confirmed_payment_settles_a_contribution",
+    "tests/unit/features/test_decision_money.py::test_overspending_is_news_once_from_its_confirmation",
+    "tests/unit/web/pages/test_committees.py::test_a_question_that_was_handed_over_is_not_offered_again",
+    "tests/unit/web/pages/test_committees.py::test_a_proposed_board_names_every_group_that_is_short",
+    "tests/unit/web/pages/test_rules.py::test_terms_of_delegates_are_added_and_dropped",
+    "tests/unit/web/pages/test_rules.py::test_a_delegate_names_a_reviewer_and_members_read_it",
+    "tests/unit/web/pages/test_matters.py::test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote",
+    "tests/network/test_suggestions_with_earlier_release.py::test_earlier_node_passes_on_suggestions_likes_and_talks_and_keeps_the_same_state",
+)
 def test_co_op_runs_itself_from_phones(co_op: CoOp, tmp_path: Path, warm_moot: PreloadedMoot) -> None:  # noqa: F811  # the fixture
     with run_earlier_node(co_op, tmp_path / "earlier", warm_moot) as earlier:
         for step in STEPS:

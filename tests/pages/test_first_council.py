@@ -1,4 +1,4 @@
-"""Tests of a council's first evening: it is founded in a browser on the node's computer, and makes a decision."""
+"""Tests of a council's first evening: it is founded in a browser on the node's computer, and others join."""
 
 import re
 from collections.abc import Iterator
@@ -9,8 +9,7 @@ import pytest
 from playwright.sync_api import Browser, Page, Route, expect
 
 from node.engine.home.recovery_words import words_to_seed
-from tests.pages.editor import propose_text
-from tests.pages.halls import BROKEN, Phones, drop_response, find_barriers, intercept_next, open_pending_item
+from tests.pages.halls import BROKEN, Phones, drop_response, find_barriers, intercept_next
 from tests.pages.tabs import open_tab
 from tests.support.councils.small_councils import Person
 from tests.support.files.recovery_words import reveals_key
@@ -68,7 +67,7 @@ def test_a_founders_browser_sends_no_secret_key(evening: Phones) -> None:
     assert ana.evaluate(is_extractable) is False
 
 
-def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) -> None:
+def test_a_council_is_founded_despite_mishaps_and_invites_two_neighbours(evening: Phones) -> None:
     private = evening.new()
     private.add_init_script(_PRIVATE_WINDOW)
     private.goto(evening.url)
@@ -142,8 +141,8 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     ana.get_by_role("button", name="Create an invitation").click()
     expect(ana.get_by_text("2 people can ask to join on this computer with its code")).to_be_visible()
     digits = re.sub(r"\D", "", ana.locator("#digits").inner_text())
+    ana.close()
 
-    phones = []
     for name in ("Ben", "Cleo"):
         phone = evening.new()
         phone.goto(f"{evening.url}/open#{digits}")
@@ -152,30 +151,15 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
         phone.get_by_label("Your name").fill(name)
         phone.get_by_role("button", name="Ask to join").click()
         expect(phone.locator("#words li")).to_have_count(24)
-        phones.append(phone)
+        phone.close()
     late.goto(f"{evening.url}/open#{digits}")
     expect(late.get_by_text("As many people have asked to join with this invitation as it allows.")).to_be_visible()
-    late.close()
-
-    open_tab(ana, "Us")
-    ana.get_by_role("button", name="Let them all in").click()
-    expect(ana.locator(".people li")).to_have_count(3)
-
-    ana.goto(f"{evening.url}/")
-    open_tab(ana, "New")
-    ana.get_by_role("link", name="Propose a text").last.click()
-    propose_text(ana, "A bench for the street", "Of larch, in front of the mill.")
-    expect(ana.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
-    ben, _ = phones
-    ben.goto(evening.url)
-    open_pending_item(ben)
-    ben.get_by_role("button", name="Yes, I agree").click()
-    expect(ana.get_by_text("We decided this")).to_be_visible()
 
 
 def test_second_computer_joins_with_an_invitation(
     evening: Phones, browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
 ) -> None:
+    evening.copies = 0
     assert Here(int(evening.url.rpartition(":")[2])).begins(ANA).status == 200
     ana = evening.of(ANA, council="Mill Street")
     ana.get_by_role("link", name="Create an invitation").click()

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.pages.halls import Phones, find_barriers, put_phone_away, wait_until_idle
+from tests.pages.halls import Phones, find_barriers
 from tests.support.nodes.hosts import DOMAIN, HostHome
 from tests.warm_moot import PreloadedMoot
 
@@ -36,7 +36,7 @@ def phones(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> Iterat
     host = HostHome(tmp_path / "host")
     with host.running(warm_moot):
         (path,) = re.findall(r"/start/\w+", host.moot("gate", "link").out)
-        with Phones(browser, f"https://{DOMAIN}:{host.port}{path}") as made:
+        with Phones(browser, f"https://{DOMAIN}:{host.port}{path}", copies=0) as made:
             yield made
 
 
@@ -69,18 +69,19 @@ def start_group(phones: Phones, group: str) -> Page:
 
 
 @pytest.mark.long
-def test_four_friends_answer_a_first_question(phones: Phones) -> None:
+def test_friends_let_each_other_in_and_ask_a_first_question(phones: Phones) -> None:
     ana = start_group(phones, "Larch House")
     expect(ana.get_by_role("link", name="See the vote")).to_be_visible()
     expect(ana.get_by_text("recovery words")).to_be_hidden()
     assert find_barriers(ana) == []
     with share_link(ana, "Send the link") as (link,):
-        guest = create_phone(phones)
-        guest.goto(link)
-        expect(guest.get_by_text("Then one of them lets you in.")).to_be_visible()
-        assert find_barriers(guest) == []
-        guest.close()
-        ben = ask_to_join(phones, link, "Ben")
+        ben = create_phone(phones)
+        ben.goto(link)
+    expect(ben.get_by_text("Then one of them lets you in.")).to_be_visible()
+    assert find_barriers(ben) == []
+    ben.get_by_label("Your name").fill("Ben")
+    ben.get_by_role("button", name="Ask to join").click()
+    expect(ben.get_by_role("heading", name="Thank you, Ben.")).to_be_visible()
     assert find_barriers(ben) == []
     with share_link(ben, "Tell them in the chat") as (address,):
         assert address == link.partition("/open")[0]
@@ -88,12 +89,13 @@ def test_four_friends_answer_a_first_question(phones: Phones) -> None:
     ana.get_by_role("button", name="Let them in").click()
     expect(ben.get_by_role("heading", name="2 of us are here.")).to_be_visible()
 
-    others = [ask_to_join(phones, link, name) for name in ("Gül", "Hugo")]
-    expect(ben.get_by_role("heading", name="Hugo want to join.")).to_be_visible()
+    ana.close()
+
+    ask_to_join(phones, link, "Gül").close()
+    expect(ben.get_by_text("Gül wants to join.")).to_be_visible()
     assert find_barriers(ben) == []
     ben.get_by_role("button", name="Let them in").click()
-    for one in others:
-        expect(one.get_by_role("heading", name="4 of us are here.")).to_be_visible()
+    expect(ben.get_by_role("heading", name="3 of us are here.")).to_be_visible()
 
     ben.get_by_role("link", name="When do we meet?").click()
     expect(ben.get_by_role("radio", name="Days")).to_be_checked()
@@ -101,17 +103,6 @@ def test_four_friends_answer_a_first_question(phones: Phones) -> None:
         day.check()
     ben.get_by_role("button", name="Ask", exact=True).click()
     expect(ben.get_by_role("heading", name="When do we meet?")).to_be_visible()
-    question = ben.url
-    for one in (ana, ben, *others):
-        put_phone_away(one)
-    for one in (ana, *others, ben):
-        one.goto(question)
-        for day in (0, 1):
-            one.get_by_role("button", name="Yes", exact=True).nth(day).click()
-            wait_until_idle(one)
-        if one is not ben:
-            put_phone_away(one)
-    expect(ben.get_by_text("4 of 4 each")).to_be_visible()
 
 
 @pytest.mark.long

@@ -9,6 +9,7 @@ from playwright.sync_api import Browser, Page, expect
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import Phones, put_phone_away, wait_until_idle
 from tests.pages.test_first_evening import ask_to_join, create_phone, share_link, start_group
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.hosts import DOMAIN, HostHome
 from tests.warm_moot import PreloadedMoot
 
@@ -43,6 +44,14 @@ def open_to_guests(ana: Page, ben: Page, home: str) -> None:
     expect(ben.get_by_text("We decided this")).to_be_visible()
 
 
+@covered_by(
+    "tests/pages/test_first_evening.py::test_friends_let_each_other_in_and_ask_a_first_question",
+    "tests/pages/test_changed_texts.py::test_a_suggestion_survives_a_new_text",
+    "tests/pages/test_rule_form.py::test_a_rule_is_proposed_only_with_its_difference_on_the_screen",
+    "tests/pages/test_guest_pages.py::test_a_guest_reads_a_public_council_and_checks_a_proof",
+    "tests/unit/web/pages/test_proposal_texts.py::test_a_rewrite_is_a_card_and_the_text_keeps_its_supporters",
+    "tests/unit/web/pages/test_proposal_texts.py::test_a_decided_text_stays_and_a_defeated_alternative_goes",
+)
 def test_a_rewrite_never_takes_the_place_of_the_text(
     browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
 ) -> None:

@@ -10,6 +10,8 @@ from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import propose_text
 from tests.pages.halls import (
+    BEN,
+    CLEO,
     Phones,
     RunningHall,
     admit_member,
@@ -22,6 +24,7 @@ from tests.pages.halls import (
 from tests.pages.messages import suggest
 from tests.pages.signatures import sign_assents, split_address
 from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
@@ -75,6 +78,12 @@ def read_decided(garden: RunningHall, proposal: str) -> dict:
     return next(one for one in answer["versions"] if one["version"] == answer["adopted"]["version"])
 
 
+@covered_by(
+    "tests/pages/test_garden_rules.py::test_offline_suggestions_and_an_agreement_move_to_a_newer_text",
+    "tests/pages/test_editor.py::test_pasted_rules_become_a_draft_that_takes_suggestions_in",
+    "tests/pages/test_editor.py::test_a_paragraph_in_force_is_amended_in_six_presses",
+    "tests/unit/web/pages/test_proposal_texts.py::test_a_conflict_is_asked_and_an_answer_never_applies_to_other_wordings",
+)
 def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden: RunningHall) -> None:
     with Phones(browser, garden.url) as phones:
         phone = {name: phones.of(PEOPLE[name], council="Linden Garden") for name in ("Cleo", "Ana", "Dan")}
@@ -139,6 +148,43 @@ def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden
     assert read_decided(garden, proposal)["text"] == expected
 
 
+def test_offline_suggestions_and_an_agreement_move_to_a_newer_text(phones: Phones, hall: RunningHall) -> None:
+    council = hall.world.council.id
+    proposal = hall.node.say(BEN, council, "proposal.open", {"title": 0, "text": 1}, ["Plot rules", RULES])
+    needs = [format_operation_id(proposal)]
+    address = f"{hall.path}/p/{needs[0]}"
+    effect = {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}
+    hall.node.say(CLEO, council, "motion.move", {"effect": effect}, needs=needs)
+    cleo = phones.of(CLEO, fresh=True)
+    cleo.goto(address)
+    expect(cleo.locator("#text .pressable > p")).to_have_count(40)
+    cleo.context.set_offline(True)
+    suggest(cleo, DOGS, f"{DOGS}\n- Cats too.")
+    suggest(cleo, rule("Water", 3), "")
+    expect(cleo.locator(".unsent")).to_have_count(2)
+    newer = RULES.replace(*slower("Meetings", 0))
+    hall.node.say(
+        BEN, council, "proposal.amend", {"proposal": proposal, "replaces": proposal, "text": 0}, [newer], needs
+    )
+    cleo.context.set_offline(False)
+    expect(cleo.locator(".unsent")).to_have_count(0)
+
+    cleo.goto(address)
+    expect(cleo.locator("#answer")).to_contain_text("changed since you agreed")
+    press(cleo, "I still agree")
+    expect(cleo.get_by_role("heading", name="You agree.")).to_be_visible()
+    wait_until_idle(cleo)
+    versions = hall.node.ask("GET", "/v1/councils/{}/proposals/{}".format(*split_address(address)))["versions"]
+    assert [len(one["agree"]) for one in versions] == [0, 1]
+
+    uses = cleo.get_by_role("link", name="Use this")
+    expect(uses).to_have_count(2)
+    takes = [link.get_attribute("href").partition("?")[2] for link in uses.all()]
+    cleo.goto(f"{address}/change?{'&'.join(takes)}")
+    merged = newer.replace(DOGS, f"{DOGS}\n- Cats too.").replace(f"\n{rule('Water', 3)}", "")
+    expect(cleo.locator("textarea[name=text]")).to_have_value(merged)
+
+
 def press_on_first_screen(page: Page, name: str, *changes: str) -> None:
     """Press a button that is in sight, uncovered, together with these changes."""
     wait_until_idle(page)
@@ -170,7 +216,7 @@ def test_agreeing_to_an_amendment_and_agreeing_again_take_one_press_each(browser
 
     rules = write("Cleo", "proposal.open", RULES, "Shed rules", title=1)
     agree(rules, None, *NAMES[:5])
-    with Phones(browser, garden.url) as phones:
+    with Phones(browser, garden.url, copies=0) as phones:
         size = {"width": 360, "height": 740}
         ines, dan = (phones.of(PEOPLE[name], council="Linden Garden", viewport=size) for name in ("Ines", "Dan"))
         address = f"{dan.url}/p/{format_operation_id(rules)}"

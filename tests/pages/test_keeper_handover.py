@@ -22,12 +22,14 @@ def test_another_member_becomes_the_administrator(
 ) -> None:
     with (
         run_empty_node(tmp_path / "hall", warm=real_time_moot) as (_, here),
-        Phones(browser, f"http://localhost:{here.port}") as phones,
+        Phones(browser, f"http://localhost:{here.port}", copies=0) as phones,
     ):
         assert here.begins(ANA, people=3).status == 200
         ana = phones.of(ANA, council="Mill Street")
         digits = create_invitation(ana, phones.url, 2)
-        (ben, _), _ = (ask_to_join(phones, digits, name) for name in ("Ben", "Cleo"))
+        ben, _ = ask_to_join(phones, digits, "Ben")
+        cleo, _ = ask_to_join(phones, digits, "Cleo")
+        cleo.close()
         open_tab(ana, "Us")
         ana.get_by_role("button", name="Let them all in").click()
         expect(ana.locator(".people li")).to_have_count(3)

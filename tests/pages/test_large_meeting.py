@@ -31,8 +31,10 @@ from tests.pages.halls import (
     run_hall,
 )
 from tests.pages.raw_requests import post_json, sign_in_headers
+from tests.pages.test_meeting import call_meeting
 from tests.pages.test_offline import KEPT, restart_node
 from tests.support.councils.small_councils import Person, World
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.node_processes import ROOT
 
 pytestmark = pytest.mark.long
@@ -110,6 +112,12 @@ def agree_without_phones(hall: RunningHall, address: str, people: list[Person]) 
         hall.node.say(who, council.id, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion])
 
 
+@covered_by(
+    "tests/pages/test_meeting.py::test_meeting_runs_from_its_agenda_to_confirmed_minutes",
+    "tests/pages/test_large_meeting.py::test_wall_counts_the_raised_hands_that_it_has_no_room_for",
+    "tests/network/test_meeting_rooms.py::test_raised_hand_appears_on_the_other_nodes",
+    "tests/unit/features/test_meeting_command.py::test_meeting_is_called_held_and_minuted_from_the_terminal",
+)
 def test_meeting_works_with_24_people(hall: RunningHall, browser: Browser, tmp_path: Path) -> None:
     bench = hall.proposes(ADA, "A bench in the square", "Of larch.")
     now = time.time_ns() // 1_000_000
@@ -208,8 +216,23 @@ def test_meeting_works_with_24_people(hall: RunningHall, browser: Browser, tmp_p
         assert copy == written
 
 
+def test_wall_counts_the_raised_hands_that_it_has_no_room_for(hall: RunningHall, browser: Browser) -> None:
+    address = call_meeting(hall)
+    meeting = address.rpartition("/")[2]
+    start = {"on": parse_operation_id(meeting), "begun": time.time_ns() // 1_000_000}
+    hall.node.say(ADA, hall.world.council.id, "meet.hold", start, needs=[meeting])
+    live_path = f"{address.removeprefix(hall.url)}/live"
+    for who in OTHERS:
+        assert post_json(hall, live_path, {"does": "hand"}, **sign_in_headers(hall, who)).status == 200
+    with Phones(browser, hall.url, copies=0) as phones:
+        wall = phones.of(CLEO)
+        wall.goto(f"{address}/wall")
+        expect(wall.locator("#speakers li")).to_have_count(5)
+        expect(wall.locator("#speakers")).to_contain_text("And 16 more")
+
+
 def test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock(browser: Browser, tmp_path: Path) -> None:
-    with run_hall(tmp_path / "hall") as hall, Phones(browser, hall.url) as phones:
+    with run_hall(tmp_path / "hall") as hall, Phones(browser, hall.url, copies=0) as phones:
         stove, lamp = (
             hall.proposes(CLEO, title, "For the hall.").rpartition("/")[2] for title in ("A stove", "A lamp")
         )

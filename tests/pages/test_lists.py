@@ -39,7 +39,7 @@ def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: R
 
 @pytest.mark.long
 def test_ticks_and_items_wait_for_a_connection(browser: Browser, tmp_path: Path) -> None:
-    with run_hall(tmp_path / "hall") as hall, Phones(browser, hall.url) as phones:
+    with run_hall(tmp_path / "hall") as hall, Phones(browser, hall.url, copies=0) as phones:
         for thing in ("Milk", "Rice", "Salt"):
             hall.node.say(ADA, hall.world.council.id, "list.add", {"to": "shopping", "title": 0}, [thing])
         ben = phone_with_worker(phones)

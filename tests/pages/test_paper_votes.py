@@ -17,7 +17,7 @@ from tests.pages.halls import (
     intercept_next,
     wait_until_idle,
 )
-from tests.pages.tabs import open_tab, open_us_row
+from tests.pages.tabs import open_tab
 from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_sent
 
@@ -27,7 +27,7 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Ru
     address = hall.asks("Which soup on Friday?", "approval/1", ["Lentil", "Leek"])
     tray = hall.proposes(ADA, "A tray for the cups", "Of beech.")
     cleo = phones.of(CLEO)  # Ben has no phone; Cleo helps him
-    open_us_row(cleo, "How we decide", "Help someone vote on paper")
+    cleo.goto(f"{hall.path}/paper")
     cleo.get_by_text("Someone with 24 recovery words").click()
     cleo.get_by_label("Their 24 recovery words").fill(seed_to_words(BEN.seed))
     cleo.get_by_label("A 4-digit PIN that only they know").first.fill("1618")

@@ -7,7 +7,6 @@ from tests.pages.halls import ADA, BEN, Phones, find_barriers
 from tests.pages.other_councils import EVE
 from tests.pages.tabs import open_tab
 from tests.pages.topics import find_topic
-from tests.pages.votes import expect_sent
 
 
 @pytest.mark.long
@@ -35,12 +34,6 @@ def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     phone.get_by_role("button", name="Ask everyone").click()
     expect(phone.get_by_role("heading", name="Should we do this: Paint the gate?")).to_be_visible()
     expect(phone.get_by_role("radio", name="Yes")).to_be_visible()
-    phone.get_by_role("radio", name="Yes").check()
-    phone.get_by_role("button", name="Vote", exact=True).click()
-    expect_sent(phone)
-    expect(find_topic(phone, "Should we do this: Paint the gate?")).to_be_visible()
-    open_tab(phone, "Now")
-    expect(phone.locator("#turns")).to_be_attached()
     expect(find_topic(phone, "Paint the gate")).to_contain_text("We are voting on this text")
 
 

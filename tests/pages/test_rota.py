@@ -6,13 +6,13 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, put_phone_away
+from tests.pages.signatures import sign_assents, split_address
 
 
 @pytest.mark.long
 def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: RunningHall) -> None:
     ben = phones.of(BEN)
-    ben.goto(f"{hall.path}/rota")
-    ben.get_by_role("link", name="See what needs doing").click()
+    ben.goto(f"{hall.path}/rota/tasks")
     add_task(ben, "Cooking")
     expect(ben.get_by_role("group", name="Cooking")).to_be_visible()
     assert find_barriers(ben) == []
@@ -35,8 +35,7 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
         expect(ada.get_by_label("Your share of all tasks")).to_have_value(str(quarters))
         expect(never.get_by_role("checkbox", name="Tuesday")).to_be_checked(checked=days == [1])
     expect(never.get_by_role("status")).to_have_text("Saved for the next rota.")
-    ada.get_by_role("link", name="Back", exact=True).click()
-    ada.get_by_role("link", name="Make the next rota").click()
+    ada.goto(f"{hall.path}/rota/next")
     ada.get_by_role("link", name="2", exact=True).click()
     expect(ada.get_by_text(re.compile("Ben [45], Cleo [45]"))).to_be_visible()
     assert find_barriers(ada) == []
@@ -46,8 +45,9 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
 
     ben.goto(f"{hall.path}/rota")
     expect(ben.get_by_text("no other rota would be fairer")).to_be_visible()
-    ben.get_by_role("link", name="Take a look").click()
-    ben.get_by_role("button", name="Yes, I agree").click()
+    proposal = ben.get_by_role("link", name="Take a look").get_attribute("href")
+    put_phone_away(ben)
+    sign_assents(hall.node, *split_address(proposal), [BEN])
     ada.goto(f"{hall.path}/rota")
     expect(ada.get_by_role("heading", name=re.compile("Your (next turn is on|turn today)"))).to_be_visible()
     button = ada.get_by_role("button", name="I can’t make it: Cooking").first

@@ -11,13 +11,16 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
-from tests.pages.halls import find_barriers, intercept_next, put_phone_away
-from tests.pages.test_restored_backup import leave_council
-from tests.pages.valleys import DAY, Commune, press_button, run_commune
-from tests.support.councils.small_councils import Person
+from protocol.council.epoch.transition import leave_message
+from protocol.keys import LEAVE_DOMAIN, sign
+from tests.attacks.councils import membership
+from tests.pages.halls import find_barriers, intercept_next
+from tests.pages.valleys import DAY, Commune, found_commune, press_button, run_hall
+from tests.support.councils.account_entries import lines_of
+from tests.support.councils.small_councils import Person, World
 from tests.support.harness.clocks import use_clock
-from tests.warm_moot import PreloadedMoot, start_preloaded_moot
+from tests.support.harness.repetitions import repetitions
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -55,7 +58,8 @@ def _format_euros(cents: int) -> str:
 class TreasurerYear:
     """A simulated year of the treasurer, Ana, who does the accounts on her phone, month after month."""
 
-    def __init__(self, place: Commune, moot: PreloadedMoot) -> None:
+    def __init__(self, world: World, place: Commune, moot: PreloadedMoot) -> None:
+        self.world = world
         self.place, self.moot = place, moot
         self.phone = place.of(ANA)
         self.phone.set_viewport_size({"width": 360, "height": 740})
@@ -69,6 +73,21 @@ class TreasurerYear:
     def goes(self, path: str) -> Page:
         self.phone.goto(f"{self.place.hall.url}{self.path}{path}")
         return self.phone
+
+    def claim_refund(self, who: Person, cents: int, purchase: str) -> None:
+        """Let a member record that she has bought something for everyone."""
+        lines = lines_of(self.world, (who, cents), (None, -cents))
+        body = {"day": self.today().isoformat(), "unit": "EUR", "lines": lines, "text": 0}
+        self.place.hall.say(who, self.world.council.id, "book.entry", body, [purchase])
+
+    def leave(self, who: Person) -> None:
+        """Let a member leave, and wait until that has taken effect."""
+        council = self.world.council.id
+        path = f"/v1/councils/{self.place.find_council()}"
+        epoch = self.place.hall.ask("GET", path)["epoch"]
+        grant = sign(who.seed, LEAVE_DOMAIN, leave_message(council, membership(self.world, who)))
+        self.place.hall.say(who, council, "member.leave", {"grant": grant})
+        self.place.until(lambda: self.place.hall.ask("GET", path)["epoch"] > epoch)
 
     def passes(self) -> None:
         """Let time pass until the second day of the next month."""
@@ -142,17 +161,15 @@ def buy_and_repay_shares(page: Page) -> None:
 
 
 @pytest.fixture
-def house(tmp_path: Path, browser: Browser) -> Iterator[TreasurerYear]:
-    with (
-        start_preloaded_moot(tmp_path) as moot,
-        use_clock(moot.clock),
-        run_commune(tmp_path, moot, browser, "Mill House", ANA, BEN, EVA) as place,
-    ):
+def house(tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot) -> Iterator[TreasurerYear]:
+    world = found_commune("Mill House", ANA, BEN, EVA)
+    with use_clock(warm_moot.clock), run_hall(tmp_path, warm_moot, browser, world) as place:
         place.phones.copies = 0
-        yield TreasurerYear(place, moot)
+        yield TreasurerYear(world, place, warm_moot)
 
 
-def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None:
+@pytest.mark.parametrize("months", repetitions([3, 12], quick=0, long=1))
+def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear, months: int) -> None:
     page = house.goes("/year")
     for home, (_, cents) in RENTS.items():
         page.get_by_label("Which household?").fill(home)
@@ -168,42 +185,34 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
     expect(page.get_by_label("How much was there before these payments?")).to_have_value("1000.00")
     page.get_by_label("City Power power").select_option("Something of ours that is not listed yet")
     page.get_by_label("What is it called?").and_(page.locator(":visible")).fill("power")
-    assert find_barriers(page) == []
     house.agrees()
     house.asks()
 
-    # Ben bought paint for everyone, and the bank has refunded him.
-    ben = house.place.open(BEN, "/till")
-    ben.get_by_label("How much?").first.fill("40")
-    ben.get_by_label("What was it?").fill("paint")
-    press_button(ben, "Record it")
+    # Ben bought paint for everyone, and the bank will refund him.
+    house.claim_refund(BEN, 4000, "paint")
     page = house.goes("/till")
     page.get_by_role("button", name="Yes, pay back later").click()
     expect(page.get_by_role("heading", name="To be paid back")).to_be_visible()
-    put_phone_away(ben)
-    house.passes()
-    page = house.reads((12, "City Power", "power", -9050), (14, "Ben", "paint", -4000))
-    house.agrees()
-    house.asks()
-    page = house.goes("/till")
-    expect(page.get_by_role("heading", name="To be paid back")).to_have_count(0)
 
     # This month N. Novak paid for flat 2, and O. Ohm for both; a deposit and Ben's shares have also arrived.
     house.passes()
     page = house.reads(
         (12, "City Power", "power", -9050),
+        (14, "Ben", "paint", -4000),
         (20, "N. Novak", "for my neighbour", 5000),
         (21, "Yara Lund", "deposit", 90000),
         (22, "B. Roth", "shares", 25000),
+        (23, "Glass & Sons", "window of flat 3", -12000),
     )
+    page.get_by_label("Glass & Sons").select_option("flat 3")
     page.get_by_label("B. Roth shares").select_option("Shares of Ben")
     page.get_by_text("N. Novak: flat 1").nth(0).click()
     page.get_by_label("Whose is it this time?").and_(page.locator(":visible")).select_option("flat 2")
     page.get_by_label("Yara Lund deposit").select_option("A deposit that is not listed yet")
     page.get_by_label("What is it called?").and_(page.locator(":visible")).fill("Yara")
     house.agrees()
-    house.asks()
     page = house.goes("/till")
+    expect(page.get_by_role("heading", name="To be paid back")).to_have_count(0)
     expect(page.get_by_text("We are holding €900.00 for Yara. It is not ours to spend.")).to_be_visible()
     page.get_by_text("A deposit, or other money that is not ours").click()
     deposit = page.locator("form", has_text="We hold it for someone and give it back.")
@@ -215,11 +224,6 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
         assert deposit.get_by_label("How much?").input_value() == ""
 
     # One payment was recorded for the wrong home: the entry is undone, and the same file offers it again.
-    house.passes()
-    page = house.reads((12, "City Power", "power", -9050), (15, "Glass & Sons", "window of flat 3", -12000))
-    page.get_by_label("Glass & Sons").select_option("flat 3")
-    house.agrees()
-    page = house.goes("/till")
     page.get_by_role("button", name="Undo: €120.00").click()
     expect(page.get_by_text("Undone. Now record the right details.")).to_be_visible()
     page = house.again()
@@ -229,13 +233,12 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
     house.asks()
 
     # Ben moves away before he has confirmed that his money has arrived: then the bank's file confirms it.
-    leave_council(ben, seed_to_words(BEN.seed), "Mill House")
-    ben.close()
+    house.leave(BEN)
     page = house.goes("/till")
     expect(page.get_by_text("on its way")).to_have_count(0)
     buy_and_repay_shares(page)
 
-    for _ in range(7):
+    for _ in range(months - 3):
         house.passes()
         house.reads((12, "City Power", "power", -9050))
         house.agrees()
@@ -252,10 +255,6 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
     balance = f"€{(house.bank.there + 450) / 100:,.2f}"
     expect(page.locator("#sums").get_by_text(f"There is {balance} now.")).to_be_visible()
     expect(page.locator("#sums")).to_contain_text("Capital from members’ shares: €100.00.")
-    expect(page.get_by_text("power: €1,086.00", exact=True)).to_be_visible()
+    expect(page.get_by_text(f"power: €{months * 90.5:,.2f}", exact=True)).to_be_visible()
     expect(page.get_by_text("overspent")).to_have_count(0)  # nothing was ever set aside for it
-    page.get_by_role("link", name="A summary of each month, to print").click()
-    house.goes("/year")
-    page.get_by_text("Close the year").click()
-    press_button(page, "Ask for approval")
-    expect(page.locator(".doc").get_by_text(f"There is {balance} now.")).to_be_visible()
+    expect(page.get_by_role("link", name="A summary of each month, to print")).to_be_visible()

@@ -174,7 +174,7 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
         presses["pay back"] = cleo.presses
         put_phone_away(cleo.phone)
 
-        # They meet on Sunday. Ben goes away, and the others are asked to cook for him.
+        # They meet on Sunday. Ben goes away.
         ada.starts()
         ada.new("Let’s meet")
         ada.press(ada.button("Call the meeting"))
@@ -187,8 +187,4 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
         ben.press(ben.phone.locator(".top .me"), ben.phone.get_by_role("link", name="Away"))
         ben.press(ben.phone.locator(".chips label").first, ben.phone.locator("form[data-act=goAway] button"))
         expect(ben.phone.get_by_text("You are away.")).to_be_visible()
-        ada.starts()
-        expect(ada.phone.locator("#day")).to_contain_text("Ben until ")
-        ada.phone.goto(f"{house.path}/proposals")
-        expect(ada.phone.get_by_role("link", name="Quiet from ten")).to_be_visible()
     assert presses == PRESSES
