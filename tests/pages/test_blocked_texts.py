@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 from protocol.ids import format_operation_id
 from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, run_hall
+from tests.pages.shortcuts import open_phone
 from tests.pages.votes import expect_sent
 from tests.vectors.council_histories import decide
 
@@ -28,8 +29,8 @@ def test_no_one_is_asked_to_decide_a_blocked_text_without_seeing_the_block(brows
         ids.extend(map(format_operation_id, (rule, later)))
 
     with run_hall(tmp_path / "hall", past=write_history) as hall, Phones(browser, hall.url) as phones:
-        cleo, ben, (rule, later) = phones.of(CLEO), phones.of(BEN), ids
-        cleo.goto(f"{hall.path}/p/{rule}?text={later}")
+        rule, later = ids
+        cleo = open_phone(phones, CLEO, f"{hall.path}/p/{rule}?text={later}")
         expect(cleo.get_by_role("button", name="Yes, I agree")).to_be_enabled()
         cleo.get_by_role("link", name="Put it to a vote").click()
         cleo.get_by_label("By consent").check()
@@ -40,7 +41,7 @@ def test_no_one_is_asked_to_decide_a_blocked_text_without_seeing_the_block(brows
         expect_sent(cleo)
 
         # Proposing the same words would agree to Ada's amendment, and so decide it.
-        ben.goto(f"{hall.path}/p/{rule}/change")
+        ben = open_phone(phones, BEN, f"{hall.path}/p/{rule}/change")
         ben.locator("textarea[name=text]").fill(LATER)
         sign_text(ben)
         expect(ben.locator("#answer")).to_contain_text("The bread would be late.")

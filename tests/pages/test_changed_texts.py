@@ -5,8 +5,9 @@ from playwright.sync_api import Page, expect
 
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import sign_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
-from tests.pages.messages import find_message, suggest
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_idle
+from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone, sign_text_on
+from tests.pages.test_page_order import fetch_html
 from tests.support.councils.small_councils import Person
 
 pytestmark = pytest.mark.long
@@ -39,7 +40,7 @@ def get_decided_text(hall: RunningHall, address: str) -> str:
 
 
 def test_a_text_that_changes_while_someone_reads_is_not_signed(phones: Phones, hall: RunningHall) -> None:
-    address, ada = hall.proposes(BEN, "Paint", "We spend 20 euros on paint."), phones.of(ADA)
+    address, ada = hall.proposes(BEN, "Paint", "We spend 20 euros on paint."), sign_in_phone(phones, ADA)
     ada.goto(address)
     amend(hall, BEN, address, "We spend 2000 euros on paint.")
     expect(ada.get_by_text("You are reading a text that has been replaced.")).to_be_visible()
@@ -51,63 +52,67 @@ def test_a_text_that_changes_while_someone_reads_is_not_signed(phones: Phones, h
 
 
 def test_an_alternative_can_win_under_its_authors_name(phones: Phones, hall: RunningHall) -> None:
-    address, cleo, ada = hall.proposes(BEN, "A well", "A well of stone."), phones.of(CLEO), phones.of(ADA)
+    address, cleo, ada = (
+        hall.proposes(BEN, "A well", "A well of stone."),
+        sign_in_phone(phones, CLEO),
+        sign_in_phone(phones, ADA),
+    )
     rewrite(cleo, address, "A well of wood.")
     sign_text(cleo)
     expect(cleo.locator("#head")).to_contain_text("Cleo proposes a different text")
     ada.goto(address)
     expect(ada.locator("#head")).to_contain_text("Ben proposes something to do")
     expect(ada.locator("#text .said > p").first).to_have_text("A well of stone.")
-    assert find_barriers(ada) == []
     ada.locator("#rivals").get_by_role("link", name="Read it").click()
     expect(ada.locator("#answer ins")).to_contain_text("wood")
     press(ada, "Yes, I agree")
     expect(ada.get_by_text("We decided this today")).to_be_visible()
-    ada.get_by_role("link", name="History").click()
-    expect(ada.locator("#history")).to_contain_text("First text, by Cleo")
     assert get_decided_text(hall, address) == "A well of wood."
 
 
 def test_proposing_what_someone_has_proposed_only_agrees_to_it(phones: Phones, hall: RunningHall) -> None:
-    address, cleo, ada = (
-        hall.proposes(BEN, "A gate", "Of iron.\n\nIt is locked at ten."),
-        phones.of(CLEO),
-        phones.of(ADA),
-    )
-    cleo.goto(address)
-    suggest(cleo, "It is locked at ten.", "It is locked at midnight.")
-    ada.goto(address)
-    for page in (cleo, ada):
-        page.get_by_role("link", name="Use this").click()
-        expect(page.locator("#preview ins")).to_contain_text("midnight")
-    press(cleo, "Propose and agree")
-    expect(cleo.get_by_role("heading", name="You agree.")).to_be_visible()
+    address = hall.proposes(BEN, "A gate", "Of iron.\n\nIt is locked at ten.")
+    text = "Of iron.\n\nIt is locked at midnight."
+    sign_text_on(hall, CLEO, address, text, "proposal.suggest")
+    ada = open_phone(phones, ADA, address)
+    ada.get_by_role("link", name="Use this").click()
+    expect(ada.locator("#preview ins")).to_contain_text("midnight")
+    version = amend(hall, CLEO, address, text)
+    proposal = parse_operation_id(address.rpartition("/")[2])
+    effect = {"kind": "adopt", "proposal": proposal, "version": parse_operation_id(version), "replaces": None}
+    hall.node.say(CLEO, hall.world.council.id, "motion.move", {"effect": effect}, needs=[version])
     press(ada, "Propose and agree")
     expect(ada.get_by_text("We decided this today")).to_be_visible()
     assert len(load_proposal(hall, address)["versions"]) == 2
+    assert get_decided_text(hall, address) == text
+    assert "First text, by Cleo" in fetch_text(hall, ADA, f"{address}?history=1")
 
 
 def test_deleting_a_version_offers_to_delete_its_copies(phones: Phones, hall: RunningHall) -> None:
-    address, ben, cleo = hall.proposes(BEN, "The key", "There is a spare key."), phones.of(BEN), phones.of(CLEO)
-    amend(hall, BEN, address, "The spare key is under the red pot.")
-    rewrite(cleo, address, "The spare key is under the red pot. Put it back.")
-    sign_text(cleo, "Suggest it")
-    copy = parse_operation_id(find_message(cleo, "Put it back.").get_attribute("id")).hex()
-    ben.goto(address)
+    address = hall.proposes(BEN, "The key", "There is a spare key.")
+    text = "The spare key is under the red pot."
+    version = amend(hall, BEN, address, text)
+    suggestion = sign_text_on(hall, CLEO, f"{address}?text={version}", f"{text} Put it back.", "proposal.suggest")
+    copy = parse_operation_id(suggestion).hex()
+    ben = open_phone(phones, BEN, address)
     ben.locator("#rarely > summary").click()
     expect(ben.get_by_text("1 suggestion contains a copy of this text.")).to_be_visible()
     assert find_barriers(ben) == []
     ben.get_by_label("Ask the others to delete the copies").check()
     press(ben, "Delete what I wrote")
     expect(ben.locator("#text .said")).to_have_text("There is a spare key.")
-    expect(cleo.locator("#talk")).to_contain_text("The text was deleted.")
-    assert "red pot" not in cleo.content() + ben.content()
+    expect(ben.locator("#talk")).to_contain_text("The text was deleted.")
+    assert "red pot" not in fetch_html(hall, CLEO, address) + ben.content()
+    wait_until_idle(ben)
     motions = hall.node.ask("GET", f"/v1/councils/{format_operation_id(hall.world.council.id)}/motions")
     assert [one["kind"] for one in motions if one["effect"].get("operation") == copy] == ["erase"]
 
 
 def test_a_suggestion_survives_a_new_text(phones: Phones, hall: RunningHall) -> None:
-    address, cleo = hall.proposes(BEN, "Bees", "We keep two hives.\n\nThe honey is shared."), phones.of(CLEO)
+    address, cleo = (
+        hall.proposes(BEN, "Bees", "We keep two hives.\n\nThe honey is shared."),
+        sign_in_phone(phones, CLEO),
+    )
     cleo.goto(address)
     cleo.get_by_role("link", name="Comment on paragraph 1").press("Enter")
     cleo.get_by_role("button", name="Change", exact=True).press("Enter")

@@ -12,14 +12,23 @@ from tests.pages.halls import (
     RunningHall,
     expect,
     find_barriers,
+    hide_pages,
     intercept_next,
+    put_phone_away,
     wait_until_idle,
 )
 from tests.pages.messages import find_message, press_message, send_message, suggest
+from tests.pages.shortcuts import fetch_text, open_phone, sign_text_on
+from tests.pages.test_page_order import fetch_html
 from tests.pages.topics import find_topic
+from tests.support.harness.repetitions import covered_by
 
 
 @pytest.mark.long
+@covered_by(
+    "tests/pages/test_shown_texts.py::test_withdrawal_is_of_the_own_agreement_to_what_is_shown",
+    "tests/pages/test_receipts.py::test_receipt_leads_to_the_withdrawal_of_what_was_really_signed",
+)
 def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(BEN)
     find_topic(phone, "Heat the hall").click()
@@ -34,22 +43,21 @@ def test_replying_sending_a_photo_and_suggesting_take_three_presses_each(
     phones: Phones, hall: RunningHall, tmp_path: Path
 ) -> None:
     address = hall.proposes(ADA, "Fees", "# Room\n\nIt costs 10 euros.\n\n# Van\n\nIt costs 10 euros.\n\nBook early.")
-    ben, cleo = phones.of(BEN), phones.of(CLEO, fresh=True, viewport={"width": 360, "height": 740})
-    for phone in (ben, cleo):
-        phone.goto(address)
+    cleo = open_phone(phones, CLEO, address, viewport={"width": 360, "height": 740})
     field, send = cleo.get_by_label("Your comment"), cleo.get_by_role("button", name="Send")
     cleo.evaluate("() => { window.presses = []; addEventListener('pointerdown', () => presses.push(1)); }")
 
     def count_presses() -> object:
         return cleo.evaluate("presses.splice(0).length")
 
-    send_message(ben, "Who has a key?")
+    sign_text_on(hall, BEN, address, "Who has a key?")
     find_message(cleo, "Who has a key?").locator(".said").click()
     cleo.get_by_role("button", name="Reply").click()
     cleo.keyboard.type("I do.")
     first = cleo.locator("[aria-live] > .msg").element_handle()
-    for number in range(7):
-        send_message(ben, f"Key {number}")
+    with hide_pages(cleo):
+        for number in range(7):
+            sign_text_on(hall, BEN, address, f"Key {number}")
     expect(find_message(cleo, "Key 6")).to_be_visible()
     expect(field).to_be_focused()
     assert first.evaluate("(message) => message.isConnected"), "screen readers hear only the new messages"
@@ -59,12 +67,13 @@ def test_replying_sending_a_photo_and_suggesting_take_three_presses_each(
     send.click()
     expect(field).to_have_value("And")  # typed while the reply was on its way
     field.clear()
-    expect(find_message(ben, "I do.").locator(".cited")).to_have_text("You Who has a key?")
+    expect(find_message(cleo, "I do.").locator(".cited")).to_have_text("Ben Who has a key?")
+    assert "You Who has a key?" in fetch_text(hall, BEN, address)
     expect(cleo.locator("#composer[aria-busy]")).to_have_count(0)
     assert count_presses() == 3
 
     suggest(cleo, "Book early.", "Book late.", "Plans change.")
-    expect(find_message(ben, "Plans change.").locator("ins")).to_contain_text("late")
+    expect(find_message(cleo, "Plans change.").locator("ins")).to_contain_text("late")
     assert count_presses() == 3
     cleo.get_by_text("It costs 10 euros.").last.click()
     cleo.keyboard.type("Far too cheap.")
@@ -84,13 +93,15 @@ def test_replying_sending_a_photo_and_suggesting_take_three_presses_each(
     assert count_presses() == 2, "the third is in the phone's own list of photos"
     cleo.unroute("**/draft")
     cleo.reload()
-    sent = ben.get_by_alt_text("Photo by Cleo").evaluate("async ({ src }) => (await fetch(src)).text()")
+    sent = cleo.locator(".msg img").evaluate("async ({ src }) => (await fetch(src)).text()")
     assert "JFIF" in sent
     assert "GPS 52.5" not in sent
+    assert 'alt="Photo by Cleo"' in fetch_html(hall, BEN, address)
     cleo.locator(".msg:has(img) .time").click()
     cleo.locator("#talk").get_by_role("link", name="More").click()
     cleo.get_by_role("button", name="Delete this file").click()
-    expect(ben.locator("#talk")).to_contain_text("This file was deleted.")
+    expect(cleo.get_by_text("This file was deleted.")).to_be_visible()
+    assert "This file was deleted." in fetch_text(hall, BEN, address)
 
 
 @pytest.mark.long
@@ -98,8 +109,7 @@ def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
     phones: Phones, hall: RunningHall
 ) -> None:
     address = hall.asks("A pond by the gate?")
-    ben, cleo = phones.of(BEN, fresh=True), phones.of(CLEO)
-    cleo.goto(address)
+    cleo = open_phone(phones, CLEO, address)
     field = cleo.get_by_label("Your comment")
     expect(cleo.locator("#broken")).to_have_count(0)  # All parts of the script have arrived.
     field.press_sequentially("Frogs, @b")
@@ -113,13 +123,13 @@ def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
     cleo.get_by_role("button", name="Send").last.click()
     expect(cleo.locator("#talk .mention")).to_have_text("@Ben")
 
-    ben.goto(hall.path)
-    expect(ben.locator("#news")).to_contain_text("Cleo has mentioned you in “A pond by the gate?”.")
-    ben.goto(address)
+    put_phone_away(cleo)
+    assert "Cleo has mentioned you in “A pond by the gate?”." in fetch_text(hall, BEN, hall.path)
+    ben = open_phone(phones, BEN, address)
     like = press_message(ben, "Frogs").get_by_role("button", name="Good point")
     like.click()
     expect(like).to_have_attribute("aria-pressed", "true")
-    expect(cleo.locator("#talk")).to_contain_text("Good point: Ben")
+    assert "Good point: Ben" in fetch_text(hall, CLEO, address)
     send_message(ben, "And newts.")
     expect(ben.locator("#talk > li")).to_contain_text(["New for you", "Frogs", "And newts."])
     wait_until_idle(ben)
@@ -135,6 +145,7 @@ def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
 
 
 @pytest.mark.long
+@covered_by("tests/pages/test_strongly_affected.py::test_author_learns_who_is_affected_and_asks_again_after_a_change")
 def test_comment_with_the_box_ticked_is_read_before_the_others_answer(phones: Phones, hall: RunningHall) -> None:
     address, ben, cleo = hall.proposes(ADA, "A drum circle", "On Sundays."), phones.of(BEN), phones.of(CLEO)
     ben.goto(address)

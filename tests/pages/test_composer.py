@@ -8,6 +8,7 @@ from playwright.sync_api import Page, Playwright, expect
 
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, intercept_next, launch_firefox
 from tests.pages.messages import send_message
+from tests.pages.shortcuts import sign_in_phone
 from tests.pages.test_search import build_png
 
 pytestmark = pytest.mark.long
@@ -47,7 +48,7 @@ def open_composer(page: Page, hall: RunningHall, title: str) -> Page:
 
 
 def test_every_chosen_or_pasted_photo_is_sent_once(phones: Phones, hall: RunningHall) -> None:
-    ben = open_composer(phones.of(BEN, fresh=True), hall, "Paint the coop")
+    ben = open_composer(sign_in_phone(phones, BEN), hall, "Paint the coop")
     for width in (10, 11, 12):
         choose_picture(ben, width, 9)
     ben.get_by_label("image.png").nth(1).uncheck()
@@ -63,7 +64,7 @@ def test_every_chosen_or_pasted_photo_is_sent_once(phones: Phones, hall: Running
 
 
 def test_long_pictures_stay_readable_or_are_refused(phones: Phones, hall: RunningHall) -> None:
-    ben = open_composer(phones.of(BEN), hall, "Gutters for the coop")
+    ben = open_composer(sign_in_phone(phones, BEN), hall, "Gutters for the coop")
     for size in ((1080, 12_000), (6000, 500), (1080, 2400)):
         choose_picture(ben, *size)
     send_message(ben, "The offer.")
@@ -74,7 +75,7 @@ def test_long_pictures_stay_readable_or_are_refused(phones: Phones, hall: Runnin
 
 
 def test_composer_grows_and_shrinks_without_field_sizing(phones: Phones, hall: RunningHall) -> None:
-    ben = phones.of(BEN, fresh=True)
+    ben = sign_in_phone(phones, BEN)
     ben.add_init_script(WITHOUT_FIELD_SIZING)
     field = open_composer(ben, hall, "A perch for the coop").get_by_label("Your comment")
     one_line = field.evaluate("(field) => field.clientHeight")
@@ -90,7 +91,7 @@ def test_composer_grows_and_shrinks_without_field_sizing(phones: Phones, hall: R
 def test_firefox_that_makes_up_pixels_refuses_the_photo(playwright: Playwright, hall: RunningHall) -> None:
     firefox = launch_firefox(playwright, **{"privacy.resistFingerprinting": True})
     with closing(firefox), Phones(firefox, hall.url, copies=0) as phones:
-        ben = open_composer(phones.of(BEN), hall, "A door for the coop")
+        ben = open_composer(sign_in_phone(phones, BEN), hall, "A door for the coop")
         choose_picture(ben, 90, 60)
         ben.locator("#composer button.do").click()
         expect(ben.locator("#composer")).to_contain_text("privacy settings would spoil the picture")

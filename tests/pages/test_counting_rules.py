@@ -2,16 +2,17 @@
 
 import re
 from pathlib import Path
-from typing import Any
 
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_adas_node, set_page_hidden
-from tests.pages.tabs import open_tab
+from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
+from tests.pages.signatures import sign_votes, split_address
 from tests.pages.test_voting import MONEY, NAMES, TASKS, cast_of, send_vote
 from tests.pages.votes import expect_queued, expect_sent
+from tests.support.harness.repetitions import covered_by, repetitions
 
 pytestmark = pytest.mark.long
 
@@ -63,50 +64,46 @@ def choose_block(phone: Page) -> None:
         reason.fill("It is too loud.")
 
 
-@pytest.mark.parametrize(
-    ("rule", "options", "question", "answer", "choice", "words"),
-    [
-        ("consent/1", (), {}, choose_block, "block", "I can’t live with it"),
-        ("approval/1", NAMES, {}, tick_options, [0, 2], "Ali and Tom"),
-        ("score/1", NAMES, {"settings": {"best": 5}}, give_scores, [5, None, 0], "Ali 5, Tom 0"),
-        ("majority-judgement/1", NAMES, {"settings": {"best": 20}}, type_score, [None, 17, None], "Mei 17"),
-        ("irv/1", NAMES, {}, rank_options, [[2], [0]], "Tom, then Ali"),
-        ("equal-shares-cost/1", TASKS, MONEY, choose_project, [[1, 1]], "Lamps"),
-        ("equal-shares-points/1", TASKS, MONEY, give_points, [[1, 1], [2, 9]], "Lamps 1, A bike 9"),
-    ],
-)
-def test_vote_under_each_rule_is_stored_as_entered(
-    phones: Phones, hall: RunningHall, rule: str, options: Any, question: Any, answer: Any, choice: Any, words: str
-) -> None:
-    address = hall.asks(f"By {rule}?", rule, options, question=question)
-    phone = phones.of(BEN)
-    phone.set_viewport_size({"width": 320, "height": 640})
-    phone.goto(address)
-    answer(phone)
-    assert find_barriers(phone) == []
-    assert phone.evaluate("document.documentElement.scrollWidth") == 320
-    phone.get_by_role("button", name="Vote", exact=True).click()
-    expect_sent(phone, words)
-    assert cast_of(hall, address, "Ben")["choice"] == choice
+VOTES = [
+    ("consent/1", (), {}, choose_block, "block", "I can’t live with it"),
+    ("approval/1", NAMES, {}, tick_options, [0, 2], "Ali and Tom"),
+    ("score/1", NAMES, {"settings": {"best": 5}}, give_scores, [5, None, 0], "Ali 5, Tom 0"),
+    ("majority-judgement/1", NAMES, {"settings": {"best": 20}}, type_score, [None, 17, None], "Mei 17"),
+    ("irv/1", NAMES, {}, rank_options, [[2], [0]], "Tom, then Ali"),
+    ("equal-shares-cost/1", TASKS, MONEY, choose_project, [[1, 1]], "Lamps"),
+    ("equal-shares-points/1", TASKS, MONEY, give_points, [[1, 1], [2, 9]], "Lamps 1, A bike 9"),
+]
+
+
+def test_vote_under_each_rule_is_stored_as_entered(phones: Phones, hall: RunningHall) -> None:
+    addresses = {
+        rule: hall.asks(f"By {rule}?", rule, options, question=question) for rule, options, question, *_ in VOTES
+    }
+    phone = sign_in_phone(phones, BEN, viewport={"width": 320, "height": 640})
+    for rule, _, _, answer, choice, words in VOTES:
+        phone.goto(addresses[rule])
+        answer(phone)
+        assert find_barriers(phone) == [], rule
+        assert phone.evaluate("document.documentElement.scrollWidth") == 320, rule
+        phone.get_by_role("button", name="Vote", exact=True).click()
+        expect_sent(phone, words)
+        assert cast_of(hall, addresses[rule], "Ben")["choice"] == choice
 
 
 def test_hidden_vote_is_shown_only_on_the_voters_phone(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we ask Ali to leave?", hidden=True)
-    phone = phones.of(BEN)
-    phone.goto(address)
+    phone = open_phone(phones, BEN, address)
     phone.get_by_role("radio", name="No", exact=True).check()
     send_vote(phone, "No")
     expect(phone.get_by_text("Your answer on this phone: No")).to_be_visible()
     assert cast_of(hall, address, "Ben")["choice"] is None
-    other = phones.of(ADA)
-    other.goto(address)
+    other = open_phone(phones, ADA, address)
     assert "Ben" not in other.inner_text("main")
 
 
 def test_offline_vote_waits_and_is_sent_automatically(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we buy a boat?")
-    phone = phones.of(CLEO)
-    phone.goto(address)
+    phone = open_phone(phones, CLEO, address)
     phone.get_by_role("radio", name="Yes").check()
     expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
     phone.context.set_offline(True)
@@ -125,20 +122,7 @@ def test_offline_vote_waits_and_is_sent_automatically(phones: Phones, hall: Runn
     phone.get_by_role("link", name="Change my vote").click()
     phone.get_by_role("radio", name="Yes").check()
     expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
-    phone.context.set_offline(True)
-    phone.get_by_role("button", name="Vote", exact=True).click()
-    expect_queued(phone)
-    phone.context.set_offline(False)
-    expect_sent(phone, "Yes")
-
-
-def test_open_page_sends_the_vote_once_the_hall_is_back(phones: Phones, hall: RunningHall) -> None:
-    address = hall.asks("Do we lend the boat?")
-    phone = phones.of(BEN)
-    phone.goto(address)
-    phone.get_by_role("radio", name="Yes").check()
-    expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
-    # The phone is online all the time: only the hall does not answer.
+    # This time the phone stays online: only the hall does not answer.
     phone.route("**/*", lambda route: route.abort())
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect_queued(phone)
@@ -148,6 +132,10 @@ def test_open_page_sends_the_vote_once_the_hall_is_back(phones: Phones, hall: Ru
     expect_sent(phone, "Yes")
 
 
+@covered_by(
+    "tests/pages/test_vote_queue.py::test_simultaneous_votes_are_stored_and_shown_until_sent_or_dismissed",
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
+)
 def test_waiting_vote_is_sent_from_any_page(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we sell the boat?")
     phone = phones.of(BEN)
@@ -167,8 +155,7 @@ def test_waiting_vote_is_sent_from_any_page(phones: Phones, hall: RunningHall) -
 
 def test_rejected_vote_is_dropped_and_requested_again(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we name the boat?")
-    phone = phones.of(BEN)
-    phones.aside(phone)  # otherwise the page that he left would send it
+    phone = sign_in_phone(phones, BEN)
     phone.evaluate(
         """async (ballot) => {
           const [{ keep, kept }, { voteOf }] = [await import(STATIC + '/browser_storage.js'), await import(STATIC + '/cast_vote.js')];
@@ -178,17 +165,16 @@ def test_rejected_vote_is_dropped_and_requested_again(phones: Phones, hall: Runn
         address.rpartition("/")[2],
     )
     with phone.expect_response("**/operations"):
-        phone.goto(hall.path)  # any page submits it, and the page of the vote shows the result
+        phone.goto(f"{hall.path}/us")  # any page submits it, and the page of the vote shows the result
     phone.goto(address)
     expect(phone.locator("form .wrong")).not_to_be_empty()
     phone.get_by_role("radio", name="Yes").check()
     send_vote(phone, "Yes")
 
 
-def test_options_can_be_ranked_by_keyboard(phones: Phones, hall: RunningHall) -> None:
+def test_options_can_be_ranked_by_keyboard_and_by_dragging(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Who cooks on Friday?", "schulze-winning/1", NAMES)
-    phone = phones.of(ADA)
-    phone.goto(address)
+    phone = open_phone(phones, CLEO, address)
 
     def press(name: str, key: str = "Enter") -> None:
         """Move to an element of the voting page with the Tab key, as people without a mouse do,
@@ -207,49 +193,45 @@ def test_options_can_be_ranked_by_keyboard(phones: Phones, hall: RunningHall) ->
     phone.evaluate("document.activeElement.blur()")
     press("Move Ali up")
     expect(phone.locator("#told")).to_have_text("Ali is number 1 of 2.")
-    press("Vote")
-    expect_sent(phone, "Ali, then Tom, then Mei")
-
-
-def test_options_can_be_ranked_by_dragging(phones: Phones, hall: RunningHall) -> None:
-    phone = phones.of(ADA)
-    phone.goto(hall.asks("Who cooks on Sunday?", "schulze-winning/1", NAMES))
-    for name in NAMES:
-        phone.get_by_role("button", name=name, exact=True).click()
-    grips = phone.locator(".grip")
-    grips.nth(2).hover()
+    expect(phone.locator("#says")).to_have_text("Ali, then Tom")
+    grips = phone.locator(".order .grip")
+    grips.nth(1).hover()
     phone.mouse.down()
     grips.nth(0).hover()
     phone.mouse.up()
+    expect(phone.locator("#says")).to_have_text("Tom, then Ali")
     phone.locator("[data-act=vote]").evaluate("(form) => { form.dataset.act = 'nothing'; }")
-    phone.get_by_role("button", name="Vote", exact=True).click()
+    press("Vote")
     expect(phone.locator("form .wrong")).not_to_be_empty()  # the error is shown where people see it
     phone.locator("[data-act=nothing]").evaluate("(form) => { form.dataset.act = 'vote'; }")
-    send_vote(phone, "Tom, then Ali, then Mei")
+    phone.get_by_role("button", name="Vote", exact=True).press("Enter")
+    expect_sent(phone, "Tom, then Ali, then Mei")
+    assert cast_of(hall, address, "Cleo")["choice"] == [[2], [0], [1]]
 
 
-def test_votes_on_two_nodes_appear_on_both_without_a_reload(
-    browser: Browser, phones: Phones, hall: RunningHall, tmp_path: Path
-) -> None:
-    with run_adas_node(tmp_path / "ada", hall) as own, Phones(browser, own.url) as others:
-        ada, ben = others.of(ADA), phones.of(BEN)
-        open_tab(ada, "Topics")  # the first page shows the most urgent votes
+def test_votes_from_another_node_appear_without_a_reload(browser: Browser, hall: RunningHall, tmp_path: Path) -> None:
+    with run_adas_node(tmp_path / "ada", hall) as own, Phones(browser, own.url, copies=0) as phones:
+        ada = open_phone(phones, ADA, f"{own.path}/proposals")
         address = hall.asks("Do we share the boat?")
-        expect(ada.get_by_role("link", name="Do we share the boat?")).to_be_visible()
-        for phone, place in ((ada, address.replace(hall.url, own.url)), (ben, address)):
-            phone.goto(place)
-            phone.get_by_role("radio", name="Yes").check()
-            send_vote(phone, "Yes")
-        for phone in (ada, ben):
-            expect(phone.locator(".turnout")).to_have_text("2 of 3 voted. That is enough.")
+        ada.get_by_role("link", name="Do we share the boat?").click()
+        ada.get_by_role("radio", name="Yes").check()
+        send_vote(ada, "Yes")
+        sign_votes(hall.node, *split_address(address), [(BEN, "yes")])
+        expect(ada.locator(".turnout")).to_have_text("2 of 3 voted. That is enough.")
+        expect(ada.locator("#fate [data-fate=confirmed]")).to_be_visible()
+        assert "2 of 3 voted." in fetch_text(hall, BEN, address)
 
 
-def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall) -> None:
-    phone = phones.of(ADA)
+@pytest.mark.parametrize("first", repetitions(range(3), quick=0, long=1))
+def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall, first: int) -> None:
+    """Each run takes every third result. The first has a majority, scores, rounds and a budget."""
+    phone = sign_in_phone(phones, ADA)
     long = "Whom do we ask to look after the money of the street, the hall and the boat until the summer after next?"
     options = [f"Somebody whose name is as long as this, number {number}" for number in range(14)]
     pages = [hall.asks(long, "schulze-winning/1", options)]
-    pages += [f"{hall.path}/b/{format_operation_id(ballot)}" for ballot in hall.world.council.box.ballots]
+    pages += [
+        f"{hall.path}/b/{format_operation_id(ballot)}" for ballot in list(hall.world.council.box.ballots)[first::3]
+    ]
     for address in pages:
         phone.goto(address)
         expect(phone.locator("h1")).to_be_visible()
@@ -260,7 +242,7 @@ def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall) -> No
 
 def test_ballot_page_is_readable_without_javascript(browser: Browser, phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we paint the boat?")
-    cookies = phones.of(BEN).context.cookies()
+    cookies = sign_in_phone(phones, BEN).context.cookies()
     context = browser.new_context(java_script_enabled=False)
     context.add_cookies(cookies)  # type: ignore[arg-type]  # Playwright returned them in this form
     page = context.new_page()

@@ -8,6 +8,7 @@ from playwright.sync_api import Page
 from protocol.ids import parse_operation_id
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, expect, find_barriers
+from tests.pages.shortcuts import sign_in_phone
 
 pytestmark = pytest.mark.long
 
@@ -21,7 +22,7 @@ COUNT = """async () =>
 @pytest.fixture
 def ben(phones: Phones) -> Page:
     """A phone whose drafts no other test meets."""
-    return phones.of(BEN, fresh=True)
+    return sign_in_phone(phones, BEN)
 
 
 def amend(hall: RunningHall, address: str, text: str) -> None:

@@ -9,6 +9,8 @@ from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.clipboards import SAMPLES, WITH_PLAIN_TEXT, WORD, WORD_TEXT, generate_document
 from tests.pages.editor import open_preview, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_idle
+from tests.pages.shortcuts import sign_in_phone
+from tests.pages.signatures import sign_assents, split_address
 
 pytestmark = pytest.mark.long
 
@@ -63,7 +65,7 @@ def test_every_field_leaves_struck_out_words_out_and_says_so(phones: Phones, hal
         expect(ben.locator("#pasted li").last).to_have_text("Struck out: not")
         field.clear()
 
-    ben, html = phones.of(BEN), "<p>Dogs are <s>not </s><b>allowed</b>.</p>"
+    ben, html = sign_in_phone(phones, BEN), "<p>Dogs are <s>not </s><b>allowed</b>.</p>"
     ben.goto(hall.proposes(ADA, "Dogs in the yard", "Cats are welcome.\n\nDogs are not allowed."))
     check("#word", html, "Dogs are **allowed**.")
     ben.locator(".pressable > p", has_text="Dogs").click()
@@ -138,9 +140,9 @@ def test_pasted_rules_become_a_draft_that_takes_suggestions_in(phones: Phones, h
 
 def test_a_paragraph_in_force_is_amended_in_six_presses(phones: Phones, hall: RunningHall) -> None:
     address = hall.proposes(ADA, "Drilling hours", "# Noise\nDrilling ends at 18:00.\n\nSundays are quiet.", rule=True)
-    ben, presses, screens = phones.of(BEN), [], set()
+    ben, presses, screens = sign_in_phone(phones, BEN), [], set()
+    sign_assents(hall.node, *split_address(address), [BEN])
     ben.goto(address)
-    button(ben, "Yes, I agree").click()
     expect(ben.get_by_text("We decided this today")).to_be_visible()
     ben.on("framenavigated", lambda frame: screens.add(frame.url.partition("#")[0]))
     ben.goto(hall.path)

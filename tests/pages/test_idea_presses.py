@@ -22,10 +22,12 @@ from tests.pages.halls import (
     set_page_hidden,
     wait_until_idle,
 )
+from tests.pages.shortcuts import sign_in_phone
 from tests.pages.test_offline import wait_until_cached
 from tests.pages.test_week_in_a_house import OTHERS, CountingPhone
 from tests.support.councils.idea_villages import found_village, hold_discussion
 from tests.support.councils.small_councils import Person, World
+from tests.support.harness.repetitions import covered_by
 
 QUESTION: Final = "What do we do about the noise?"
 PHONE: Final = {"width": 360, "height": 740}
@@ -95,6 +97,10 @@ def house(tmp_path: Path) -> Iterator[RunningHall]:
 
 
 @pytest.mark.long
+@covered_by(
+    "tests/pages/test_idea_questions.py::test_ideas_are_added_and_rated_and_the_best_is_proposed",
+    "tests/pages/test_idea_questions.py::test_answer_without_a_connection_counts_for_the_ideas_that_its_author_saw",
+)
 def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(
     house: RunningHall, browser: Browser
 ) -> None:
@@ -168,7 +174,7 @@ def test_first_screen_shows_the_best_of_thirty_ideas_and_why_someone_objects(tmp
     lane, people = found_village(50, clock=time.time_ns() // 1_000_000 - 86_400_000)
     ask = hold_discussion(lane, people, [f"Idea {place} against the noise in our lane" for place in range(30)])
     with run_hall(tmp_path / "hall", others=[lane]) as hall, Phones(browser, hall.url, copies=0) as phones:
-        phone = phones.of(people[1], council="Long Lane", fresh=True, viewport=PHONE)
+        phone = sign_in_phone(phones, people[1], viewport=PHONE)
         phone.goto(f"{hall.place(lane)}/ideas/{format_operation_id(ask)}")
         first = phone.locator(".standing > li").first
         expect(first.locator(".said").first).to_be_in_viewport(ratio=1)

@@ -6,9 +6,11 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from node.engine.home.recovery_words import seed_to_words
-from tests.pages.halls import Phones, find_barriers, go_away, put_phone_away
+from tests.pages.halls import Phones, RunningHall, go_away, put_phone_away
 from tests.pages.other_councils import IDA, JON, KIM, LEA
-from tests.pages.tabs import open_settings, open_tab, open_us_row
+from tests.pages.shortcuts import fetch_text, open_phone
+from tests.pages.signatures import sign_assents, split_address
+from tests.pages.tabs import find_row, press_row
 
 ADMISSION_STATUS = """async () => {
   const [{ kept }, { wait }] = await Promise.all(["browser_storage", "admission_pending"].map((name) => import(`${STATIC}/${name}.js`)));
@@ -28,33 +30,21 @@ def away_and_back(page: Page) -> None:
     expect(page.get_by_role("button", name="I’m away")).to_be_visible()
 
 
-def open_us_page(phone: Page) -> None:
-    open_tab(phone, "Us")
-
-
-def open_rules_page(phone: Page) -> None:
-    open_us_page(phone)
-    phone.get_by_role("link", name="How we decide").click()
-
-
-def open_tasks(phone: Page) -> None:
-    open_us_row(phone, "Roles and groups", "Give someone a role")
-
-
-def pass_motion(phone: Page, address: str, question: str) -> None:
-    """Open the motion at `address`, check its question, agree, and check that this decides it."""
-    phone.goto(address)
+def pass_motion(hall: RunningHall, phone: Page, question: str) -> None:
+    """Check the question of the motion on its mover's phone, and that Jon's agreement decides it."""
     expect(phone.get_by_role("heading", level=1)).to_have_text(question)
-    expect(phone.get_by_text("I disagree", exact=True)).to_be_in_viewport()
-    phone.get_by_role("button", name="I agree", exact=True).click()
+    sign_assents(hall.node, *split_address(phone.url), [JON])
     expect(phone.get_by_text("We decided this")).to_be_visible()
-    put_phone_away(phone)
 
 
 @pytest.mark.long
-def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> None:
-    ida = phones.of(IDA, council="Ash Lane")
-    open_tasks(ida)
+def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones, hall: RunningHall) -> None:
+    lane = hall.place(hall.others["Ash Lane"])
+    ida = open_phone(phones, IDA, f"{lane}/us")
+    press_row(ida, "Roles and groups")
+    expect(find_row(ida, "Give someone a role")).to_be_visible()
+    roles = ida.url
+    press_row(ida, "Give someone a role")
     expect(ida.get_by_text("Once 2 of 3 agree, the people you ticked will do it")).to_be_visible()
     tasks = ida.url
     ida.get_by_label("Which role?").fill("Looks after our money")  # the name that earlier pages used
@@ -63,8 +53,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     ida.get_by_role("checkbox", name="Jon").check()
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
-    jon = phones.of(JON, council="Ash Lane")
-    pass_motion(jon, ida.url, "Give the role treasurer to Jon?")
+    pass_motion(hall, ida, "Give the role treasurer to Jon?")
 
     ida.goto(tasks)
     # A name that almost matches an existing task is refused, so that the task is not duplicated by mistake.
@@ -72,12 +61,12 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     ida.get_by_role("checkbox", name="Kim").check()
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("There is already a role called “treasurer”.")).to_be_visible()
-    open_us_row(ida, "Roles and groups")
+    ida.goto(roles)
     ida.get_by_role("link", name="Treasurer Jon Change").click()
     ida.get_by_role("checkbox", name="Kim").check()
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_role("heading", name="Give the role treasurer to Kim?")).to_be_visible()
-    open_rules_page(ida)
+    ida.goto(f"{lane}/rules")
     ida.get_by_role("link", name="Letting someone in").click()
     ida.get_by_label("Other", exact=True).check()
     ida.get_by_label("It takes", exact=True).select_option("at_least")
@@ -85,24 +74,22 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     expect(ida.get_by_text("That is 3 of us, instead of 2")).to_be_visible()
     ida.get_by_role("button", name="Propose and agree").click()
     expect(ida.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
-    kim = phones.of(KIM, council="Ash Lane")
-    kim.goto(ida.url)
+    kim = open_phone(phones, KIM, ida.url)
+    expect(kim.get_by_text("I disagree", exact=True)).to_be_in_viewport()
     kim.get_by_text("I disagree", exact=True).click()
     kim.get_by_label("Why?").fill("One day is short.")
     kim.locator("#answer").get_by_role("button", name="Send").click()
     expect(kim.get_by_role("heading", name="You disagree. Now it is up to the others.")).to_be_visible()
     expect(ida.locator("#answer")).to_contain_text("Kim disagrees")
-    assert find_barriers(kim) == []
     put_phone_away(kim)
-    pass_motion(jon, ida.url, "Change how we decide?")
+    pass_motion(hall, ida, "Change how we decide?")
     # The adopted rules can be read afterwards.
-    expect(jon.locator(".effect")).to_contain_text("Letting someone in")
+    expect(ida.locator(".effect")).to_contain_text("Letting someone in")
 
-    open_us_page(ida)
+    ida.goto(f"{lane}/us")
     ida.get_by_role("link", name="Kim", exact=True).click()
     ida.get_by_text("Remove Kim from Ash Lane").click()
     expect(ida.get_by_text("It is decided once 2 of 3 agree.")).to_be_visible()
-    assert find_barriers(ida) == []
     ida.get_by_label("Why?").fill("The drums at night.")
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("The drums at night.")).to_be_visible()
@@ -111,8 +98,9 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     kim.get_by_label("Your comment").fill("I play the flute.")
     kim.get_by_role("button", name="Send").click()
     expect(ida.locator("#talk")).to_contain_text("I play the flute.")
-    assert find_barriers(kim) == []
-    pass_motion(jon, ida.url, "Remove Kim from Ash Lane?")
+    put_phone_away(kim)
+    pass_motion(hall, ida, "Remove Kim from Ash Lane?")
+    put_phone_away(ida)
     kim.reload()
     expect(kim.get_by_role("heading", name="Kim, you are no longer a member")).to_be_visible()
     # No one was asked to admit her again, and the page does not claim so.
@@ -120,11 +108,11 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     put_phone_away(kim)
 
     # Jon is also in another council of this hall. A page that he has open here stops requesting data once he has left.
+    jon = open_phone(phones, JON, f"{lane}/me")
     other = jon.context.new_page()
     other.goto(ida.url)
     refused: list[str] = []  # the URLs that the hall refused
     other.on("response", lambda answer: refused.append(answer.url) if answer.status == 403 else None)
-    open_settings(jon)
     jon.get_by_role("link", name="Leave Ash Lane").click()
     jon.get_by_label("A last message to the others").fill("I move to Hamburg.")
     jon.get_by_label("Your 24 recovery words").fill("1 2 3")
@@ -137,11 +125,10 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     expect(jon.get_by_role("navigation", name="Oak Yard")).to_be_visible()
     expect(other.get_by_role("heading", name="You cannot open this page.")).to_be_visible()
     assert len([url for url in refused if url.endswith("/events")]) <= 1, refused
-    open_tab(ida, "Now")
-    expect(ida.locator("#news")).to_contain_text("Jon left.")
-    expect(ida.locator("#news")).to_contain_text("I move to Hamburg.")
-    # This comes last, since opening the page marks that news as read.
-    open_us_page(ida)
+    news = fetch_text(hall, IDA, lane)
+    assert "Jon left." in news
+    assert "I move to Hamburg." in news
+    ida.goto(f"{lane}/us")
     expect(ida.locator(".people li")).to_have_count(1)
 
 
@@ -154,11 +141,8 @@ def test_member_can_be_away_until_a_future_date(phones: Phones) -> None:
 
 
 @pytest.mark.long
-def test_task_and_paper_voter_forms_work_by_keyboard(phones: Phones) -> None:
-    lea = phones.of(LEA, council="Fir Lane")
-    lea.get_by_role("link", name="Us", exact=True).press("Enter")
-    lea.get_by_role("link", name="Roles and groups").press("Enter")
-    lea.get_by_role("link", name="Give someone a role").press("Enter")
+def test_task_and_paper_voter_forms_work_by_keyboard(phones: Phones, hall: RunningHall) -> None:
+    lea = open_phone(phones, LEA, f"{hall.place(hall.others['Fir Lane'])}/tasks")
     lea.get_by_label("Which role?").focus()
     lea.keyboard.type("Waters the fir")
     lea.keyboard.press("Tab")

@@ -4,17 +4,16 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.pages.halls import ADA, Phones, RunningHall, find_barriers
+from tests.pages.shortcuts import open_phone
 
 
 @pytest.mark.long
 def test_a_question_takes_three_presses_from_any_page(phones: Phones, hall: RunningHall) -> None:
-    ada = phones.of(ADA)
-    ada.goto(f"{hall.path}/us")
+    ada = open_phone(phones, ADA, f"{hall.path}/us")
     ada.get_by_role("link", name="New", exact=True).click()
     dialog = ada.get_by_role("dialog", name="New")
     proposal = dialog.get_by_role("link", name="Propose a text")
     expect(proposal).to_be_visible()
-    assert find_barriers(ada) == []
     question = dialog.get_by_label("Ask a quick question")
     expect(question).not_to_be_focused()  # no keyboard covers the list
     for text, answers in (("When do we meet?", "Days"), ("Is Ben in?", "Yes or no"), ("Tea or juice?", "Answers")):

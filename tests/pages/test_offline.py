@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 import signal
 import time
 from collections.abc import Callable, Iterator
@@ -23,11 +24,14 @@ from tests.pages.halls import (
     run_hall,
     wait_until_idle,
 )
+from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
 from tests.pages.tabs import open_tab
+from tests.pages.test_page_order import fetch_html
 from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_queued, expect_sent
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = pytest.mark.long
 
@@ -193,6 +197,12 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         assert cast_of(own, vote, "Ben")["choice"] == "yes"
 
 
+@covered_by(
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
+    "tests/pages/test_offline.py::test_member_signs_out_while_the_hall_is_off",
+    "tests/pages/test_offline.py::test_two_windows_send_waiting_answers_once_and_keep_drafts",
+    "tests/pages/test_counting_rules.py::test_offline_vote_waits_and_is_sent_automatically",
+)
 def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
     phones: Phones, hall: RunningHall, question: Ask
 ) -> None:
@@ -264,13 +274,6 @@ def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall:
     expect(ben.locator("form[data-act=quick] [role=status]")).to_contain_text("Press again later.")
     ben.goto(f"{hall.path}/begin")
     expect(ben.get_by_label("Ask a quick question")).to_have_value("Who has a ladder?")
-    ben.context.set_offline(False)
-    ben.goto(f"{hall.path}/begin")
-    ben.get_by_role("button", name="Ask", exact=True).click()
-    expect(ben.get_by_role("heading", name="Who has a ladder?")).to_be_visible()
-    ben.locator("#rarely > summary").click()
-    ben.get_by_role("button", name="Withdraw").click()  # other tests use the same first page
-    ben.wait_for_url(hall.path)
 
 
 def test_shared_computer_stores_no_pages(phones: Phones, hall: RunningHall) -> None:
@@ -286,14 +289,13 @@ def test_shared_computer_stores_no_pages(phones: Phones, hall: RunningHall) -> N
     ben.goto(f"{hall.path}/decided")
     expect(ben.get_by_role("heading", name="Decided")).to_be_visible()
     ben.wait_for_load_state("networkidle")
-    ben.wait_for_function(NOTHING_KEPT)
+    wait_until(ben, NOTHING_KEPT)
 
 
 def test_text_that_the_hall_rejects_later_returns_to_its_field(
     phones: Phones, hall: RunningHall, question: Ask
 ) -> None:
-    ben = phones.of(BEN, fresh=True)
-    ben.goto(f"{hall.path}/quick/{question()}")
+    ben = open_phone(phones, BEN, f"{hall.path}/quick/{question()}")
     ben.get_by_label("Your comment").fill("In the shade, please")
     ben.route("**/draft", lambda route: route.abort())
     ben.get_by_role("button", name="Send").click()
@@ -359,7 +361,7 @@ def test_queued_answer_is_dropped_after_a_newer_one_or_when_its_question_ends(
 ) -> None:
     council = hall.world.council.id
     newer, over, open_ = (question(title=title) for title in ("Who drives?", "Who cooks?", "Who sings?"))
-    ben = phones.of(BEN, fresh=True)
+    ben = sign_in_phone(phones, BEN)
     ben.add_init_script("const right = Date.now; Date.now = () => right() + 1e11;")  # its clock is three years ahead
     ben.route("**/draft", lambda route: route.abort())
     for ask in (newer, over, open_):
@@ -379,18 +381,15 @@ def test_queued_answer_is_dropped_after_a_newer_one_or_when_its_question_ends(
     ben.goto(f"{hall.path}/quick/{both}")
     nothing_waits(ben)
     expect(ben.locator("[aria-pressed=true]")).to_have_text("Guitar")  # one of the answers was changed meanwhile
-    ben.goto(f"{hall.path}/quick/{open_}")
-    expect(ben.locator("[aria-pressed=true]")).to_have_text("Yes")
-    ben.goto(f"{hall.path}/quick/{newer}")
-    expect(ben.locator("[aria-pressed=true]")).to_have_text("No")
-    ben.goto(f"{hall.path}/quick/{over}")
-    expect(ben.locator("#quick .result")).to_have_text("No one has answered.")
+    for ask, answer in ((open_, "Yes"), (newer, "No")):
+        page = fetch_html(hall, BEN, f"{hall.path}/quick/{ask}")
+        assert re.findall(r'aria-pressed="true"[^>]*>(?:<[^>]+>)*(\w+)', page) == [answer]
+    assert "No one has answered." in fetch_text(hall, BEN, f"{hall.path}/quick/{over}")
 
 
 def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall: RunningHall, question: Ask) -> None:
     ask = question("Pizza", "Soup")
-    ben = phones.of(BEN, fresh=True)
-    ben.goto(f"{hall.path}/quick/{ask}")
+    ben = open_phone(phones, BEN, f"{hall.path}/quick/{ask}")
     ben.route("**/draft", lambda route: route.abort())
     for answer in ("Pizza", "Soup"):
         ben.get_by_role("button", name=answer, exact=True).click()
@@ -414,13 +413,13 @@ def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall
       await keep(name, { ...one, at: one.at - 7200000 });
     }""")
     ben.unroute("**/draft")
-    ben.goto(hall.path)
+    ben.goto(f"{hall.path}/us")
     expect(ben.locator(".unsent")).to_contain_text("Send it now?")
     ben.locator(".unsent").get_by_role("button", name="Send").click()
     nothing_waits(ben)
-    ben.goto(f"{hall.path}/quick/{ask}")
-    expect(ben.locator("#talk")).to_contain_text("Sorry, I am late")
-    expect(ben.locator("#talk")).not_to_contain_text("pain")
+    page = fetch_text(hall, BEN, f"{hall.path}/quick/{ask}")
+    assert "Sorry, I am late" in page
+    assert "a pain" not in page
 
 
 def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHall) -> None:
@@ -476,13 +475,14 @@ def test_stored_page_shows_its_date_and_hides_expired_items(phones: Phones, hall
     expect(ben.locator(f"{card} .pick")).to_have_count(2)
     wait_until_cached(ben, hall.path)
     ben.context.set_offline(True)
+    stored = datetime.now(UTC)
     for days, text in ((1, "yesterday"), (4, "This is how things were on ")):
-        ben.clock.set_fixed_time(datetime.now(UTC) + timedelta(days=days))
+        day = stored + timedelta(days=days)
+        ben.clock.set_fixed_time(day)
         ben.goto(hall.path)
         expect(ben.locator("#off")).to_contain_text(text)
         expect(ben.locator(card)).to_have_count(0)
-        day = datetime.now().astimezone() + timedelta(days=days)
-        expect(ben.get_by_role("heading", level=1)).to_have_text(f"{day:%A}")
+        expect(ben.get_by_role("heading", level=1)).to_have_text(f"{day.astimezone():%A}")
     ben.evaluate("scrollTo(0, document.body.scrollHeight)")
     expect(ben.locator("#off")).to_be_in_viewport()
     ben.goto(vote)

@@ -9,8 +9,10 @@ from protocol.ids import format_operation_id
 from tests.pages.editor import open_preview, sign_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, intercept_next
 from tests.pages.messages import send_message
+from tests.pages.shortcuts import open_phone, sign_in_phone
 from tests.pages.test_offline import nothing_waits
 from tests.pages.waiting import wait_until
+from tests.support.harness.repetitions import repetitions
 
 pytestmark = pytest.mark.long
 
@@ -66,7 +68,7 @@ def write_message(page: Page, address: str, text: str) -> None:
 
 
 def test_other_tabs_finish_overtake_and_cancel_an_upload(phones: Phones, hall: RunningHall) -> None:
-    address, ben = hall.proposes(ADA, "Mend the porch", "In May."), phones.of(BEN, fresh=True)
+    address, ben = hall.proposes(ADA, "Mend the porch", "In May."), sign_in_phone(phones, BEN)
     tabs, uploads = [ben.context.new_page() for _ in range(2)], hold(ben, "**/contents/*")
     for tab in tabs:
         tab.goto(address)
@@ -107,9 +109,9 @@ def test_other_tabs_finish_overtake_and_cancel_an_upload(phones: Phones, hall: R
     nothing_waits(other)
 
 
-@pytest.mark.parametrize("first", ["proposal.open", "proposal.amend", "ballot.open"])
+@pytest.mark.parametrize("first", repetitions(["proposal.amend", "ballot.open", "proposal.open"], quick=0, long=2))
 def test_work_is_finished_once_although_each_step_loses_its_page(phones: Phones, hall: RunningHall, first: str) -> None:
-    ben, title = phones.of(BEN, fresh=True), f"Slates by {first}"
+    ben, title = sign_in_phone(phones, BEN), f"Slates by {first}"
     if first == "proposal.amend":
         ben.goto(hall.proposes(BEN, "Slates", "Red ones.") + "/change")
     else:
@@ -151,8 +153,7 @@ def test_work_is_finished_once_although_each_step_loses_its_page(phones: Phones,
 
 
 def test_messages_wait_in_order_while_the_hall_hangs(phones: Phones, hall: RunningHall) -> None:
-    ben = phones.of(BEN, fresh=True)
-    ben.goto(hall.proposes(ADA, "A porch swing", "Of oak."))
+    ben = open_phone(phones, BEN, hall.proposes(ADA, "A porch swing", "Of oak."))
     held = []
     intercept_next(ben, "**/draft", held.append)
     for text in ("Never.", "First.", "Second."):
@@ -166,7 +167,7 @@ def test_messages_wait_in_order_while_the_hall_hangs(phones: Phones, hall: Runni
 
 
 def test_refused_file_stays_until_it_is_sent_again(phones: Phones, hall: RunningHall) -> None:
-    ben = phones.of(BEN, fresh=True)
+    ben = sign_in_phone(phones, BEN)
     intercept_next(ben, "**/contents/*", lambda route: route.fulfill(status=400, json={"message": "No space."}))
     write_message(ben, hall.proposes(ADA, "A porch lamp", "Of brass."), "Like this.")
     expect(ben.locator(".unsent")).to_contain_text("Sending has failed. No space.")
@@ -184,7 +185,7 @@ def test_refused_file_stays_until_it_is_sent_again(phones: Phones, hall: Running
 
 
 def test_next_day_only_what_the_hall_never_got_needs_confirming(phones: Phones, hall: RunningHall) -> None:
-    ben, held = phones.of(BEN, fresh=True), []
+    ben, held = sign_in_phone(phones, BEN), []
     address = hall.proposes(ADA, "A porch mat", "Of coir.")
     for text in ("Arrived.", "Lost."):
         intercept_next(ben, "**/operations", held.append)
@@ -201,8 +202,7 @@ def test_next_day_only_what_the_hall_never_got_needs_confirming(phones: Phones, 
 
 
 def test_items_of_earlier_releases_are_delivered_once(phones: Phones, hall: RunningHall) -> None:
-    address, ben = hall.proposes(ADA, "A porch bell", "Of tin."), phones.of(BEN, fresh=True)
-    phones.aside(ben)
+    address, ben = hall.proposes(ADA, "A porch bell", "Of tin."), sign_in_phone(phones, BEN)
     ben.evaluate(STORE_OLDER_ITEMS, [one.rpartition("/")[2] for one in (hall.path, address)])
     ben.goto(address)
     nothing_waits(ben)

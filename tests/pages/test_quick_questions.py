@@ -8,7 +8,11 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from node.formats.i18n.languages import load_language
+from protocol.ids import parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, wait_until_idle
+from tests.pages.shortcuts import fetch_text, sign_in_phone
+from tests.pages.signatures import split_address
+from tests.pages.test_page_order import fetch_html
 from tests.pages.waiting import wait_until
 
 pytestmark = pytest.mark.long
@@ -28,7 +32,7 @@ def open_item(phone: Page, title: str) -> Locator:
     if (fold := phone.locator("#turns > .fold:not([open])", has=item)).count():
         fold.locator("summary").first.click()
     if item.get_attribute("open") is None:
-        item.locator("summary").click()
+        item.locator("summary").first.click()
     return item
 
 
@@ -60,7 +64,7 @@ def start_vote_with_pasted_days(phone: Page) -> None:
 
 
 def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: RunningHall) -> None:
-    ada = phones.of(ADA)
+    ada = sign_in_phone(phones, ADA)
     fill_in_question(ada, hall, "Pizza or soup?")
     expect(ada.get_by_label("What can people answer? One answer per line.")).to_have_value("Pizza\nSoup")
     press_button(ada, "Ask")
@@ -77,19 +81,19 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Ru
     answered.get_by_text("Change my answer").click()
     answered.get_by_role("button", name="Soup", exact=True).click()
     expect(answered).to_contain_text("Your answer: Soup")
+    put_phone_away(ben)
     expect(ada.locator("#quick li", has_text="Soup")).to_contain_text("Ben")
     expect(ada.locator("#quick li", has_text="Pizza")).not_to_contain_text("Ben")
     cleo = phones.of(CLEO)
     open_item(cleo, "Pizza or soup?").get_by_role("button", name="None of them").click()
     expect(cleo.locator("[data-answered]")).to_contain_text("Your answer: None of them")
-    cleo.goto(hall.path)
-    expect(cleo.locator("[data-answered]")).to_have_count(0)
-    expect(cleo.locator("#answered")).to_contain_text("Your answer: None of them")
     put_phone_away(cleo)
+    home = fetch_html(hall, CLEO, hall.path)
+    assert "data-answered" not in home
+    assert "None of them" in home.partition('id="answered"')[2]
     press_button(ada, "Soup")
     expect(ada.locator("#quick")).to_contain_text("Soup: 2 of 3")
-    expect(ben.locator("#news")).to_contain_text("Soup: 2 of 3")
-    put_phone_away(ben)
+    assert "Soup: 2 of 3" in fetch_text(hall, BEN, hall.path)
     # People who pressed the wrong button can still change their answer, even after everyone has answered.
     ada.get_by_text("Change my answer").click()
     press_button(ada, "Soup")
@@ -100,26 +104,27 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Ru
 
 
 def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Phones, hall: RunningHall) -> None:
-    ada = phones.of(ADA)
+    ada = sign_in_phone(phones, ADA)
     fill_in_question(ada, hall, "Who moves out?")
     ada.get_by_text("Answers", exact=True).click()
     ada.get_by_label("What can people answer? One answer per line.").fill("Ben\nCleo")
     press_button(ada, "Ask")
     ada.get_by_role("button", name="Ben", exact=True).click()
-    ben = phones.of(BEN)
-    expect(open_item(ben, "Who moves out?").locator(".who")).to_have_count(0)
+    expect(ada.locator("[aria-pressed=true]")).to_have_text("Ben")
     press_button(ada, "End the question")
     expect(ada.locator("#quick .result")).to_have_text("1 of 3 have answered.")
-    expect(ben.locator("#news")).to_contain_text("1 of 3 have answered.")
+    home = fetch_text(hall, BEN, hall.path)
+    assert "Who moves out?" in home
+    assert "1 of 3 have answered." in home
     address = ada.url
     ada.locator("#rarely > summary").click()
     press_button(ada, "Withdraw")
     expect(ada).to_have_url(hall.path)
-    for phone in (ada, ben):
-        expect(phone.locator("#main")).not_to_contain_text("Who moves out?")
-    ben.goto(address)
-    expect(ben.get_by_role("heading", name="withdrew this question.")).to_be_visible()
-    expect(ben.locator("#main")).not_to_contain_text("moves out")
+    expect(ada.locator("#main")).not_to_contain_text("Who moves out?")
+    assert "Who moves out?" not in fetch_text(hall, BEN, hall.path)
+    page = fetch_text(hall, BEN, address)
+    assert "withdrew this question." in page
+    assert "moves out" not in page
 
 
 def test_home_page_expands_one_item_at_a_time(phones: Phones, hall: RunningHall) -> None:
@@ -147,7 +152,7 @@ def test_home_page_expands_one_item_at_a_time(phones: Phones, hall: RunningHall)
 
 
 def test_only_single_words_are_suggested_as_answers(phones: Phones, hall: RunningHall) -> None:
-    ada = phones.of(ADA)
+    ada = sign_in_phone(phones, ADA)
     fill_in_question(ada, hall, "Should Ben or Clara go?")
     expect(ada.locator("[name=answers]")).to_have_value("")
     expect(ada.locator("[name=sort][value=yes]")).to_be_checked()
@@ -169,7 +174,7 @@ def test_only_single_words_are_suggested_as_answers(phones: Phones, hall: Runnin
 
 
 def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: RunningHall) -> None:
-    ada = phones.of(ADA)
+    ada = sign_in_phone(phones, ADA)
     fill_in_question(ada, hall, "Which evening suits most?")
     days, plain = (ada.get_by_role("radio", name=name, exact=True) for name in ("Days", "Yes or no"))
     expect(days).to_be_checked()
@@ -194,22 +199,24 @@ def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: 
 
 
 def test_members_choose_an_evening_together(phones: Phones, hall: RunningHall) -> None:
-    ada = phones.of(ADA)
-    fill_in_question(ada, hall, "Which evening suits most?")
-    ada.get_by_text("Days", exact=True).click()
-    press_button(ada, "Ask")
-    expect(ada.get_by_text("Choose the days that are possible.")).to_be_visible()
+    cleo = sign_in_phone(phones, CLEO)
+    fill_in_question(cleo, hall, "Which evening suits most?")
+    cleo.get_by_text("Days", exact=True).click()
+    press_button(cleo, "Ask")
+    expect(cleo.get_by_text("Choose the days that are possible.")).to_be_visible()
     for number in (3, 4):
-        ada.locator(".chips label").nth(number).click()
-    ada.get_by_label("What time?").fill("19:00")
-    press_button(ada, "Ask")
-    second = ada.locator(".picks > li").nth(1)
-    second.get_by_role("button", name="Yes", exact=True).click()
-    expect(second.get_by_role("button", name="Yes", exact=True)).to_have_attribute("aria-pressed", "true")
-    ben = phones.of(BEN)
-    ben.goto(ada.url)
-    ben.locator(".picks > li").nth(1).get_by_role("button", name="If need be").click()
-    expect(ada.locator(".picks > li").nth(1)).to_contain_text("if need be: Ben")
-    assert find_barriers(ben) == []
-    press_button(ada, "End the question")
-    expect(ben.locator("#quick")).to_contain_text("7 pm: 2 of 3, 1 of them if need be")
+        cleo.locator(".chips label").nth(number).click()
+    cleo.get_by_label("What time?").fill("19:00")
+    press_button(cleo, "Ask")
+    second = cleo.locator(".picks > li").nth(1)
+    second.get_by_role("button", name="If need be").click()
+    expect(second.get_by_role("button", name="If need be")).to_have_attribute("aria-pressed", "true")
+    assert "if need be: Cleo" in fetch_text(hall, BEN, cleo.url)
+    _, ask = split_address(cleo.url)
+    hall.node.say(
+        BEN, hall.world.council.id, "quick.say", {"ask": parse_operation_id(ask), "says": [[1, "yes"]]}, needs=[ask]
+    )
+    expect(second).to_contain_text("Ben")
+    assert find_barriers(cleo) == []
+    press_button(cleo, "End the question")
+    expect(cleo.locator("#quick")).to_contain_text("7 pm: 2 of 3, 1 of them if need be")

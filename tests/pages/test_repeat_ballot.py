@@ -12,6 +12,7 @@ from node.views.schemas.ballots import BallotAnswer, SettledAnswer
 from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
+from tests.support.harness.repetitions import covered_by
 
 
 def open_vote(hall: RunningHall, title: str, text: str, end: int) -> str:
@@ -42,6 +43,11 @@ def test_a_vote_that_was_not_opened_is_asked_again_with_one_press(phones: Phones
 
 
 @pytest.mark.long
+@covered_by(
+    "tests/unit/web/pages/test_repetitions.py::test_repeating_a_proposal_prefills_the_form",
+    "tests/pages/test_talks.py::test_a_talk_becomes_a_proposal_with_its_file",
+    "tests/pages/test_withdrawals.py::test_every_action_can_be_undone",
+)
 def test_withdrawn_proposal_is_proposed_again_with_its_files(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(ADA)
     phone.goto(f"{hall.path}/new?what=proposal")

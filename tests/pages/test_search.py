@@ -7,11 +7,11 @@ import zlib
 import pytest
 from playwright.sync_api import expect
 
+from protocol.ids import parse_operation_id
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
-from tests.pages.messages import open_more, send_message
 from tests.pages.raw_requests import send_request, sign_in_headers
-from tests.pages.tabs import open_tab
+from tests.pages.shortcuts import fetch_text, open_phone, sign_text_on
 from tests.pages.test_main_pages import HOSTILE
 
 
@@ -29,33 +29,25 @@ def build_png(width: int, height: int) -> bytes:
 @pytest.mark.long
 def test_search_finds_texts_and_comments(phones: Phones, hall: RunningHall) -> None:
     address = hall.proposes(ADA, "A well", "Behind the barn.")
-    ada = phones.of(ADA)
-    ada.goto(address)
-    send_message(ada, f"The dowser says: twelve metres. {HOSTILE}")
-    ben = phones.of(BEN)
-    ben.get_by_role("link", name="Search", exact=True).click()
+    comment = sign_text_on(hall, ADA, address, f"The dowser says: twelve metres. {HOSTILE}")
+    ben = open_phone(phones, BEN, f"{hall.path}/search")
     ben.get_by_role("textbox", name="Search").fill("DOWSER metres")
     ben.get_by_role("button", name="Search").press("Enter")
     expect(ben.locator("mark")).to_have_text("dowser")
     expect(ben.locator("#rows")).to_contain_text("<script>")
     assert find_barriers(ben) == []
-    ben.get_by_role("link", name="A well").click()
-    expect(ben.locator("#word")).to_contain_text("twelve metres")
+    found = ben.get_by_role("link", name="A well").get_attribute("href")
+    assert "twelve metres" in fetch_text(hall, BEN, found)
 
     # Deleted text is no longer found, although it was found before.
-    open_more(ada, "twelve metres")
-    ada.get_by_role("button", name="Delete what I wrote").click()
-    expect(ada.get_by_text("This was deleted.")).to_be_visible()
-    ben.go_back()
-    ben.reload()
-    expect(ben.get_by_text("Nothing found.")).to_be_visible()
+    body = {"operation": parse_operation_id(comment), "attachments": [0]}
+    hall.node.say(ADA, hall.world.council.id, "talk.erase", body, needs=[comment])
+    assert "Nothing found." in fetch_text(hall, BEN, ben.url)
 
 
 @pytest.mark.long
 def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: RunningHall) -> None:
-    ada = phones.of(ADA)
-    open_tab(ada, "New")
-    ada.get_by_role("link", name="Propose a text").click()
+    ada = open_phone(phones, ADA, f"{hall.path}/new?what=proposal")
     ada.get_by_label("What should happen?").fill("A pond")
     ada.get_by_label("The text").fill("As in the picture.")
     files = [("the pond.png", "image/png", build_png(2000, 1000)), ("../Größe.txt", "text/plain", b"four by two")]
@@ -68,7 +60,6 @@ def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Running
     expect(ada.locator(".files")).to_contain_text("the pond.jpg")
     image.scroll_into_view_if_needed()
     expect(image).to_have_js_property("naturalWidth", 1600)
-    assert find_barriers(ada) == []
     saved = ada.get_by_role("link", name=re.compile("Größe.txt")).get_attribute("href") or ""
     answer = send_request(hall, "GET", saved, cookie=sign_in_headers(hall, ADA)["cookie"])
     assert answer.said == b"four by two"

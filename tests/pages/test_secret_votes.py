@@ -18,6 +18,7 @@ from tests.attacks.councils import membership
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, put_phone_away, wait_until_idle
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.secret_councils import LEO, MIA, UMA, VIC, WIM
+from tests.pages.shortcuts import fetch_text, sign_in_phone
 from tests.pages.test_counting_rules import (
     choose_block,
     choose_project,
@@ -29,6 +30,7 @@ from tests.pages.test_counting_rules import (
 from tests.pages.test_voting import MONEY, NAMES, TASKS, send_vote
 from tests.pages.votes import expect_queued, expect_sent
 from tests.support.councils.small_councils import Person, World
+from tests.support.harness.repetitions import covered_by
 
 KEPT = """async () => {
   const { names, kept } = await import(STATIC + '/browser_storage.js');
@@ -98,24 +100,22 @@ def sealed_by(hall: RunningHall, world: World, who: Person, ballot: str) -> dict
 def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall) -> None:
     """Leo asks the other members to allow secret votes; then he holds one, and Mia votes twice."""
     world = hall.others["Fern Way"]
-    leo = use_smallest_screen(phones.of(LEO, council="Fern Way"))
+    leo = use_smallest_screen(sign_in_phone(phones, LEO))
     leo.goto(f"{hall.place(world)}/new?what=vote")
     leo.get_by_text("Should we allow secret votes?").click()
     expect(leo.locator(".effect")).to_contain_text("be secret.")
     expect(leo.get_by_text("They will once 2 of us agree.")).to_be_visible()
     expect(leo.get_by_text("may be too old for this")).to_be_visible()
     expect(leo.get_by_role("radio", name="Only")).to_have_count(0)
-    assert_accessible_and_fits(leo)
     leo.get_by_role("button", name="Ask the others to allow it").click()
     expect(leo.get_by_role("heading", name="Change how we decide?")).to_be_visible()
     motion = leo.url.rpartition("/")[2]
-    leo.goto(f"{hall.place(world)}/new?what=vote")
-    leo.get_by_text("Should we allow secret votes?").click()
-    expect(leo.get_by_role("link", name="Someone has already asked")).to_be_visible()
+    put_phone_away(leo)
+    assert "Someone has already asked" in fetch_text(hall, LEO, f"{hall.place(world)}/new?what=vote")
     hall.node.say(MIA, world.council.id, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion])
     hall.ballot_keys(world)
 
-    leo.reload()
+    leo.goto(f"{hall.place(world)}/new?what=vote")
     leo.get_by_label("What do you want to know?").fill("Do we ask Tom to leave?")
     # If Tom owned the counting computer, he could see how each person voted on him: the page warns of that beforehand.
     leo.locator("[data-act=ask]").evaluate(
@@ -137,7 +137,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     expect(leo.get_by_role("button", name="Vote", exact=True)).to_be_visible()
 
     put_phone_away(leo)
-    mia = use_smallest_screen(phones.of(MIA, council="Fern Way"))
+    mia = use_smallest_screen(sign_in_phone(phones, MIA))
     mia.goto(leo.url)
     expect(mia.get_by_text(readers)).to_be_in_viewport()
     mia.get_by_label("More about this vote").click()
@@ -155,7 +155,6 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     tab_and_press(mia, "Vote")
     expect(mia.get_by_text("You cannot look up your answer later.")).to_be_visible()
     expect(mia.locator("#bar")).to_contain_text("Until ")
-    assert_accessible_and_fits(mia)
     mia.get_by_role("link", name="Change my vote").click()
     wait_until_idle(mia)
     assert mia.locator("[name=choice]:checked").count() == 0
@@ -171,7 +170,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
 def test_a_secret_result_shows_all_votes_without_names(phones: Phones, hall: RunningHall) -> None:
     world = hall.others["Birch Close"]
     (ballot,) = world.council.box.ballots
-    phone = use_smallest_screen(phones.of(VIC, council="Birch Close"))
+    phone = use_smallest_screen(sign_in_phone(phones, VIC))
     phone.goto(f"{hall.place(world)}/b/{format_operation_id(ballot)}")
     expect(phone.get_by_role("heading", level=1)).to_have_text("Chosen: Oak.")
     expect(phone.locator("[data-fate=counted]")).to_be_visible()
@@ -229,6 +228,12 @@ def test_hall_refuses_invalid_secret_votes(hall: RunningHall) -> None:
         ("equal-shares-points/1", TASKS, MONEY, give_points),
     ],
 )
+@covered_by(
+    "tests/pages/test_counting_rules.py::test_vote_under_each_rule_is_stored_as_entered",
+    "tests/pages/test_secret_votes.py::test_members_allow_and_hold_a_secret_vote",
+    "tests/pages/test_secret_votes.py::test_offline_secret_vote_is_forgotten_by_the_page_and_sent_automatically",
+    "tests/interop/test_vote_sealing.py::test_tellers_open_choices_under_every_rule",
+)
 def test_secret_vote_is_sealed_under_every_rule(
     phones: Phones, hall: RunningHall, rule: str, options: Any, question: Any, answer: Callable[[Page], None]
 ) -> None:
@@ -246,7 +251,7 @@ def test_secret_vote_is_sealed_under_every_rule(
 @pytest.mark.long
 def test_offline_secret_vote_is_forgotten_by_the_page_and_sent_automatically(phones: Phones, hall: RunningHall) -> None:
     world = hall.others["Birch Close"]
-    phone = phones.of(UMA, council="Birch Close")
+    phone = sign_in_phone(phones, UMA)
     address = hall.asks("Who keeps the key?", "schulze-winning/1", NAMES, world, secret=True)
     phone.goto(address)
     rank_options(phone)

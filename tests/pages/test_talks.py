@@ -8,8 +8,8 @@ from playwright.sync_api import Browser, expect
 
 from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
-from tests.pages.halls import ADA, BEN, Phones, RunningHall, admit_member, find_barriers, run_hall
-from tests.pages.tabs import open_tab
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, admit_member, find_barriers, hide_pages, run_hall
+from tests.pages.shortcuts import fetch_text, open_phone
 from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import World, small_charter
 from tests.unit.web.pages.test_decided import adopt_text
@@ -17,8 +17,7 @@ from tests.unit.web.pages.test_decided import adopt_text
 
 @pytest.mark.long
 def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHall) -> None:
-    ada = phones.of(ADA)
-    open_tab(ada, "New")
+    ada = open_phone(phones, ADA, f"{hall.path}/begin")
     ada.get_by_role("link", name="Talk about something").last.click()
     ada.get_by_label("What is it about?").fill("What about the slugs?")
     ada.get_by_label("What do you want to say?").fill("They ate all my lettuce.")
@@ -28,26 +27,23 @@ def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHa
     ada.get_by_role("button", name="Start the talk").click()
     expect(ada.get_by_role("heading", name="What about the slugs?")).to_be_visible()
 
-    ben = phones.of(BEN)
-    open_tab(ben, "Topics")
-    ben.get_by_role("link", name="What about the slugs?").click()
+    assert "What about the slugs?" in fetch_text(hall, BEN, f"{hall.path}/proposals")
+    ben = open_phone(phones, BEN, ada.url)
     ben.locator("#bar").get_by_label("More").click()
     ben.get_by_role("link", name="Make it a proposal").click()
     expect(ben.get_by_label("The text")).to_have_value("They ate all my lettuce.")
-    ben.get_by_label("What should happen?").fill("We keep ducks")
-    propose_text(ben)
+    with hide_pages(ada):
+        propose_text(ben, "We keep ducks")
     expect(ben.get_by_role("heading", name="We keep ducks")).to_be_visible()
     expect(ben.get_by_role("link", name="count.txt")).to_be_visible()
 
     expect(ada.locator("#talk")).to_contain_text(f"I made a proposal from this: {ben.url}")
-    ada.get_by_role("link", name="We keep ducks").click()
-    expect(ada).to_have_url(ben.url)
+    expect(ada.get_by_role("link", name="We keep ducks")).to_have_js_property("href", ben.url)
 
 
 @pytest.mark.long
 def test_election_is_opened_and_answered_with_ticks(phones: Phones, hall: RunningHall) -> None:
-    ada = phones.of(ADA)
-    ada.goto(f"{hall.path}/new?what=vote")
+    ada = open_phone(phones, ADA, f"{hall.path}/new?what=vote")
     ada.get_by_text("Elect someone").click()
     for name in ("Cleo", "Ben"):
         ada.locator(".chips").get_by_text(name).click()
@@ -73,8 +69,9 @@ def test_a_vote_on_an_alternative_replaces_the_decided_text(browser: Browser, tm
     fee = adopt_text(world, "The fee", rule=True)
     change = world.say(BEN, "proposal.amend", {"proposal": fee, "replaces": fee, "text": 0}, (fee,), texts=("No fee.",))
     with run_hall(tmp_path / "hall", others=[world]) as hall, Phones(browser, hall.url, copies=0) as phones:
-        ada = phones.of(ADA)
-        ada.goto(f"{hall.place(world)}/new?about={format_operation_id(fee)}&text={format_operation_id(change)}")
+        ada = open_phone(
+            phones, ADA, f"{hall.place(world)}/new?about={format_operation_id(fee)}&text={format_operation_id(change)}"
+        )
         expect(ada.get_by_role("region", name="The vote is on this text by Ben")).to_contain_text("No fee.")
         ada.get_by_role("button", name="Ask everyone").click()
         expect(ada.get_by_role("radio", name="Yes")).to_be_visible()

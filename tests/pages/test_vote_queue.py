@@ -6,6 +6,7 @@ from playwright.sync_api import Page, expect
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import decode_envelope
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
+from tests.pages.shortcuts import open_phone, sign_in_phone
 from tests.pages.test_interrupted_requests import break_updates
 from tests.pages.test_outbox import hold, take
 from tests.pages.test_voting import cast_of
@@ -33,7 +34,7 @@ def id_of(address: str) -> str:
 
 def test_vote_follows_another_device_and_outlasts_dead_requests(phones: Phones, hall: RunningHall) -> None:
     earlier = id_of(hall.proposes(BEN, "A pond", "For geese."))
-    address, ben = hall.asks("Do we keep geese?"), phones.of(BEN, fresh=True)
+    address, ben = hall.asks("Do we keep geese?"), sign_in_phone(phones, BEN)
     ben.add_init_script(DEAD_STREAM)
     break_updates(ben)
     ben.clock.install()
@@ -78,8 +79,7 @@ def test_vote_follows_another_device_and_outlasts_dead_requests(phones: Phones, 
 
 def test_simultaneous_votes_are_stored_and_shown_until_sent_or_dismissed(phones: Phones, hall: RunningHall) -> None:
     ducks, goats = hall.asks("Do we keep ducks?"), hall.asks("Do we keep goats?", hidden=True)
-    ben = phones.of(BEN, fresh=True)
-    ben.goto(f"{hall.path}/us")
+    ben = open_phone(phones, BEN, f"{hall.path}/us")
     ben.route("**/operations", lambda route: route.abort())
     ben.evaluate(CAST_AT_ONCE, [id_of(hall.path), [[id_of(ducks), "Yes"], [id_of(goats), "Yes"], [id_of(ducks), "No"]]])
     wait_until(ben, f"async () => (await {COUNT_QUEUED}) === 3")
@@ -97,7 +97,7 @@ def test_simultaneous_votes_are_stored_and_shown_until_sent_or_dismissed(phones:
     no_vote_waits(ben)
     cast = cast_of(hall, ducks, "Ben")
     assert (cast["choice"], cast["revision"]) == ("no", 1)
-    ben.goto(hall.path)
+    ben.reload()
     expect(ben.locator(".unsent")).to_contain_text("Do we keep goats?Your answer was not accepted. No space.")
     assert find_barriers(ben) == []
     ben.locator(".unsent").get_by_role("button", name="Close").click()

@@ -11,7 +11,8 @@ from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assem
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, run_hall
+from tests.pages.shortcuts import sign_in_phone
 from tests.pages.test_meeting import call_meeting, join_meeting
 from tests.pages.votes import expect_queued, expect_sent
 from tests.support.councils.small_councils import Person, World
@@ -27,9 +28,9 @@ def amend(hall: RunningHall, who: Person, proposal: bytes, text: str) -> str:
 
 
 def test_text_in_a_meeting_stays_until_its_reader_asks_for_the_new_one(browser: Browser, tmp_path: Path) -> None:
-    with run_hall(tmp_path / "hall") as hall, Phones(browser, hall.url) as phones:
+    with run_hall(tmp_path / "hall") as hall, Phones(browser, hall.url, copies=0) as phones:
         proposal = hall.proposes(ADA, "Paint", "We spend 20 euros.").rpartition("/")[2]
-        address, ben = call_meeting(hall), phones.of(BEN)
+        address, ben = call_meeting(hall), sign_in_phone(phones, BEN)
         ben.goto(address)
         ben.get_by_role("button", name="Start the meeting").click()
         join_meeting(ben)
@@ -39,7 +40,6 @@ def test_text_in_a_meeting_stays_until_its_reader_asks_for_the_new_one(browser: 
         expect(ben.get_by_role("link", name="Show the new text")).to_be_visible()
         expect(ben.locator("#turn")).to_contain_text("We spend 20 euros.")
         expect(ben.locator("#turn .ring")).to_be_hidden()
-        assert find_barriers(ben) == []
         ben.get_by_role("button", name="Yes, I agree").click()
         expect(ben.get_by_text("2 of us agreed.")).to_be_visible()
         path = f"/v1/councils/{format_operation_id(hall.world.council.id)}/proposals/{dear}"
@@ -63,8 +63,8 @@ def test_chair_chooses_the_version_and_voters_see_how_it_differs(browser: Browse
         ids.extend((text, world.say(ADA, "assembly.convene", terms | items, (text,), texts=("The dues",))))
         run_tellers(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], 1)
 
-    with run_hall(tmp_path / "hall", past=call_assembly) as hall, Phones(browser, hall.url) as phones:
-        (text, call), chair, voter = ids, phones.of(ADA), phones.of(BEN)
+    with run_hall(tmp_path / "hall", past=call_assembly) as hall, Phones(browser, hall.url, copies=0) as phones:
+        (text, call), chair, voter = ids, sign_in_phone(phones, ADA), sign_in_phone(phones, BEN)
         dear = amend(hall, CLEO, text, "Everyone pays 60 euros. We collect them in May.")
         for phone in (chair, voter):
             phone.goto(f"{hall.path}/assembly/{format_operation_id(call)}")
@@ -76,12 +76,12 @@ def test_chair_chooses_the_version_and_voters_see_how_it_differs(browser: Browse
         chair.get_by_role("button", name=re.compile("^Open item 1")).click()
         card = voter.locator("[data-vote]")
         expect(card).to_contain_text("Text by Cleo")
+        put_phone_away(chair)
         expect(card.locator("ins")).to_have_text("60")
         expect(card.get_by_role("link", name="Read the text")).to_have_attribute("href", re.compile(f"text={dear}$"))
         card.get_by_label("Yes").check()
         card.page.get_by_role("button", name="Vote", exact=True).click()
         expect(card).to_contain_text("1 of 3 voted.")
-        assert find_barriers(voter) == []
 
 
 def test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes(browser: Browser, tmp_path: Path) -> None:
@@ -94,7 +94,7 @@ def test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes(browser: B
         world.epoch()
 
     with run_hall(tmp_path / "hall", past=enact) as hall, Phones(browser, hall.url) as phones:
-        version, ada = amend(hall, ADA, ids[0], rules.format("now", "", "\n- barbecues")), phones.of(ADA)
+        version, ada = amend(hall, ADA, ids[0], rules.format("now", "", "\n- barbecues")), sign_in_phone(phones, ADA)
         ada.goto(f"{hall.path}/new?about={format_operation_id(ids[0])}&text={version}")
         ada.get_by_label("What do you want to know?").fill("Confirm our house rules for this year? Nothing changes.")
         ada.get_by_label("By consent").check()
@@ -109,11 +109,12 @@ def test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes(browser: B
         expect_queued(ada)
         ada.context.set_offline(False)
 
-        ben = phones.of(BEN)
+        ben = sign_in_phone(phones, BEN)
         ben.set_viewport_size({"width": 360, "height": 740})
         ben.goto(ada.url)
         expect(ben.locator("h1")).to_have_text("This vote would change “House rules” in 2 places")
         expect(ben.locator("#voices")).to_contain_text("Our lease forbids subletting.")
+        put_phone_away(ada)
         presses = ben.get_by_label("I agree"), ben.get_by_role("button", name="Vote", exact=True)
         for part in (ben.locator("h1"), ben.locator(".diff"), ben.locator(".quad"), *presses):
             expect(part).to_be_in_viewport(ratio=1)

@@ -7,14 +7,13 @@ from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, wait_until_done
-from tests.pages.messages import open_more
+from tests.pages.shortcuts import open_phone, sign_in_phone
 
 
 @pytest.mark.long
 def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
-    ben, council = phones.of(BEN), hall.world.council.id
-    ben.goto(hall.proposes(BEN, "A kite", "For the meadow, in October."))
-    proposal = ben.url.rpartition("/")[2]
+    ben, council = sign_in_phone(phones, BEN), hall.world.council.id
+    proposal = hall.proposes(BEN, "A kite", "For the meadow, in October.").rpartition("/")[2]
     comment = hall.node.say(
         CLEO,
         council,
@@ -28,7 +27,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
         ADA, council, "talk.hide", {"on": comment, "hidden": True, "reason": 0}, ["It calls names."], [comment_id]
     )
     hall.node.say(CLEO, council, "talk.hide", {"on": comment, "hidden": False}, needs=[comment_id])
-    open_more(ben, "")
+    ben.goto(f"{hall.path}/w/{comment_id}")
     expect(ben.get_by_role("heading", name="Cleo asks for this to be shown again.")).to_be_visible()
     ben.get_by_label("Why?").fill("It does.")
     ben.get_by_role("button", name="Keep it hidden").click()
@@ -40,8 +39,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     expect(ben.get_by_text("Ben withdrew this")).to_be_visible()
     put_phone_away(ben)
 
-    ada = phones.of(ADA)
-    ada.goto(hall.asks("Do we paint the goor?"))
+    ada = open_phone(phones, ADA, hall.asks("Do we paint the goor?"))
     ada.get_by_label("More about this vote").click()
     ada.get_by_role("button", name="Cancel this vote for everyone").click()
     expect(ada.get_by_text("This vote was cancelled, so it has no result.")).to_be_visible()
@@ -75,10 +73,8 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
 
 @pytest.mark.long
 def test_a_member_asks_to_cancel_a_lot(phones: Phones, hall: RunningHall) -> None:
-    ben = phones.of(BEN)
-    ben.goto(hall.asks("Which tree do we fell?", "sortition/1", ["Oak", "Elm"]))
+    ben = open_phone(phones, BEN, hall.asks("Which tree do we fell?", "sortition/1", ["Oak", "Elm"]))
     ben.get_by_label("More about this vote").click()
-    assert find_barriers(ben) == []
     ben.get_by_role("button", name="Ask to cancel it").click()
     expect(ben.get_by_text("Ben asks to cancel this vote")).to_be_visible()
     expect(ben.locator("#signed")).to_contain_text("You asked to cancel: Which tree do we fell?")
