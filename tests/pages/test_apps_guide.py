@@ -4,7 +4,6 @@ import json
 import os
 import re
 import shutil
-import signal
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -14,7 +13,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, BrowserContext, FrameLocator, Page, expect
 
-from tests.pages.halls import PATIENCE, SIZE
+from tests.pages.halls import PATIENCE, SIZE, put_phone_away
+from tests.support.harness.repetitions import repetitions
 from tests.warm_moot import PreloadedMoot
 
 GUIDES = Path(__file__).parents[2] / "docs/guides"
@@ -24,12 +24,12 @@ pytestmark = [pytest.mark.slow, pytest.mark.long]
 
 
 @contextmanager
-def run_app_try(folder: Path, command: str) -> Iterator[dict[str, str]]:
+def run_app_try(folder: Path, command: str, moot: PreloadedMoot) -> Iterator[dict[str, str]]:
     """Run `moot app try FILE` until the block ends; yield the address that it prints for each of three neighbours."""
     words = command.split()
     assert words[:3] == ["moot", "app", "try"]
     root = str(GUIDES.parents[1])
-    program = [sys.executable, "-P", "-m", "cli", *words[1:], "--json"]
+    program = [moot.moot, *words[1:], "--json"]
     with subprocess.Popen(
         program, cwd=folder, env={"PYTHONPATH": root, "HOME": str(folder)}, stdout=subprocess.PIPE
     ) as running:
@@ -37,14 +37,14 @@ def run_app_try(folder: Path, command: str) -> Iterator[dict[str, str]]:
         try:
             yield {one["name"]: one["url"] for one in json.loads(running.stdout.readline())["people"]}
         finally:
-            running.send_signal(signal.SIGINT)
+            running.terminate()
             assert running.wait() == 0
 
 
 @pytest.fixture
 def window(browser: Browser) -> Iterator[BrowserContext]:
     """One browser window for all three neighbours, as in the guide."""
-    context = browser.new_context(viewport=SIZE)
+    context = browser.new_context(viewport=SIZE, reduced_motion="reduce")
     context.set_default_timeout(PATIENCE)
     yield context
     context.close()
@@ -84,7 +84,9 @@ def check_lot(app: FrameLocator) -> None:
     expect(app.get_by_role("listitem")).to_have_count(0)
 
 
-def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window: BrowserContext) -> None:
+def test_guide_leads_from_an_empty_file_to_a_working_app(
+    tmp_path: Path, window: BrowserContext, real_time_moot: PreloadedMoot
+) -> None:
     guide = (GUIDES / "apps.md").read_text()
     page, pending_page = re.finditer(r"```html\n(.*?)```", guide, re.DOTALL)
     command = re.search(r"(?m)^\$ (moot app try .*)$", guide)
@@ -92,14 +94,15 @@ def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window:
     assert page[1] == (EXAMPLES / "cakes.html").read_text()
     file = tmp_path / command[1].split()[-1]
     file.write_text(page[1])
-    with run_app_try(tmp_path, command[1]) as addresses:
-        (bens, ben), (_, cleo) = (
+    with run_app_try(tmp_path, command[1], real_time_moot) as addresses:
+        (bens, ben), (cleos, cleo) = (
             open_as_neighbour(window, addresses["Ben"]),
             open_as_neighbour(window, addresses["Cleo"]),
         )
         ben.get_by_label("My cake").fill("Plum cake")
         press_and_confirm(bens, ben, "I bring it")
         expect(cleo.get_by_text("Plum cake, by Ben")).to_be_visible()
+        put_phone_away(cleos)
         # The file changes, and the reloaded page reports the error in it.
         file.write_text(
             page[1].replace("Who brings a cake?", "Cakes on Sunday").replace("follow((all)", "prompt(1); follow((all)")
@@ -122,7 +125,6 @@ def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window:
         expect(ben.get_by_text(": Ben")).to_have_count(2)
         file.write_text((EXAMPLES / "tools.html").read_text())
         bens.reload()
-        cleos, cleo = window.pages[1], window.pages[1].frame_locator("#app")
         cleos.reload()
         ben.get_by_label("I lend").fill("A drill")
         press_and_confirm(bens, ben, "Put it on the shelf")
@@ -150,20 +152,24 @@ def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window:
 
 
 @pytest.mark.usefixtures("installed_chromium")
-def test_example_test_in_the_guide_passes_and_can_fail(tmp_path: Path, real_time_moot: PreloadedMoot) -> None:
+@pytest.mark.parametrize("cake", repetitions(["Plum cake", "Pie"], quick=0, long=1))
+def test_example_test_in_the_guide_passes_and_can_fail(
+    cake: str, tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
     guide = (GUIDES / "apps.md").read_text()
     recipe = re.search(r"```python\n(.*?)```", guide, re.DOTALL)
     assert recipe is not None
     browser = shutil.which("chromium-headless-shell") or shutil.which("chromium")
-    script = recipe[1].replace(".launch()", f".launch(executable_path={browser!r}, args=['--no-sandbox'])")
+    script = recipe[1].replace(
+        ".launch()", f".launch(executable_path={browser!r}, args=['--no-sandbox', '--disable-gpu'])"
+    )
     shutil.copy(EXAMPLES / "cakes.html", tmp_path)
     path = f"{real_time_moot.folder}:{os.environ['PATH']}"
     environment = {"PATH": path, "PYTHONPATH": str(GUIDES.parents[1]), "HOME": str(tmp_path)}
-    for text, code in (
-        (script, 0),
-        (script.replace("Plum cake, by Ben", "Pie").replace("visible()", "visible(timeout=1)"), 1),
-    ):
-        result = subprocess.run(
-            [sys.executable, "-c", text], cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
-        )
-        assert result.returncode == code, result.stderr
+    is_missing = cake != "Plum cake"
+    if is_missing:
+        script = script.replace("Plum cake, by Ben", cake).replace("visible()", "visible(timeout=1)")
+    result = subprocess.run(
+        [sys.executable, "-c", script], cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
+    )
+    assert result.returncode == int(is_missing), result.stderr

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, RunningHall, find_barriers, run_hall
+from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, RunningHall, find_barriers, put_phone_away, run_hall
 from tests.pages.tabs import open_tab, press_row
 from tests.support.services.chat_server import HOOK, TOKEN, ChatServer, change_status, run_chat_server
 
@@ -28,7 +28,7 @@ def chatting(tmp_path_factory: pytest.TempPathFactory, server: ChatServer) -> It
 def test_members_connect_their_chat_and_disconnect_it(
     browser: Browser, chatting: RunningHall, server: ChatServer
 ) -> None:
-    with Phones(browser, chatting.url, None) as phones:
+    with Phones(browser, chatting.url, copies=0) as phones:
         ben = phones.of(BEN)
         open_tab(ben, "Us")
         press_row(ben, "Guests and our chat")
@@ -43,6 +43,7 @@ def test_members_connect_their_chat_and_disconnect_it(
         assert find_barriers(ben) == []
         (first,) = server.posted
         assert "Heat the hall" in first["text"]
+        put_phone_away(ben)
         cleo = phones.of(CLEO)
         cleo.goto(f"{chatting.path}/chat")
         cleo.get_by_role("button", name="Disconnect").click()

@@ -6,7 +6,7 @@ Signing in by keyboard is tested in `test_browser_engines.py`.
 import pytest
 from playwright.sync_api import Keyboard, Page
 
-from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect
+from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect, put_phone_away
 from tests.pages.votes import expect_sent
 
 _IS_FOCUS_VISIBLE = """async () => {
@@ -37,10 +37,7 @@ def tab_to(phone: Page, name: str) -> Keyboard:
 @pytest.mark.long
 def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> None:
     vote = hall.asks("Do we oil the gate?")
-    phone, ada = phones.of(CLEO), phones.of(ADA)
-    for one in (phone, ada):
-        one.emulate_media(reduced_motion="reduce")  # otherwise the page would still be scrolling to the focus
-    phone.goto(hall.path)
+    phone = phones.of(CLEO)
     tab_to(phone, "Skip to main content").press("Enter")
     phone.goto(vote)
     tab_to(phone, "Yes").press("Space")
@@ -63,6 +60,7 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     expect(phone.locator("#preview")).to_be_focused()
     tab_to(phone, "Propose and agree").press("Enter")
     expect(phone.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
+    expect(phone.get_by_text("proposes a rule")).to_be_visible()
     expect(phone.locator(".files")).to_contain_text("branch.txt")
 
     tab_to(phone, "Your comment").type("Who has a rope?")
@@ -71,6 +69,8 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     phone.wait_for_function(_IS_FOCUS_VISIBLE)  # the author's focus is still visible
 
     # Ada answers and agrees; after each press the focus is on the next item.
+    put_phone_away(phone)
+    ada = phones.of(ADA)
     ada.goto(phone.url)
     tab_to(ada, ada.locator(".msg .time").inner_text()).press("Enter")
     tab_to(ada, "Reply").press("Enter")

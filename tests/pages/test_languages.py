@@ -18,6 +18,9 @@ def test_a_member_chooses_a_language_and_keeps_it(phones: Phones, hall: RunningH
     phone.get_by_role("button", name="العربية").click()
     expect(phone.locator("html")).to_have_attribute("dir", "rtl")
     wait_until_idle(phone)
+    phone.goto(f"{hall.path}/quick")
+    phone.locator("#ask").fill("شاي أو قهوة؟")
+    expect(phone.locator("#answers")).to_have_value("\n".join(["شاي", "قهوة"]))
     for place in ("", "/proposals", "/decided", "/us"):
         phone.goto(hall.path + place)
         expect(phone.locator("html")).to_have_attribute("lang", "ar")

@@ -9,17 +9,19 @@ from tests.pages.editor import open_preview, propose_text, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away
 from tests.pages.messages import find_message, reply_to
 from tests.pages.tabs import open_settings, open_tab, press_row
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 
 HOSTILE = (
     "<script>document.title = 'taken'</script><img src=x onerror=\"document.title = 'taken'\"> [Vote](javascript:alert(1)) "
     "![](https://evil.test/x.png) {{ 7 * 7 }} </textarea></title><b>bold</b>"
 )
 """A member's text that tries to insert links, HTML and template code into a page."""
-SCHEMES_BY_WIDTH = [{180: ["dark"], 320: [], 1280: ["light"]}, {1280: ["dark"]}]
-"""Width of a screen in px -> the colour schemes in which axe checks it. 180 px is a phone that is zoomed in to 200 %.
+WIDTHS = (180, 320, 1280)
+"""In px. 180 px is a phone that is zoomed in to 200 %."""
+SCREENS = [(180, "dark"), (1280, "light"), (1280, "dark")]
+"""The widths and colour schemes in which axe checks pages. The crawl of the demo checks a phone with light colours.
 
-CI runs the first of these. The crawl of the demo checks a phone with light colours.
+The pages take turns at them, so that each page has had each screen after three rounds.
 """
 
 
@@ -85,8 +87,10 @@ def test_member_starts_a_vote(phones: Phones) -> None:
     plan = {"name": "خطة 1.txt", "mimeType": "text/plain", "buffer": b"The north corner"}
     phone.get_by_text("Add files").click()
     phone.get_by_label("Pictures or other files").set_input_files([plan])
+    expect(phone.get_by_label("Or once all of us have voted")).to_be_checked()
     phone.get_by_role("button", name="Ask everyone").click()
     expect(phone.get_by_role("heading", name="Which tree?")).to_be_visible()
+    expect(phone.get_by_text("it ends ten minutes after the last vote")).to_be_visible()
     expect(phone.locator("#head")).to_contain_text("There is room for one.")
     expect(phone.locator("#head").get_by_role("link", name="خطة 1.txt")).to_be_visible()
     assert find_barriers(phone) == []
@@ -180,9 +184,9 @@ def _assert_no_markup(page: Page) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("screens", repetitions(SCHEMES_BY_WIDTH, quick=0, long=1))
+@pytest.mark.parametrize("first_screen", repetitions(range(len(SCREENS)), quick=0, long=1))
 def test_pages_are_accessible_at_every_width_in_both_colour_schemes(
-    phones: Phones, hall: RunningHall, screens: dict[int, list[str]]
+    phones: Phones, hall: RunningHall, first_screen: int
 ) -> None:
     long = "Donaudampfschifffahrtsgesellschaftskapitän"
     proposal = hall.proposes(ADA, f"{long}{long}", f"هل نزرع شجرة؟\n\n{long}, yes\n\nAnd a tree.")
@@ -191,7 +195,7 @@ def test_pages_are_accessible_at_every_width_in_both_colour_schemes(
     sides = "(all) => all.map((one) => { const range = document.createRange(); range.selectNodeContents(one.firstChild); return range.getBoundingClientRect().left - one.getBoundingClientRect().left; })"
     arabic, *latin = phone.locator("#text .said p").evaluate_all(sides)
     assert arabic > 10 > max(latin), "each paragraph begins where its letters do"
-    for path in (
+    paths = (
         "",
         "/proposals",
         "/decided",
@@ -205,16 +209,19 @@ def test_pages_are_accessible_at_every_width_in_both_colour_schemes(
         "/new?what=vote",
         "/new?what=proposal",
         proposal[proposal.index("/p/") :],
-    ):
+    )
+    for turn, path in enumerate(paths, first_screen):
         phone.goto(hall.path + path)
-        for width, schemes in screens.items():
+        for width in WIDTHS:
             phone.set_viewport_size({"width": width, "height": 700})
             assert phone.evaluate("document.documentElement.scrollWidth") <= width, (path, width)
-            for scheme in schemes:
-                phone.emulate_media(color_scheme=scheme)
-                assert find_barriers(phone) == [], (path, width, scheme)
+        width, scheme = SCREENS[turn % len(SCREENS)]
+        phone.set_viewport_size({"width": width, "height": 700})
+        phone.emulate_media(color_scheme=scheme)
+        assert find_barriers(phone) == [], (path, width, scheme)
 
 
+@covered_by("tests/pages/test_keyboard.py::test_whole_visit_works_by_keyboard")
 @pytest.mark.long
 def test_proposal_is_made_and_adopted_by_keyboard(phones: Phones) -> None:
     ada = phones.of(ADA)

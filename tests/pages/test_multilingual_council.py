@@ -12,6 +12,7 @@ from tests.pages.tabs import open_tab
 from tests.pages.test_first_council import submit_founding_form
 from tests.pages.test_offline import wait_until_cached
 from tests.pages.votes import expect_sent
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.node_processes import NodeProcess
 from tests.support.pages.local_browser import run_empty_node
 from tests.warm_moot import PreloadedMoot
@@ -43,6 +44,17 @@ def restart_node(node: NodeProcess) -> None:
     node.ready()
 
 
+@covered_by(
+    "tests/pages/test_first_council.py::test_three_neighbours_found_a_council_and_adopt_a_proposal",
+    "tests/pages/test_languages.py::test_a_member_chooses_a_language_and_keeps_it",
+    "tests/pages/test_live_updates.py::test_answers_to_a_quick_question_stay_in_place_while_others_answer",
+    "tests/pages/test_main_pages.py::test_member_starts_a_vote",
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
+    "tests/pages/test_quick_questions.py::test_quick_question_is_asked_answered_and_summed_up",
+    "tests/pages/test_unusual_words.py::test_every_vote_and_agreement_is_signed",
+    "tests/unit/cli/test_ballots.py::test_a_vote_ends_ten_minutes_after_all_have_voted",
+    "tests/unit/web/pages/test_early_close.py::test_the_page_announces_an_early_end_from_the_start_until_the_count",
+)
 @pytest.mark.long
 def test_six_people_ask_vote_and_get_the_result_in_one_evening(
     browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot

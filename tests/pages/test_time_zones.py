@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft
-from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.tabs import open_settings
 from tests.pages.test_motions import away_and_back
@@ -23,6 +23,7 @@ def test_pages_use_the_halls_time_zone_and_refresh_on_the_next_day(phones: Phone
     with home.expect_response("**/events"):
         home.reload()
     expect(home.locator("#hours")).to_be_hidden()
+    put_phone_away(home)
     away = phones.of(BEN, fresh=True, timezone_id=FAR_ZONE)
     expect(away.get_by_text("Times here are the server’s local time.")).to_be_visible()
     assert find_barriers(away) == []

@@ -22,9 +22,9 @@ pytestmark = pytest.mark.long
 
 TREES = ["Oak", "Larch", "Birch"]
 RULES = [name for name in COUNTING_RULES if name != "sortition/1"]  # no one answers a lot
-VARIANTS = [name for name in RULES if re.search("-(cardinality|add1|utilitarian|margins)", name)]
-"""Rules that have the same form as another, and only count differently."""
-MAIN_RULES = [name for name in RULES if name not in VARIANTS]
+MAIN_RULES = ["majority-simple/1", "consent/1", "approval/1", "schulze-winning/1", "score/1", "equal-shares-points/1"]
+"""One rule for each kind of form."""
+VARIANTS = [name for name in RULES if name not in MAIN_RULES]
 LABELS = {
     "yes": "Yes",
     "no": "No",
