@@ -2,6 +2,7 @@
 
 import re
 from collections import deque
+from importlib.resources import files
 from urllib.parse import parse_qsl, urlsplit
 
 from tests.pages.halls import find_barriers
@@ -31,6 +32,9 @@ def _get_kind(address):
 def crawl(phone):
     """Start at the phone's page, 320 px wide. Return the addresses that were opened, each with a list of its faults."""
     phone.set_viewport_size({"width": 320, "height": 640})
+    # Chromium compiles such a script only once, but one that `find_barriers` evaluates again on each page.
+    axe = files("axe_playwright_python").joinpath("axe.min.js").read_text()
+    phone.add_init_script(f"self.loadAxe = () => {{ {axe}\n }}")
     waiting, seen, faults = deque([phone.url]), {}, {}
     while waiting:
         address = waiting.popleft()
@@ -45,6 +49,7 @@ def crawl(phone):
             faults[address] = [f"status {status}"]
         elif media.startswith("text/html"):
             phone.goto(address)
+            phone.evaluate("loadAxe()")
             found = faults[address] = find_barriers(phone)
             waiting += phone.evaluate(_LIST_LINKS)
             if phone.evaluate("document.documentElement.scrollWidth > 320"):

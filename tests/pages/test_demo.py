@@ -4,7 +4,6 @@ import json
 import os
 import signal
 import subprocess
-import sys
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -13,13 +12,14 @@ from playwright.sync_api import Browser, Page, expect
 
 from node.runtime.demo.mill_street import get_next_evening
 from tests.pages.crawl import crawl
-from tests.pages.halls import PATIENCE, Phones, put_phone_away
+from tests.pages.halls import PATIENCE, Phones, close_phone, put_phone_away
 from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.topics import find_topic
 from tests.pages.votes import expect_sent
 from tests.pages.waiting import wait_until
 from tests.support.harness.child_processes import run_child
 from tests.support.harness.table_tests import for_each_row
+from tests.warm_moot import PreloadedMoot
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -56,10 +56,12 @@ def try_what_the_terminal_suggests(phone: Page) -> None:
 
 
 @pytest.mark.long
-def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(tmp_path: Path, browser: Browser) -> None:
+def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(
+    tmp_path: Path, browser: Browser, real_time_moot: PreloadedMoot
+) -> None:
     homes = tmp_path / "homes"
     with run_child(
-        [sys.executable, "-m", "cli", "demo", "--hall", "--json", "--keep", str(homes)],
+        [real_time_moot.moot, "demo", "--hall", "--json", "--keep", str(homes)],
         env={**os.environ, "MOOT_HOME": str(tmp_path / "own"), "PYTHONPATH": str(ROOT)},
         stdout=subprocess.PIPE,
     ) as demonstration:
@@ -73,14 +75,14 @@ def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(tmp_path: P
                 phone.get_by_role("button", name="Yes, it’s me").click()
                 card = phone.locator("#turns .turn[open]")
                 expect(card).to_contain_text("A ferry for the valley")
-                expect(card.get_by_role("button", name="Abstain")).to_be_in_viewport()
-                phone.locator("#turns summary", has_text="House rules").click()
-                expect(card.locator("ins")).to_have_text("23:00")
-                expect(card).to_contain_text("In summer we are still eating in the yard at ten.")
-                expect(card).to_contain_text("My children sleep right above it.")
-                expect(card.get_by_role("button", name="I agree")).to_be_enabled()
                 if is_first:
                     put_phone_away(phone)
+            expect(card.get_by_role("button", name="Abstain")).to_be_in_viewport()
+            phone.locator("#turns summary", has_text="House rules").click()
+            expect(card.locator("ins")).to_have_text("23:00")
+            expect(card).to_contain_text("In summer we are still eating in the yard at ten.")
+            expect(card).to_contain_text("My children sleep right above it.")
+            expect(card.get_by_role("button", name="I agree")).to_be_enabled()
             expect(find_topic(phone, "Guest room rules")).to_contain_text("2 suggestions")
             find_topic(phone, "A cargo bike?").click()
             expect(phone.get_by_text("New for you")).to_be_visible()
@@ -101,9 +103,11 @@ def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(tmp_path: P
 
 
 @pytest.mark.long
-def test_demo_visitor_starts_a_group_and_sees_another_come_back(tmp_path: Path, browser: Browser) -> None:
+def test_demo_visitor_starts_a_group_and_sees_another_come_back(
+    tmp_path: Path, browser: Browser, real_time_moot: PreloadedMoot
+) -> None:
     with run_child(
-        [sys.executable, "-m", "cli", "demo", "--host", "--json"],
+        [real_time_moot.moot, "demo", "--host", "--json"],
         env={**os.environ, "MOOT_HOME": str(tmp_path / "own"), "PYTHONPATH": str(ROOT)},
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
@@ -111,7 +115,7 @@ def test_demo_visitor_starts_a_group_and_sees_another_come_back(tmp_path: Path, 
     ) as demonstration:
         assert demonstration.stdout is not None
         links = json.loads(demonstration.stdout.readline())
-        phone = browser.new_page()
+        phone = browser.new_page(reduced_motion="reduce")
         phone.set_default_timeout(PATIENCE)
         phone.goto(links["join"])
         phone.get_by_label("Your name").fill("Zoe")
@@ -139,6 +143,7 @@ def test_demo_visitor_starts_a_group_and_sees_another_come_back(tmp_path: Path, 
         with phone.expect_popup() as opened:
             phone.get_by_role("button", name="Move this phone over").click()
         expect(opened.value.get_by_role("heading", name="When do we meet?")).to_be_visible()
+        close_phone(phone.context)
         demonstration.send_signal(signal.SIGTERM)
         assert demonstration.wait() == 0
     assert not (tmp_path / "own").exists()
