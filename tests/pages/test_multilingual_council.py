@@ -45,7 +45,7 @@ def restart_node(node: NodeProcess) -> None:
 
 
 @covered_by(
-    "tests/pages/test_first_council.py::test_three_neighbours_found_a_council_and_adopt_a_proposal",
+    "tests/pages/test_first_council.py::test_a_council_is_founded_despite_mishaps_and_invites_two_neighbours",
     "tests/pages/test_languages.py::test_a_member_chooses_a_language_and_keeps_it",
     "tests/pages/test_live_updates.py::test_answers_to_a_quick_question_stay_in_place_while_others_answer",
     "tests/pages/test_main_pages.py::test_member_starts_a_vote",
