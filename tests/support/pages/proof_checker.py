@@ -4,6 +4,7 @@ import json
 import re
 import subprocess
 from collections.abc import Iterable
+from functools import cache
 from html import unescape
 from pathlib import Path
 
@@ -33,14 +34,19 @@ def read_texts() -> dict[str, str]:
     return {**{name: unescape(text) for name, text in found}, "language": "en-GB"}
 
 
+@cache
+def _bundle_scripts() -> str:
+    scripts = {path.name: static_files.read_script(path) for path in static_files.list_scripts()}
+    return bundle_script("runner.js", {**scripts, "runner.js": _RUNNER})
+
+
 def check_files(folder: Path, files: Iterable[bytes], seals: str = "") -> list[str]:
     """Return for each file what the page says about it in English, or the name of the reason for refusing it.
 
     folder: where the script may be written.
     seals: what the reader has typed as the council's seal.
     """
-    scripts = {path.name: static_files.read_script(path) for path in static_files.list_scripts()}
-    (folder / "check.mjs").write_text(bundle_script("runner.js", {**scripts, "runner.js": _RUNNER}))
+    (folder / "check.mjs").write_text(_bundle_scripts())
     payload = json.dumps({"texts": read_texts(), "seals": seals, "files": [file.hex() for file in files]})
     result = subprocess.run(
         ["node", folder / "check.mjs"], input=payload, stdout=subprocess.PIPE, text=True, check=True

@@ -254,6 +254,7 @@ def test_spreadsheet_keeps_texts_as_texts():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("preloaded_commands")
 def test_programs_take_each_step():
     with people("Ada", "Ben", "Cyd") as (ada, *others):
         program = ada.at(ada.found("Hill", *others))

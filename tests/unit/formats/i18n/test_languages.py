@@ -97,14 +97,32 @@ def test_user_text_is_never_treated_as_a_template() -> None:
 def write_catalogue(folder: Path, code: str = "de") -> Path:
     """Write a catalogue for the language `code` with every text in brackets, to expose others; return its path."""
     file = folder / f"{code}.po"
-    file.write_bytes(build_bracketed_po(code))
+    file.write_bytes(build_bracketed_po(code, texts.extract_texts()))
+    return file
+
+
+def write_sample_catalogue(folder: Path, code: str = "de") -> Path:
+    """Write such a catalogue with only a few texts, which compiles much faster."""
+    file = folder / f"{code}.po"
+    file.write_bytes(build_bracketed_po(code, select_sample_texts()))
     return file
 
 
 @cache
-def build_bracketed_po(code: str) -> bytes:
-    catalog = Catalog(locale=code, fuzzy=False)
+def select_sample_texts() -> Catalog:
+    """Return the texts that the tests of catalogues look up, and some others, with and without plurals."""
+    sample = Catalog(fuzzy=False)
     for message in texts.extract_texts():
+        if re.search(r"Vote|until |agree\?", str(message.id)):
+            sample.add(message.id)
+    assert any(message.pluralizable for message in sample)
+    return sample
+
+
+@cache
+def build_bracketed_po(code: str, messages: Catalog) -> bytes:
+    catalog = Catalog(locale=code, fuzzy=False)
+    for message in messages:
         if isinstance(message.id, str) and message.id:
             catalog.add(message.id, f"«{message.id}»")
         elif message.id:
@@ -157,14 +175,14 @@ def test_no_page_uses_the_terms_of_the_protocol() -> None:
 
 
 def test_another_language_has_its_own_days_and_lists(tmp_path: Path) -> None:
-    german = TranslatedLanguage(write_catalogue(tmp_path), UTC)
+    german = TranslatedLanguage(write_sample_catalogue(tmp_path), UTC)
     assert (german.code, german.name, german.direction) == ("de", "Deutsch", "ltr")
     assert german.format_list(["Ana", "Ben", "Mei"]) == "Ana, Ben und Mei"
     assert german.until(to_ms(datetime(2026, 12, 31, 20, tzinfo=UTC)), to_ms(NOW)) == "«until 20:00 on 31. Dezember»"
     assert german.until(to_ms(datetime(2027, 1, 2, 20, tzinfo=UTC)), to_ms(NOW)) == "«until 20:00 on 2. Januar 2027»"
     assert [german.number(1250), german.number(Fraction(5, 2))] == ["1.250", "2,50"]
     assert [ENGLISH.number(1250), ENGLISH.number(Fraction(5, 2))] == ["1,250", "2.50"]
-    arabic = TranslatedLanguage(write_catalogue(tmp_path, "ar"), UTC)
+    arabic = TranslatedLanguage(write_sample_catalogue(tmp_path, "ar"), UTC)
     assert arabic.direction == "rtl"
 
 
@@ -173,7 +191,7 @@ def test_names_in_the_opposite_direction_are_isolated(tmp_path: Path) -> None:
     around them stays in order.
     """
     isolated = "\u2068%s\u2069"
-    arabic = TranslatedLanguage(write_catalogue(tmp_path, "ar"), UTC)
+    arabic = TranslatedLanguage(write_sample_catalogue(tmp_path, "ar"), UTC)
     for language, own, other in ((ENGLISH, "Zoë", "سلمى"), (arabic, "سلمى", "Zoë")):
         text = language.gettext("%(name)s changed the text after you agreed. Do you still agree?", name=other)
         assert isolated % other in text
@@ -204,17 +222,17 @@ def test_french_uses_elision_and_non_breaking_spaces(name: str, said: str) -> No
 
 
 def test_machine_translation_is_marked_as_unreviewed(tmp_path: Path) -> None:
-    file = write_catalogue(tmp_path)
+    file = write_sample_catalogue(tmp_path)
     assert TranslatedLanguage(file).is_reviewed
     file.write_text(re.sub('(?<="Language-Team: )[^\\\\]*', languages.UNREVIEWED_TEAM, file.read_text()))
     assert not TranslatedLanguage(file).is_reviewed
-    texts.update_catalogue(file, texts.extract_texts())
+    texts.update_catalogue(file, select_sample_texts())
     assert not TranslatedLanguage(file).is_reviewed
 
 
 def test_a_language_is_compiled_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "dont_write_bytecode", False)
-    file, compiled = write_catalogue(tmp_path), list[str]()
+    file, compiled = write_sample_catalogue(tmp_path), list[str]()
     compile_ = words_catalogue._compile_catalogue
     monkeypatch.setattr(
         words_catalogue, "_compile_catalogue", lambda source, code: compiled.append(code) or compile_(source, code)
@@ -236,8 +254,8 @@ def test_adding_a_catalogue_file_adds_a_language(tmp_path: Path, monkeypatch: py
     load_language.cache_clear()
     list_languages.cache_clear()
     assert list_languages() == ["en"]
-    write_catalogue(tmp_path)
-    write_catalogue(tmp_path, "pt_BR")
+    write_sample_catalogue(tmp_path)
+    write_sample_catalogue(tmp_path, "pt_BR")
     assert list_languages() == ["en"]  # until the next start
     list_languages.cache_clear()
     assert list_languages() == ["en", "de", "pt_BR"]
@@ -261,11 +279,11 @@ def test_translations_fit_their_texts(record_property: Callable[[str, object], N
 
 
 def test_missing_translations_are_found(tmp_path: Path) -> None:
-    messages = texts.extract_texts()
+    messages = select_sample_texts()
     file = tmp_path / "de.po"
     texts.update_catalogue(file, messages)
     assert len(texts.list_untranslated(file, messages)) == len(messages)
-    complete = write_catalogue(tmp_path)
+    complete = write_sample_catalogue(tmp_path)
     assert (texts.list_untranslated(complete, messages), list(texts.find_errors(complete, messages))) == ([], [])
     complete.write_text(complete.read_text().replace("«until %(hour)s tomorrow»", "«until %(our)s tomorrow»"))
     assert list(texts.find_errors(complete, messages)) == [

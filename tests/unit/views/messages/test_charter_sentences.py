@@ -4,6 +4,7 @@ import json
 import re
 import subprocess
 from functools import cache
+from itertools import combinations
 
 import pytest
 from msgspec import inspect
@@ -220,16 +221,23 @@ def test_secret_votes_and_assemblies_both_pass():
 
 @pytest.mark.slow
 def test_carrying_over_adds_nothing_and_undoes_nothing():
-    pairs, merges = list_pairs()[::13], 0
-    for base, proposed in pairs:
-        for current in (one for other, one in pairs if other is base and one is not proposed):
-            merged = carry_over(base, proposed, current)
-            assert merged == carry_over(base, current, proposed)
-            if find_changed_rules(base, proposed) & find_changed_rules(base, current):
-                assert merged is None
-            elif merged is not None:
-                merges += 1
-                assert word_changes(current, merged, ENGLISH) == word_changes(base, proposed, ENGLISH)
+    pairs = list_pairs()[::13]
+    rules = [find_changed_rules(*pair) for pair in pairs]
+    words = [word_changes(*pair, ENGLISH) for pair in pairs]
+    merges = 0
+    for first, second in combinations(range(len(pairs)), 2):
+        base, proposed = pairs[first]
+        other_base, current = pairs[second]
+        if other_base is not base:
+            continue
+        merged = carry_over(base, proposed, current)
+        assert merged == carry_over(base, current, proposed)
+        if rules[first] & rules[second]:
+            assert merged is None
+        elif merged is not None:
+            merges += 1
+            assert word_changes(current, merged, ENGLISH) == words[first]
+            assert word_changes(proposed, merged, ENGLISH) == words[second]
     assert merges > len(pairs)
 
 

@@ -18,6 +18,7 @@ from tests.support.federations.federation_starts import (
     join,
     sign_steps,
 )
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import charter_change
 
@@ -64,13 +65,14 @@ def is_tampered(valley) -> bool:
     )
 
 
-def test_warning_is_raised_exactly_if_the_founder_changed_anything_else():
+@pytest.mark.parametrize("seeds", repetitions((50, 100), quick=1, long=0))
+def test_warning_is_raised_exactly_if_the_founder_changed_anything_else(seeds):
     outcomes = []
-    for seed in range(100):
+    for seed in range(seeds):
         valley = plot(Random(seed))
         outcomes.append(is_tampered(valley))
         assert bool(list_lone_decisions(valley.council)) is outcomes[-1], seed
-    assert 20 < sum(outcomes) < 80
+    assert 0.2 < sum(outcomes) / seeds < 0.8
 
 
 def test_fellow_founder_is_reported_only_if_he_stays_but_joint_decisions_always_are():

@@ -12,14 +12,17 @@ from node.engine.storage.store import Store
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import CHEAP, Keystore
 from tests.support.pages.local_browser import STRANGER, run_empty_node
+from tests.warm_moot import PreloadedMoot
 
 ANA, BEN = Person("Ana"), Person("Ben")
 
 
 @pytest.mark.long
-def test_starting_over_keeps_the_old_home_and_creates_new_node_keys(tmp_path: Path) -> None:
+def test_starting_over_keeps_the_old_home_and_creates_new_node_keys(
+    tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
     """Only the administrator can start over. The old data folder is kept under another name."""
-    with run_empty_node(tmp_path / "home") as (node, browser):
+    with run_empty_node(tmp_path / "home", warm=real_time_moot) as (node, browser):
         config = load_config(node.home)
         first = read_node_key(config.node_key_path)
         Keystore(config.keys_dir, cost=CHEAP).create("ana", b"what ana knows", ANA.seed)

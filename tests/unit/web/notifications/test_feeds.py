@@ -141,7 +141,7 @@ def run_smtp_server(
     with socketserver.ThreadingTCPServer(("127.0.0.1", 0), _SmtpHandler) as server:
         server.daemon_threads, server.knows, server.says, server.heard = True, accepts_password, rcpt_reply, []
         server.farewell = b"221 bye\r\n"
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         clock = Clock()
         yield (
             server,

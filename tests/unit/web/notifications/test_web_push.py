@@ -168,7 +168,7 @@ def test_an_invalid_browser_key_is_refused_at_once(tmp_path: Path, key: str, sec
 @pytest.fixture
 def service() -> Iterator[FakePushService]:
     with FakePushService() as made:
-        threading.Thread(target=made.serve_forever, daemon=True).start()
+        threading.Thread(target=made.serve_forever, args=(0.01,), daemon=True).start()
         yield made
         made.shutdown()
 
