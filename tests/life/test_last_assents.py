@@ -2,6 +2,7 @@
 
 import re
 from collections import Counter
+from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
@@ -13,6 +14,7 @@ from protocol.log.operation import MAX_DEPS
 from tests.life.commune import DAY
 from tests.life.last_assents import KINDS, TwoDevices, play
 from tests.support.federations.delegate_federations import read_part
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.page_client import open_pages, wire
 
 
@@ -32,8 +34,9 @@ def read_line(story: TwoDevices) -> tuple[str, str]:
 
 
 @pytest.mark.slow
-def test_law_holds_in_random_stories() -> None:
-    assert sum(map(play, (*range(13), 27, 62, 920442)), Counter()).keys() >= {"clear", "asked", "noted"}
+@pytest.mark.parametrize("seeds", repetitions([(*range(6), 9, 12), range(13)], quick=1, long=0))
+def test_law_holds_in_random_stories(seeds: Sequence[int]) -> None:
+    assert sum(map(play, (*seeds, 27, 62, 920442)), Counter()).keys() >= {"clear", "asked", "noted"}
 
 
 @pytest.mark.trio
