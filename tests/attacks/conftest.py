@@ -2,7 +2,8 @@
 
 `make test` runs an attack under the newest version. If its outcome depends on the version, it takes the fixture
 `rules`, and `make test` runs it under all. Otherwise CI adds the first and the last of the older versions, and
-`make test-all` those in between. The mark `versions` limits a test to the versions that it names.
+`make test-all` those in between. The mark `versions` limits a test to the versions that it names. With
+`versions(in_ci=[...])`, it runs under all, but CI runs only the listed ones.
 """
 
 from collections.abc import Iterator
@@ -16,12 +17,13 @@ from tests.support.harness.repetitions import repetitions
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    only = metafunc.definition.get_closest_marker("versions")
+    mark = metafunc.definition.get_closest_marker("versions", pytest.mark.versions.mark)
+    in_ci = mark.kwargs.get("in_ci")
     differs = "rules" in signature(metafunc.function).parameters
-    names = RULES_BY_VERSION if only is None else only.args
-    quick = [name for name in names if differs or name == NEWEST_RULES]
+    names = mark.args or RULES_BY_VERSION
+    quick = in_ci or [name for name in names if differs or name == NEWEST_RULES]
     older = [name for name in names if name not in quick]
-    versions = repetitions([*quick, *older[-1:], *older[:-1]], quick=len(quick), long=2)
+    versions = repetitions([*quick, *older[-1:], *older[:-1]], quick=len(quick), long=0 if in_ci else 2)
     metafunc.parametrize("rules", versions, indirect=True, ids=lambda version: version.replace("folkmoot/", "v"))
 
 

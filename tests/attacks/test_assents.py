@@ -11,7 +11,7 @@ from protocol.council.epoch.conclusion import MAX_LAPSES
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import enrolment_message
-from protocol.council.rules import Rules
+from protocol.council.rules import FIRST_RULES, NEWEST_RULES, Rules
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import decide
@@ -185,6 +185,7 @@ def test_one_member_cannot_make_a_motion_lapse() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.versions(in_ci=[FIRST_RULES, "folkmoot/3", NEWEST_RULES])
 def test_many_old_motions_lapse_over_several_epochs(rules: Rules) -> None:
     """One member writes more motions than can lapse with one signed change of the council; the rest lapse with later
     ones.

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.rules import Rules
+from protocol.council.rules import FIRST_RULES, NEWEST_RULES, Rules
 from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
 from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
 from protocol.log.operation import MAX_DEPS, Content, Envelope
@@ -113,6 +113,7 @@ def test_leaving_does_not_search_every_ballot_for_the_members_operations() -> No
 
 
 @pytest.mark.slow
+@pytest.mark.versions(in_ci=[FIRST_RULES, "folkmoot/3", NEWEST_RULES])
 def test_many_parallel_operations_do_not_prevent_a_decision(rules: Rules) -> None:
     """An operation can build on a limited number of the latest ones, the deepest in the log. Eve makes sure that these
     are always her own.

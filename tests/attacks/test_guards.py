@@ -1,10 +1,13 @@
 """The guarantee with many lying tellers, proxies, groups and upgrades. Honest decisions still take effect."""
 
+from itertools import product
+
 import pytest
 
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES, TELLER_PROFILES
 from tests.attacks.councils import new_tellers
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
+from tests.support.councils.case_selection import select_cases
 from tests.support.councils.former_tellers import copy_world
 from tests.support.councils.real_charters import (
     DAY,
@@ -21,6 +24,7 @@ from tests.vectors.council_histories import cast_in_ballot, charter_change
 
 pytestmark = [pytest.mark.slow, pytest.mark.versions(NEWEST_RULES)]
 OLD = "folkmoot/6"
+KINDS = ("remove", "rekey", "charter", "tellers")
 
 
 def choose_tellers(street: Street, profile: str, name: str = "hall") -> None:
@@ -31,8 +35,18 @@ def choose_tellers(street: Street, profile: str, name: str = "hall") -> None:
 
 
 @pytest.mark.parametrize("yes", [5, 6])
-@pytest.mark.parametrize("kind", ["remove", "rekey", "charter", "tellers"])
-@pytest.mark.parametrize(("profile", "version"), [("7", NEWEST_RULES), ("10", NEWEST_RULES), ("7", OLD)])
+@pytest.mark.parametrize(
+    ("profile", "version", "kind"),
+    select_cases(
+        [*product(["7", "10"], [NEWEST_RULES], KINDS), *product(["7"], [OLD], KINDS)],
+        in_ci=[
+            ("10", NEWEST_RULES, "remove"),
+            *product(["7"], [NEWEST_RULES], KINDS[1:]),
+            ("7", OLD, "remove"),
+            ("7", OLD, "charter"),
+        ],
+    ),
+)
 def test_all_tellers_together_need_six_of_ten(profile: str, version: str, kind: str, yes: int) -> None:
     street = Street(build_setup_charter(rules=[version]), 7)
     choose_tellers(street, profile)

@@ -9,6 +9,7 @@ from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.councils.restored_councils import back_up, build_resume
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.federations import decide as decide_at_once
+from tests.support.harness.repetitions import repetitions
 from tests.vectors.council_histories import charter_change
 
 pytestmark = [pytest.mark.slow, pytest.mark.versions(NEWEST_RULES)]
@@ -16,7 +17,7 @@ OLD = "folkmoot/6"
 
 
 @pytest.mark.parametrize("yes", [2, 3])
-@pytest.mark.parametrize("profile", ["4", "7"])
+@pytest.mark.parametrize("profile", repetitions(["4", "7"], quick=1, long=0))
 def test_delegates_only_propose_with_several_tellers_of_which_one_is_off(profile: str, yes: int) -> None:
     valley = Valley(4, profile=profile)
     del valley.tasks[-1]

@@ -7,10 +7,12 @@ from bench._repeater import Repeater
 from protocol.council.rules import RULES_BY_VERSION
 from tests.attacks.councils import copy_council
 from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.harness.repetitions import repetitions
 from tests.support.harness.step_counter import count_instructions
 from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 IN_SEQUENCE = [version for version, rules in RULES_BY_VERSION.items() if rules.decisions_in_sequence]
+NEWEST_AND_OLDEST = repetitions([IN_SEQUENCE[-1], *IN_SEQUENCE[:-1]], quick=2, long=0)
 
 
 def count_steps(work, *arguments):
@@ -31,7 +33,7 @@ def test_a_teller_does_not_process_all_open_motions_again_for_each_new_one(versi
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("version", IN_SEQUENCE)
+@pytest.mark.parametrize("version", NEWEST_AND_OLDEST)
 def test_motions_do_not_each_search_the_log_for_their_authors_vote_against_them(version):
     street, costs = V3World(rules=[version]), []
     eve, effect = street.people[4], cashier_effect(street, "Eve")
@@ -44,7 +46,7 @@ def test_motions_do_not_each_search_the_log_for_their_authors_vote_against_them(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("version", IN_SEQUENCE)
+@pytest.mark.parametrize("version", NEWEST_AND_OLDEST)
 def test_an_epoch_costs_the_same_however_many_acts_are_postponed(version):
     street = V3World("Ben", rules=[version])
     world = street.world

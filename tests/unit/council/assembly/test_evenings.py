@@ -80,27 +80,35 @@ class Play(NamedTuple):
     seed: int
 
 
-def divide_plays(story: Story, first: Play, others: list[Play], *, is_repeated: bool) -> Iterator[Any]:
-    """Yield the parameters of one story's plays. CI runs the first.
-
-    is_repeated: whether CI also runs the play that differs most from the first.
-    """
-    plays = [first, *sorted(others, key=lambda play: (play.variant == first.variant, play.profile == first.profile))]
+def divide_plays(story: Story, plays: list[Play], *, is_repeated: bool) -> Iterator[Any]:
+    """Yield the parameters of one story's plays. CI runs the first, and the second if `is_repeated`."""
     for one, play in zip(repetitions(plays, quick=1, long=int(is_repeated)), plays, strict=True):
         yield pytest.param(story, play.profile, play.variant, play.seed, marks=one.marks, id=play.name)
 
 
+def is_routine_for_tellers(story: Story) -> bool:
+    """Whether the tellers only have to agree on one open vote, during which nothing else happens."""
+    verbs = [event.split()[3] for event in story.events]
+    is_undisturbed = set(verbs[verbs.index("opens") + 1 :]) <= {"vote", "votes"}
+    text = " ".join([*story.events, *story.results.values()])
+    return is_undisturbed and not any(word in text for word in ("~", "secret", "writes", "declined"))
+
+
 def list_plays() -> Iterator[Any]:
-    """Yield each story with each number of tellers, and with both kinds of call."""
+    """Yield each story with each number of tellers, and with both kinds of call for the lowest number."""
     for number, story in enumerate(read_stories("evenings.md")):
-        profiles = story.profiles * 2 if len(story.profiles) == 1 else story.profiles
+        fewest = story.profiles[0]
         plays = []
-        for index, profile in enumerate(profiles):
+        for index, profile in enumerate((*story.profiles, fewest)):
             kind = AssemblyEvening if (number // 3 + index) % 2 else ConvenedEvening
             plays.append(Play(f"{story.title} ({profile}, {kind.version})", profile, kind, number + index))
-        first = plays.pop(number % len(plays))
+        cheapest = {play.variant: play for play in plays if play.profile == fewest}
+        first = plays[number % max(2, len(story.profiles))]
+        if is_routine_for_tellers(story):
+            first = cheapest[first.variant]
         # CI plays every story under the newest rules.
-        yield from divide_plays(story, first, plays, is_repeated=first.variant is AssemblyEvening)
+        ordered = list(dict.fromkeys([first, cheapest[ConvenedEvening], *plays]))
+        yield from divide_plays(story, ordered, is_repeated=first.variant is AssemblyEvening)
 
 
 @pytest.mark.slow
@@ -127,7 +135,9 @@ def list_convened_plays() -> Iterator[Any]:
             for index, (profile, lazy) in enumerate(ways)
         ]
         first = plays.pop(0 if story.prompt else number % 2)
-        yield from divide_plays(story, first, plays[:: -1 if number // 2 % 2 else 1], is_repeated=number % 5 == 0)
+        others = plays[:: -1 if number // 2 % 2 else 1]
+        others.sort(key=lambda play: (play.variant == first.variant, play.profile == first.profile))
+        yield from divide_plays(story, [first, *others], is_repeated=number % 5 == 0)
 
 
 @pytest.mark.slow

@@ -9,6 +9,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import lacks_shares
 from tests.attacks.councils import copy_council
 from tests.support.councils.small_councils import Person
+from tests.support.harness.repetitions import repetitions
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA
 from tests.vectors.share_rules import STORIES, build_rekey, found_owners, secret_shares_vector, share_rules_vector
@@ -23,7 +24,7 @@ def test_each_rule_about_shares_has_the_expected_epoch(build: Callable[[], objec
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("profile", ["3-absence", "4"])
+@pytest.mark.parametrize("profile", repetitions(["4", "3-absence"], quick=1, long=0))
 def test_shares_count_alike_with_several_tellers(profile: str) -> None:
     cases = found_owners(profile=profile)
     for story in STORIES:

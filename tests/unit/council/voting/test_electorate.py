@@ -13,6 +13,7 @@ from tests.support.councils.changing_rolls import NIGHTS, RULES, assert_converge
 from tests.support.councils.deciding_councils import PLAIN, V3World
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person
+from tests.support.harness.repetitions import repetitions
 from tests.vectors.council_histories import charter_change, decide, open_ballot
 
 HALF = {"rule": "majority-absolute/1"}
@@ -398,7 +399,8 @@ def test_three_members_cannot_remove_the_other_three_one_by_one(awake: bool) -> 
 @pytest.mark.parametrize(
     "share", [["at_least", 2, 3], ["at_least", 1, 1], ["more_than", 1, 2]], ids=["two thirds", "all", "half"]
 )
-def test_a_removal_takes_as_many_assents_as_votes(share: list[Any]) -> None:
+@pytest.mark.parametrize("sizes", repetitions([(3, 4, 5), (6, 7)], quick=1, long=0), ids=str)
+def test_a_removal_takes_as_many_assents_as_votes(share: list[Any], sizes: tuple[int, ...]) -> None:
     """All other members together are always enough to remove someone, but neither of two members can remove the other.
 
     share: the part of the members that the charter demands.
@@ -423,7 +425,7 @@ def test_a_removal_takes_as_many_assents_as_votes(share: list[Any]) -> None:
 
     assert not removes(2, 1, by_vote=False)
     assert not removes(2, 1, by_vote=True)
-    for size in range(3, 8):
+    for size in sizes:
         enough = next(yes for yes in range(1, size) if removes(size, yes, by_vote=False))
         assert removes(size, enough, by_vote=True)
         assert enough == 1 or not removes(size, enough - 1, by_vote=True)

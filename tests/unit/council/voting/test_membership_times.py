@@ -1,5 +1,6 @@
 """Tests of how offline, late or dishonest tellers record who joined or left during a vote (rules version 4)."""
 
+from itertools import product
 from typing import Any
 
 import pytest
@@ -13,6 +14,7 @@ from protocol.log.operation import Content
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import found_with_members, membership
 from tests.attacks.test_roll import rekey
+from tests.support.councils.case_selection import select_cases
 from tests.support.councils.changing_rolls import RULES, assert_verifiable, readmit
 from tests.support.councils.council_replicas import Computers
 from tests.support.councils.small_councils import Invitation, Person, Teller, seed
@@ -172,8 +174,10 @@ def test_a_vote_counts_if_its_voter_left_and_returned_while_the_hall_was_offline
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("how", ["late", "again"])
-@pytest.mark.parametrize("anew", [False, True], ids=["old vote", "new vote"])
+@pytest.mark.parametrize(
+    ("how", "anew"),
+    select_cases(product(["late", "again"], [False, True]), in_ci=[("late", False), ("again", False), ("late", True)]),
+)
 def test_accepting_a_ballot_during_a_members_absence_keeps_her_vote(how: str, anew: bool) -> None:
     house = VotingCouncil(halls=4)
     eve = house.people[4]
