@@ -1,8 +1,10 @@
 """Tests: programs can sign what the API gave them and vote under every rule, and mistakes stay out of the log."""
 
 import re
+import sys
 import time
 from random import Random
+from unittest import mock
 
 import msgspec
 import pytest
@@ -91,9 +93,9 @@ def test_every_counting_rule_takes_natural_values(name):
 
 
 @pytest.fixture(scope="module")
-def bot(tmp_path_factory):
+def bot(tmp_path_factory, real_time_moot):
     folder = tmp_path_factory.mktemp("mill")
-    with hall_at(folder / "hall", "ana", "ben") as hall:
+    with mock.patch.object(sys, "executable", real_time_moot.python), hall_at(folder / "hall", "ana", "ben") as hall:
         hall.by("ana", "device", "program", "Bot", "--may", "everything", "--key", str(folder / "key"), "--wait")
         yield Program(folder / "key", hall.home)
 

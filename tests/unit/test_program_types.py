@@ -47,7 +47,7 @@ def test_mypy_reports_exactly_the_mistakes(tmp_path):
     # The embedded node would make mypy read all of libp2p.
     settings = "[mypy]\nplugins = folkmoot.mypy_plugin\n[mypy-node.embedding]\nfollow_imports = skip\n"
     (tmp_path / "mypy.ini").write_text(settings)
-    command = [sys.executable, "-m", "mypy", "--strict", "bot.py"]
+    command = [sys.executable, "-m", "mypy", "--strict", "--cache-dir=/dev/null", "bot.py"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     wrong = {str(number) for number, line in enumerate(PROGRAM.splitlines(), 1) if line.endswith("# wrong")}
     assert set(re.findall(r"bot\.py:(\d+): error", done.stdout)) == wrong, done.stdout + done.stderr

@@ -69,7 +69,7 @@ def test_the_library_installs_alone_is_typed_and_works(tmp_path: Path) -> None:
         cwd=tmp_path,
     )
     checked = run(
-        sys.executable, "-m", "mypy", "--strict", "--config-file=", f"--cache-dir={tmp_path / 'cache'}",
+        sys.executable, "-m", "mypy", "--strict", "--config-file=", "--cache-dir=/dev/null",
         f"--python-executable={python}", client, shown, cwd=tmp_path,
     )  # fmt: skip
     assert checked.startswith("Success")

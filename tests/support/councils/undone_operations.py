@@ -4,7 +4,7 @@ The law compares every attribute of every object that the fold can reach, so it 
 """
 
 from collections import Counter
-from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache
 
 from sortedcontainers import SortedList
@@ -25,7 +25,13 @@ __all__ = ["find_undoing_faults"]
 
 _INPUTS = (Dag, Standings, Branch, BranchEpoch, Charter, Member)
 """The fold only reads these."""
-_PLAIN = (bytes, int, str, type(None))
+_CATEGORIES = {
+    "plain": (bytes, int, str, type(None)),
+    "mapping": Mapping,
+    "set": Set,
+    "sequence": (Sequence, SortedList),
+    "opaque": (Callable, *_INPUTS),
+}
 _EMPTY = ((), frozenset())
 _NEVER_UNDONE = {"council.found", "council.epoch"}
 _BOOKKEEPING = {
@@ -95,37 +101,43 @@ def _list_names(cls: type, attribute: str) -> set[str]:
     return {f"{base.__name__}.{attribute}" for base in cls.__mro__}
 
 
+@cache
+def _classify_type(cls: type) -> str:
+    """Return how values of a class are compared. Checks against abstract classes are too slow for each value."""
+    for category, classes in _CATEGORIES.items():
+        if issubclass(cls, classes):
+            return category
+    return "own" if cls.__module__.startswith("protocol.") else "foreign"
+
+
 def _describe(council: Council, skipped: Set[str]) -> _State:
     """Count `(class, attribute, value)` over all objects in the fold. An empty entry counts as no entry."""
     objects, seen = [council.fold], {id(council.fold)}
 
     def freeze(value: object) -> Hashable:
-        if isinstance(value, _PLAIN):
-            return value
-        if type(value) in (tuple, list):  # Checks against abstract classes are slow.
-            return tuple(map(freeze, value))
-        if isinstance(value, Mapping):
-            entries = ((key, freeze(entry)) for key, entry in value.items())
-            return frozenset((freeze(key), entry) for key, entry in entries if entry not in _EMPTY)
-        if isinstance(value, Set):
-            return frozenset(map(freeze, value))
-        if isinstance(value, Sequence | SortedList):
-            return tuple(map(freeze, value))
-        if callable(value) or isinstance(value, _INPUTS):
-            return type(value)
-        if not type(value).__module__.startswith("protocol."):
-            return repr(value)
-        if id(value) not in seen:
-            seen.add(id(value))
-            objects.append(value)
+        match _classify_type(type(value)):
+            case "plain":
+                return value
+            case "sequence":
+                return tuple(map(freeze, value))
+            case "mapping":
+                entries = [(key, freeze(entry)) for key, entry in value.items()]
+                return frozenset([(freeze(key), entry) for key, entry in entries if entry not in _EMPTY])
+            case "set":
+                return frozenset(map(freeze, value))
+            case "foreign":
+                return repr(value)
+            case "own" if id(value) not in seen:
+                seen.add(id(value))
+                objects.append(value)
         return type(value)
 
-    state = _State()
-    for owner in objects:  # `freeze` appends to this list.
-        for name in (*getattr(owner, "__dict__", ()), *_list_slots(type(owner))):
-            if skipped.isdisjoint(_list_names(type(owner), name)):
-                state[type(owner), name, freeze(getattr(owner, name))] += 1
-    return state
+    return Counter(
+        (type(owner), name, freeze(getattr(owner, name)))
+        for owner in objects  # `freeze` appends to this list.
+        for name in (*getattr(owner, "__dict__", ()), *_list_slots(type(owner)))
+        if skipped.isdisjoint(_list_names(type(owner), name))
+    )
 
 
 def _list_differences(one: _State, other: _State) -> list[str]:

@@ -28,7 +28,7 @@ def read_screen(home: Home, *words: str) -> str:
 
 
 @pytest.mark.long
-def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
+def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path, real_time_moot):
     with start_two_computers(tmp_path, "--endorsement", "more_than:1/2", "--endorsement-notice", "0") as valley:
         mill = valley.mill
         valley.mandate("ben", "cleo")
@@ -76,7 +76,7 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         wait_until(mill, lambda: "✓ yes Mill" in read_screen(mill, "show", "Water rules"))
 
         elect = Step("moot --as ben mandate elect me --in 1h -c mill")
-        terminal = Terminal(mill.path, {"ben": PASSPHRASE})
+        terminal = Terminal(mill.path, {"ben": PASSPHRASE}, warm=real_time_moot)
         assert "Who should represent Mill" in terminal.run(elect)
         summary, _, rest = terminal.screen.partition("Sign this?")
         assert (summary.count("passphrase"), rest.count("s passphrase"), rest.count("Sign this?")) == (0, 1, 0)

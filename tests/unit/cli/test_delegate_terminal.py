@@ -22,7 +22,9 @@ def valley(tmp_path: Path) -> Iterator[TwoComputers]:
         yield valley
 
 
-def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_scripts(valley: TwoComputers) -> None:
+def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_scripts(
+    valley: TwoComputers, real_time_moot
+) -> None:
     plan = valley.mill.moot("--as", "ben", "mandate", "give", "me", "--for", "30d", "--dry-run", "--json")
     assert [one["kind"] for one in plan.json["operations"]] == ["motion.move"]
     valley.mandate("ben")
@@ -30,7 +32,7 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_s
     cast = ("-c", "valley", "ballot", "cast", "A ferry")
     free = valley.sign("ben", *cast, "yes", "--json").json
     assert (free["instructed"], free["counts"]) == (None, True)
-    terminal = Terminal(valley.mill.path, {"ana": PASSPHRASE, "ben": PASSPHRASE})
+    terminal = Terminal(valley.mill.path, {"ana": PASSPHRASE, "ben": PASSPHRASE}, warm=real_time_moot)
     assert "moot vote 'A ferry?' CHOICE\n" in terminal.run(Step("moot --as ana show 'A ferry' -c valley"))
     terminal.run(Step("moot --as ana vote ferry no -c valley"))
     assert "You are:  ana, member\nQuestion: A ferry? (The valley)" in terminal.screen

@@ -16,7 +16,7 @@ pytestmark = pytest.mark.xdist_group("stopped-node")
 
 
 @pytest.mark.long
-def test_a_started_node_catches_up_or_the_command_says_so(tmp_path, capsys):
+def test_a_started_node_catches_up_or_the_command_says_so(tmp_path, capsys, real_time_moot):
     with run_in_thread(tmp_path / "ana") as (ana, _, _):
         with run_in_thread(tmp_path / "ben") as (ben, _, _):
             ana.person("ana")
@@ -29,7 +29,7 @@ def test_a_started_node_catches_up_or_the_command_says_so(tmp_path, capsys):
             assert "not caught up" not in capsys.readouterr().err
             assert "Ferry?" in ben.moot("ballot", "list", "-c", "Mill").out
 
-    terminal = Terminal(ben.path, {"ben": PASSPHRASE}, tmp_path)
+    terminal = Terminal(ben.path, {"ben": PASSPHRASE}, tmp_path, warm=real_time_moot)
     try:
         shown = terminal.run(Step("moot vote Ferry yes", ["Start it? [y/N]: y", "Sign this? [y/N]: n"]), 1)
         assert shown.index("Waiting up to") < shown.index("not caught up with Mill yet") < shown.index("Sign this?")

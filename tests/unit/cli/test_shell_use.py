@@ -130,6 +130,7 @@ def complete(home: Home, line: str) -> list[str]:
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("preloaded_commands")
 def test_titles_councils_and_people_are_completed(home: Home, tmp_path: Path) -> None:
     assert sorted(complete(home, "moot show ")) == ["Roof", TITLE]
     assert complete(home, "moot -c 'Old barn' comment ") == complete(home, "moot assent -c Old ") == ["Roof"]

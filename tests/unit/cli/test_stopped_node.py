@@ -176,6 +176,7 @@ def test_the_node_deletes_the_copy_that_a_killed_command_left(stopped, is_earlie
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("preloaded_commands")
 def test_a_node_with_wrong_settings_can_be_checked_and_stopped(tmp_path):
     home = Home(tmp_path / "home")
     settings = home.config.settings_path

@@ -12,6 +12,7 @@ WARNING = "Not confirmed: ben's changed vote on “A bridge?” in Mill.\n  It i
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("preloaded_commands")
 def test_a_vote_that_never_left_the_laptop_is_named_before_it_goes_off(tmp_path):
     laptop = Home(tmp_path / "laptop")
     laptop.person("ben")
@@ -61,6 +62,7 @@ def test_a_delegate_is_warned_until_the_teller_above_confirms(tmp_path):
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("preloaded_commands")
 def test_a_silent_node_is_stopped_with_a_note(tmp_path, monkeypatch):
     monkeypatch.setattr("node.cli.actions.ballots.unconfirmed_votes._SECONDS_BEFORE_STOP", 0.01)
     laptop = Home(tmp_path / "laptop")

@@ -9,6 +9,7 @@ from tests.unit.client.test_program_motions import QUICK, get_rule
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("preloaded_commands")
 def test_a_committee_is_formed_asked_changed_and_ended():
     with people("ana", "ben", "cleo") as (ana, ben, cleo):
         mill = ana.found("Mill", ben, cleo, template="working-group", **QUICK)

@@ -21,6 +21,7 @@ def list_builders(folder, effects):
     return {
         path.stem
         for path in (Path(node.__file__).parent / folder).rglob("*.py")
+        if any(effect in path.read_text() for effect in effects)  # avoids parsing most files
         for call in ast.walk(ast.parse(path.read_text()))
         if isinstance(call, ast.Call) and getattr(call.func, "id", getattr(call.func, "attr", "")) in effects
     }
@@ -55,6 +56,7 @@ def get_rule(method, *args, **options):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("preloaded_commands")
 def test_a_commune_federates_instructs_and_recalls_without_a_useless_signature():
     with people("ana", "ben", "cleo") as (ana, ben, cleo):
         mill, barn = (ana.found(name, ben, cleo, template="working-group", **QUICK) for name in ("Mill", "Barn"))

@@ -118,6 +118,7 @@ def test_councils_with_the_same_name_are_distinguished_by_their_founding(tmp_pat
 
 @pytest.mark.long
 @pytest.mark.slow
+@pytest.mark.usefixtures("preloaded_commands")
 def test_a_backup_is_restored_although_the_node_was_already_started(tmp_path: Path) -> None:
     with run_in_thread(tmp_path / "old") as old:
         old.home.person("ana")
