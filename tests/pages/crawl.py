@@ -5,7 +5,9 @@ from collections import deque
 from importlib.resources import files
 from urllib.parse import parse_qsl, urlsplit
 
-from tests.pages.halls import find_barriers
+from playwright.sync_api import Error
+
+from tests.pages.halls import find_barriers, wait_until_idle
 
 RAW_DATA = re.compile(
     r"bafy\w{6}|z6Mk\w{4}|12D3Koo\w|did:key|\b[0-9a-f]{16,}"  # ids and keys
@@ -19,6 +21,7 @@ _READ_SENTENCES = """() => {
 }"""
 _LIST_LINKS = """() => [...document.querySelectorAll("a[href]:not([download])")]
   .filter((link) => link.origin === location.origin).map((link) => link.href.split("#")[0])"""
+_REPLACED = re.compile("Execution context was destroyed|axe is not defined")
 _PAGES_PER_SUBJECT = 3
 """Votes, proposals and the like look different in each state."""
 
@@ -49,10 +52,28 @@ def crawl(phone):
             faults[address] = [f"status {status}"]
         elif media.startswith("text/html"):
             phone.goto(address)
-            phone.evaluate("loadAxe()")
-            found = faults[address] = find_barriers(phone)
-            waiting += phone.evaluate(_LIST_LINKS)
-            if phone.evaluate("document.documentElement.scrollWidth > 320"):
-                found.append("too wide")
-            found += [line for line in phone.evaluate(_READ_SENTENCES).splitlines() if RAW_DATA.search(line)]
+            faults[address], links = _inspect_despite_navigation(phone)
+            waiting += links
     return faults
+
+
+def _inspect_despite_navigation(phone):
+    """Inspect the page, or the one that replaces it meanwhile. Pages reload by themselves, as when a vote ends."""
+    try:
+        return _inspect(phone)
+    except Error as error:
+        if not _REPLACED.search(error.message):
+            raise
+    return _inspect(phone)
+
+
+def _inspect(phone):
+    """Return the faults of the phone's page, and its links."""
+    wait_until_idle(phone)
+    phone.evaluate("loadAxe()")
+    faults = find_barriers(phone)
+    links = phone.evaluate(_LIST_LINKS)
+    if phone.evaluate("document.documentElement.scrollWidth > 320"):
+        faults.append("too wide")
+    faults += [line for line in phone.evaluate(_READ_SENTENCES).splitlines() if RAW_DATA.search(line)]
+    return faults, links
