@@ -189,7 +189,7 @@ class Terminal:
 
     def _read(self, terminal: int, output: bytes) -> bytes:
         """Return the next output, or nothing if the command has ended. Time passes quickly while a command waits."""
-        if self._warm and _WAITING_TEXT in output:
+        if self._warm and not self._warm.is_real_time and _WAITING_TEXT in output:
             idle_polls = 0
             while not select.select([terminal], [], [], self._warm.clock.blink)[0]:
                 # After a longer idle period, no request is pending that a larger jump could make late.

@@ -27,6 +27,8 @@ class PreloadedMoot:
 
     folder: Path
     clock: Clock
+    is_real_time: bool = False
+    """Whether tests share it without resetting its clock, so that none may move that."""
 
     @property
     def moot(self) -> str:
