@@ -21,7 +21,10 @@ _READ_SENTENCES = """() => {
 }"""
 _LIST_LINKS = """() => [...document.querySelectorAll("a[href]:not([download])")]
   .filter((link) => link.origin === location.origin).map((link) => link.href.split("#")[0])"""
-_REPLACED = re.compile("Execution context was destroyed|axe is not defined")
+_FETCH = "(at) => fetch(at).then((r) => [r.status, r.headers.get('content-type')])"
+_REPLACED = re.compile("Execution context was destroyed|axe is not defined|Failed to fetch")
+_LEADS_HOME = "/words"
+"""The home page has a hidden link to this page, whose script leads back unless the phone stores recovery words."""
 _PAGES_PER_SUBJECT = 3
 """Votes, proposals and the like look different in each state."""
 
@@ -45,26 +48,32 @@ def crawl(phone):
         if address in alike or len(alike) == (_PAGES_PER_SUBJECT if re.search(r"/[bmp]/\*$", kind[0]) else 1):
             continue
         alike.add(address)
-        status, media = phone.evaluate(
-            "(at) => fetch(at).then((r) => [r.status, r.headers.get('content-type')])", address
-        )
+        status, media = _repeat_if_replaced(_fetch, phone, address)
         if status != 200:
             faults[address] = [f"status {status}"]
+        elif urlsplit(address).path == _LEADS_HOME:
+            faults[address] = []
         elif media.startswith("text/html"):
             phone.goto(address)
-            faults[address], links = _inspect_despite_navigation(phone)
+            faults[address], links = _repeat_if_replaced(_inspect, phone)
             waiting += links
     return faults
 
 
-def _inspect_despite_navigation(phone):
-    """Inspect the page, or the one that replaces it meanwhile. Pages reload by themselves, as when a vote ends."""
+def _repeat_if_replaced(step, phone, *args):
+    """Run a step, and again if its page is replaced meanwhile. Pages reload by themselves, as when a vote ends."""
     try:
-        return _inspect(phone)
+        return step(phone, *args)
     except Error as error:
         if not _REPLACED.search(error.message):
             raise
-    return _inspect(phone)
+    wait_until_idle(phone)
+    return step(phone, *args)
+
+
+def _fetch(phone, address):
+    """Return the status and the media type of an address."""
+    return phone.evaluate(_FETCH, address)
 
 
 def _inspect(phone):
