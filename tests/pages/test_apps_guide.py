@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -24,12 +25,12 @@ pytestmark = [pytest.mark.slow, pytest.mark.long]
 
 
 @contextmanager
-def run_app_try(folder: Path, command: str, moot: PreloadedMoot) -> Iterator[dict[str, str]]:
+def run_app_try(folder: Path, command: str) -> Iterator[dict[str, str]]:
     """Run `moot app try FILE` until the block ends; yield the address that it prints for each of three neighbours."""
     words = command.split()
     assert words[:3] == ["moot", "app", "try"]
     root = str(GUIDES.parents[1])
-    program = [moot.moot, *words[1:], "--json"]
+    program = [sys.executable, "-P", "-m", "cli", *words[1:], "--json"]  # The preloaded one would not get Ctrl+C.
     with subprocess.Popen(
         program, cwd=folder, env={"PYTHONPATH": root, "HOME": str(folder)}, stdout=subprocess.PIPE
     ) as running:
@@ -37,7 +38,7 @@ def run_app_try(folder: Path, command: str, moot: PreloadedMoot) -> Iterator[dic
         try:
             yield {one["name"]: one["url"] for one in json.loads(running.stdout.readline())["people"]}
         finally:
-            running.terminate()
+            running.send_signal(signal.SIGINT)
             assert running.wait() == 0
 
 
@@ -84,9 +85,7 @@ def check_lot(app: FrameLocator) -> None:
     expect(app.get_by_role("listitem")).to_have_count(0)
 
 
-def test_guide_leads_from_an_empty_file_to_a_working_app(
-    tmp_path: Path, window: BrowserContext, real_time_moot: PreloadedMoot
-) -> None:
+def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window: BrowserContext) -> None:
     guide = (GUIDES / "apps.md").read_text()
     page, pending_page = re.finditer(r"```html\n(.*?)```", guide, re.DOTALL)
     command = re.search(r"(?m)^\$ (moot app try .*)$", guide)
@@ -94,7 +93,7 @@ def test_guide_leads_from_an_empty_file_to_a_working_app(
     assert page[1] == (EXAMPLES / "cakes.html").read_text()
     file = tmp_path / command[1].split()[-1]
     file.write_text(page[1])
-    with run_app_try(tmp_path, command[1], real_time_moot) as addresses:
+    with run_app_try(tmp_path, command[1]) as addresses:
         (bens, ben), (cleos, cleo) = (
             open_as_neighbour(window, addresses["Ben"]),
             open_as_neighbour(window, addresses["Cleo"]),
@@ -169,6 +168,8 @@ def test_example_test_in_the_guide_passes_and_can_fail(
     is_missing = cake != "Plum cake"
     if is_missing:
         script = script.replace("Plum cake, by Ben", cake).replace("visible()", "visible(timeout=1)")
+    for step in ("visible", "click"):
+        script = script.replace(f"{step}()", f"{step}(timeout={PATIENCE})")
     result = subprocess.run(
         [sys.executable, "-c", script], cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
     )

@@ -3,8 +3,11 @@
 import pytest
 from playwright.sync_api import expect
 
+from protocol.ids import format_operation_id
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, wait_until_idle
 from tests.pages.raw_requests import send_request
+from tests.pages.test_sign_in import create_invitation
+from tests.support.councils.small_councils import Person
 
 
 @pytest.mark.long
@@ -26,6 +29,21 @@ def test_a_member_chooses_a_language_and_keeps_it(phones: Phones, hall: RunningH
         expect(phone.locator("html")).to_have_attribute("lang", "ar")
         assert phone.evaluate("document.documentElement.scrollWidth") <= 320
     assert find_barriers(phone) == []
+    counted = next(iter(hall.world.council.box.ballots))
+    phone.goto(f"{hall.path}/b/{format_operation_id(counted)}")
+    expect(phone.locator("a[href$='/proof']")).to_be_attached()
+    assert find_barriers(phone) == []
+
+
+@pytest.mark.long
+def test_visitor_asks_to_join_in_arabic(phones: Phones, hall: RunningHall) -> None:
+    _, digits = create_invitation(hall, Person("an invitation in Arabic"))
+    phone = phones.new(locale="ar")
+    phone.goto(f"{hall.url}/open#{digits}")
+    phone.locator("#join [name=name]").fill("عمر")
+    phone.locator("#join button").last.click()
+    expect(phone.locator("#words li")).to_have_count(24)
+    expect(phone.locator("html")).to_have_attribute("lang", "ar")
 
 
 @pytest.mark.long

@@ -47,12 +47,14 @@ def restart_node(node: NodeProcess) -> None:
 @covered_by(
     "tests/pages/test_first_council.py::test_a_council_is_founded_despite_mishaps_and_invites_two_neighbours",
     "tests/pages/test_languages.py::test_a_member_chooses_a_language_and_keeps_it",
+    "tests/pages/test_languages.py::test_visitor_asks_to_join_in_arabic",
     "tests/pages/test_live_updates.py::test_answers_to_a_quick_question_stay_in_place_while_others_answer",
     "tests/pages/test_main_pages.py::test_member_starts_a_vote",
     "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
     "tests/pages/test_quick_questions.py::test_quick_question_is_asked_answered_and_summed_up",
     "tests/pages/test_unusual_words.py::test_every_vote_and_agreement_is_signed",
     "tests/unit/cli/test_ballots.py::test_a_vote_ends_ten_minutes_after_all_have_voted",
+    "tests/unit/engine/tellers/test_early_close_restart.py::test_a_vote_ends_ten_minutes_after_the_last_vote_despite_restarts",
     "tests/unit/web/pages/test_early_close.py::test_the_page_announces_an_early_end_from_the_start_until_the_count",
 )
 @pytest.mark.long
