@@ -15,7 +15,7 @@ import pytest
 
 from node.cli.commands.demo import verify_at
 from node.errors import Refused
-from node.runtime.demo.deadlines import keep_deadline
+from node.runtime.demo.deadlines import MissedDeadline, keep_deadline
 from node.runtime.demo.federation_story import play_ferry_story
 from node.runtime.demo.village import DemoNetwork
 from tests.support.harness.clocks import Clock
@@ -96,6 +96,16 @@ def test_story_says_that_a_deadline_was_missed_and_starts_again(
     story = " ".join(" ".join(lines).split())
     assert "The councils have missed the deadline" in story
     assert missed_step not in story
+
+
+def test_step_that_succeeds_too_late_misses_the_deadline(clock: Clock) -> None:
+    def take_too_long() -> None:
+        with keep_deadline(60) as deadline:
+            clock.pass_by(120)
+            deadline.check()
+
+    with pytest.raises(MissedDeadline, match="The time to vote was over"):
+        take_too_long()
 
 
 def test_refusal_before_the_deadline_is_not_blamed_on_a_busy_computer() -> None:

@@ -12,7 +12,7 @@ from tests.warm_moot import PreloadedMoot
 from .earlier_releases import WITHOUT_DOOR, Releases
 from .lab import LAB_MARKS, NODE_PORT, Computer, Lab, run_together
 from .lab_councils import QUICK, add_gate, admit_members, propose, use_meeting_point, wait_for_sync
-from .lab_valley import Valley, add_homes, agree_at_home, sign_as_delegate
+from .lab_valley import Valley, add_homes, agree_at_home, ask_doctor, sign_as_delegate
 
 pytestmark = LAB_MARKS
 
@@ -103,6 +103,17 @@ def check_outage_over_deadline(valley: Valley, gate: Computer, seconds_late: int
         assert (result["outcome"], result["figures"], result["voted"]) == ("decided", "3-2", 5)
 
 
+def remove_holder(valley: Valley, gate: Computer) -> None:
+    """Let Alder leave Valley, switch off its computer, and end its own use of the name at the gate."""
+    alder, *others = valley.homes
+    agree_at_home(alder, "seat", "leave")
+    valley.homes.remove(alder)
+    valley.wait_for(others, "", members=4)
+    valley.choose_tellers(others)
+    alder.kill_node()
+    gate.do("gate", "end", "alder")
+
+
 def found_with_old_rules(gate: Computer, alder: Computer, *others: Computer) -> None:
     """Give the first home a name at the gate, and let it found the council Alder with the others."""
     use_meeting_point(gate, alder)
@@ -121,6 +132,10 @@ def test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port(lab: Lab) ->
     valley.wait_for_forecast(NEEDS_GATE)  # An address that is only announced is no way in.
     check_survives_each(valley, alder)
     check_stops_without_gate(valley, first)
+
+    remove_holder(valley, first)
+    valley.decide()
+    valley.wait_for_forecast(NEEDS_GATE)
 
     second = add_gate(lab, "other.test")
     use_meeting_point(second, birch)
@@ -154,6 +169,9 @@ def test_name_of_an_earlier_gate_or_holder_is_not_shared(lab: Lab, earlier: Prel
     alder, birch, cedar = (lab.add_home(name, program=programs.get(name)) for name in ("alder", "birch", "cedar"))
     found_with_old_rules(gate, alder, birch, cedar)
     lab.wait_until(lambda: birch.is_connected(cedar), "the holder relays", hurry=True)
+    lab.wait_until(
+        lambda: " or moot.test is off." in " ".join(ask_doctor(cedar)), "Cedar is warned", hurry=True, interval=0.8
+    )
     use_meeting_point(gate, birch)
     wait_for_name(cedar, birch, "birch.moot.test")
     names = [address for address in birch.get("/v1/node")["addresses"] if address.startswith("/dns/")]
@@ -185,12 +203,7 @@ def test_name_outlasts_its_holder_restarts_and_new_addresses(lab: Lab) -> None:
     use_meeting_point(gate, alder)
     valley = Valley([alder, *others])
     valley.wait_for_forecast(NEEDS_GATE)
-    agree_at_home(alder, "seat", "leave")
-    valley.homes.remove(alder)
-    valley.wait_for(others, "", members=4)
-    valley.choose_tellers(others)
-    alder.kill_node()
-    gate.do("gate", "end", "alder")
+    remove_holder(valley, gate)
     with gate.switched_off():
         restart_at_new_addresses(*others)
     valley.decide()
@@ -284,7 +297,10 @@ def test_gate_or_holder_of_an_earlier_release_needs_a_second_name(
 
 
 @pytest.mark.parametrize("seconds_late", [40, 130])
-@covered_by("tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port")
+@covered_by(
+    "tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port",
+    "tests/unit/council/teller_tasks/test_attendance.py::test_cutting_the_tellers_connections_does_not_change_the_result",
+)
 def test_outage_over_a_deadline_counts_every_vote(lab: Lab, seconds_late: int) -> None:
     gate = add_gate(lab)
     homes = add_homes(lab)

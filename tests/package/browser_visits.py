@@ -7,15 +7,17 @@ if it has any.
 import re
 import sys
 
-from playwright.sync_api import expect, sync_playwright
+from playwright.sync_api import Page, expect, sync_playwright
 
-from tests.pages.halls import PATIENCE, Phones, find_barriers, launch_chromium
+from tests.pages.editor import propose_text
+from tests.pages.halls import PATIENCE, Phones, find_barriers, launch_chromium, open_pending_item
+from tests.pages.tabs import open_tab
 
 URL = "http://localhost:4749"
 
 
-def found(phones: Phones) -> None:
-    """Let Ana found a council on the computer's pages, and create an invitation."""
+def found(phones: Phones) -> Page:
+    """Let Ana found a council on the computer's pages, and return her page, which shows an invitation."""
     ana = phones.new()
     ana.goto(f"{URL}/keeper")  # as the desktop menu does
     ana.get_by_label("Council’s name").fill("Mill Street")
@@ -31,11 +33,36 @@ def found(phones: Phones) -> None:
     ana.get_by_role("link", name="Create an invitation").click()
     ana.get_by_role("button", name="Create an invitation").click()
     expect(ana.locator("#digits")).to_contain_text(re.compile(r"\d"))
+    return ana
 
 
-def take(phones: Phones, file: str) -> None:
-    """Let Ana found a council, and download a backup as `file`."""
-    found(phones)
+def decide(phones: Phones) -> None:
+    """Let three neighbours found a council on the computer's pages and make a decision."""
+    ana = found(phones)
+    digits = re.sub(r"\D", "", ana.locator("#digits").inner_text())
+    others = [phones.new() for _ in range(2)]
+    for other, name in zip(others, ("Ben", "Cleo"), strict=True):
+        other.goto(f"{URL}/open#{digits}")
+        other.get_by_label("Your name").fill(name)
+        other.get_by_role("button", name="Ask to join").click()
+        expect(other.locator("#words li")).to_have_count(24)
+    open_tab(ana, "Us")
+    ana.get_by_role("button", name="Let them all in").click()
+    expect(ana.locator(".people li")).to_have_count(3)
+    ana.goto(URL)
+    open_tab(ana, "New")
+    ana.get_by_role("link", name="Propose a text").last.click()
+    propose_text(ana, "A bench for the street", "Of larch, in front of the mill.")
+    expect(ana.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
+    others[0].goto(URL)
+    open_pending_item(others[0])
+    others[0].get_by_role("button", name="Yes, I agree").click()
+    expect(ana.get_by_text("We decided this")).to_be_visible()
+
+
+def take(phones: Phones, story: str, file: str) -> None:
+    """Play the story `found` or `decide`, and let Ana download a backup as `file`."""
+    {"found": found, "decide": decide}[story](phones)
     ana = phones.new()
     ana.goto(f"{URL}/keeper")
     expect(ana.get_by_text("It stores the records of Mill Street.")).to_be_visible()

@@ -21,7 +21,7 @@ from node.runtime.demo.people import Neighbour
 from tests.package.disposable_computer import ROOT, Computer, create_computer
 from tests.package.systemd_computer import SystemdComputer
 from tests.support.harness.child_processes import run_child
-from tests.support.harness.repetitions import covered_by
+from tests.support.harness.repetitions import covered_by, repetitions
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(bool(os.geteuid()), reason="only root installs a package")]
 DATA_DIR = "/var/lib/folkmoot"
@@ -178,8 +178,9 @@ def test_package_works_on_the_system_that_built_it(package: Path, trixie: Path, 
 
 
 @pytest.mark.parametrize("system", [None, *SYSTEMS], ids=lambda one: "here" if one is None else one.name)
+@pytest.mark.parametrize("story", repetitions(["found", "decide"], quick=0, long=1))
 def test_council_survives_upgrade_purge_and_restore_from_backup(
-    package: Path, tmp_path: Path, system: Path | None
+    package: Path, tmp_path: Path, system: Path | None, story: str
 ) -> None:
     with create_computer(tmp_path, system) as machine:
         needed = " ".join(DEPENDS)
@@ -212,7 +213,7 @@ def test_council_survives_upgrade_purge_and_restore_from_backup(
         check_change_of_python(machine)
         decide_at_a_terminal(machine)
         with run_node(machine):
-            run_in_browser(machine, "take", "/home/ana/folkmoot.backup")
+            run_in_browser(machine, "take", story, "/home/ana/folkmoot.backup")
             install_again(machine, build_newer_package(package, tmp_path))
             assert "Mill Street" in moot(machine, "council", "list")
 

@@ -1,5 +1,6 @@
 """Tests that follow the guides with several computers word for word, with a real node for each computer."""
 
+import shlex
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -137,14 +138,18 @@ def wait_for_sync(receiver: Terminal, sender: Terminal, clock: Clock) -> None:
                 local.wait(None, is_synced, 120)
 
 
-def approach_next_deadline(terminal: Terminal, clock: Clock) -> None:
-    """Skip most of the time until the next ballot ends. The rest lets nodes reconnect after the jump."""
+def approach_deadline(terminal: Terminal, title: str, clock: Clock) -> None:
+    """Skip most of the time until a ballot ends. The rest lets nodes reconnect after the jump."""
+    with clock.hurrying() as idle:  # The jump would interrupt the delivery of the last votes.
+        for _ in range(10):
+            idle.wait()
+            idle.clear()
     client = Client(Config(terminal.home, LOOPBACK))
     deadlines = [
         ballot["deadline"]
         for line in client.get("/v1/councils", list[CouncilLine])
         for ballot in client.get(f"/v1/councils/{line.council}/ballots", list)
-        if ballot["state"] == "open"
+        if ballot["state"] == "open" and title in (ballot["title"] or "")
     ]
     if deadlines:
         clock.reach(min(deadlines) - 45_000)
@@ -162,6 +167,8 @@ def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_m
             wait_for_sync(village[step.who], previous, warm_moot.clock)
         previous = village[step.who]
         if "--wait final" in step.command:
-            approach_next_deadline(village[step.who], warm_moot.clock)
+            words = shlex.split(step.command)
+            title = words[words.index("--wait") - 1]
+            approach_deadline(village[step.who], title, warm_moot.clock)
         shown = village[step.who].run(step)
         assert step.pattern.fullmatch(shown), f"{page}: {step.who}$ {step.command}\n{shown}"
