@@ -233,6 +233,9 @@ def exchange_teller(lost, others, valley):
     "tests/unit/engine/federation/test_rescue_reports.py::test_commune_records_new_tellers_at_once_and_new_addresses_daily",
     "tests/unit/engine/federation/test_rescue_reports.py::test_new_invitation_lets_a_rescued_commune_report",
     "tests/unit/web/pages/test_federation_margin.py::test_belief_is_offered_exactly_if_it_can_pass",
+    "tests/unit/council/federation/test_recovery.py::test_rules_allow_four_tellers_again_within_eight_days",
+    "tests/unit/web/pages/test_belief_wait.py::test_both_sides_learn_that_the_wait_exposes_an_impostor",
+    "tests/unit/web/pages/test_belief_wait.py::test_another_commune_is_asked_about_the_rescued_computer",
 )
 @pytest.mark.parametrize("name", repetitions(["Alder", "Dale"], quick=0, long=1))
 def test_four_tellers_again_within_eight_days(browser, tmp_path, warm_moot, village_clock, name):

@@ -96,7 +96,13 @@ def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Runni
 
 @pytest.mark.long
 def test_signing_out_for_good_removes_the_browser(phones: Phones, hall: RunningHall) -> None:
-    new = add_phone_with_words(phones, hall)
+    new = phones.new()
+    new.goto(f"{hall.url}/phone")
+    new.get_by_label("Your 24 recovery words").fill("bread wine")
+    new.get_by_role("button", name="It’s me").click()
+    expect(new.get_by_text("These are not the right 24 words.")).to_be_visible()
+    new.get_by_label("Your 24 recovery words").fill(" ".join(word[:4] for word in seed_to_words(BEN.seed).split()))
+    new.get_by_role("button", name="It’s me").click()
     open_confirmation(phones).get_by_role("button", name="Yes, confirm it").click()
     expect(new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     _, others, before = find_other_phones(phones, hall)
@@ -116,6 +122,7 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     lea.get_by_text("New recovery words").click()
     lea.get_by_role("button", name="Create an invitation for Noa").click()
     digits = lea.locator("#digits").inner_text()
+    assert find_barriers(lea) == []
     put_phone_away(lea)
     new = phones.new()
     code = {"text": digits.replace(" ", "")}
@@ -136,6 +143,7 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     assert find_barriers(new) == []
     lea.get_by_role("button", name="Yes, it’s Noa").click()
     expect(lea.get_by_role("heading", name="Give Noa new recovery words?")).to_be_visible()
+    lea.wait_for_url("**/m/*")
     put_phone_away(lea)
     motion = lea.url.removeprefix(hall.url)
     page = send_request(hall, "GET", motion, cookie=sign_in_headers(hall, MAX)["cookie"])

@@ -101,8 +101,10 @@ def test_hosted_council_moves_to_its_own_computer(
                 answer_for_group(open_group_question(phone, url, "Quarrel"), "Leave it behind")
             move.until(lambda: "The computer has a copy of everything" in move.see(ADA))
             ada.goto(move_page)
+            assert find_barriers(ada) == []
             ada.get_by_role("button", name="Ask the others").click()
             expect(ada.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
+            ada.wait_for_url("**/m/*")
             put_phone_away(ada)
             ben.goto(ada.url)
             ben.get_by_role("button", name="I agree", exact=True).click()
@@ -114,7 +116,11 @@ def test_hosted_council_moves_to_its_own_computer(
             cleo.goto(f"{garden}/p/{beans}")
             expect(cleo.get_by_text("Sow in May")).to_be_visible()
             cleo.goto(url)
-            cleo.locator(".turn", has_text="“Garden” needs a new counting computer").get_by_role("link").click()
+            card = cleo.locator(".turn", has_text="“Garden” needs a new counting computer")
+            expect(card).to_be_visible()
+            expect(cleo.get_by_text("Hosted by")).to_have_count(0)
+            assert find_barriers(cleo) == []
+            card.get_by_role("link").click()
             cleo.get_by_role("button", name="Use it for counting").click()
             cleo.wait_for_url("**/m/*")
             put_phone_away(cleo)
@@ -122,5 +128,5 @@ def test_hosted_council_moves_to_its_own_computer(
             move.agree(BEN, motion, group)
             for _ in range(2):  # He signs, and then publishes.
                 assert gardeners.sign_next(BEN, motion)
-            assert "It is on." in gardeners.see(CLEO, "/computers")
+            move.until(lambda: "It is on." in gardeners.see(CLEO, "/computers"))
             assert "which Ada looks after" in gardeners.see(CLEO, "/us")

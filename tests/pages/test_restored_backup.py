@@ -178,6 +178,9 @@ def test_restored_council_counts_again_after_one_press(
             put_phone_away(cleo)
             dan = phones.of(DAN)
             leave_council(dan, seed_to_words(DAN.seed), "Mill Lane")
+            path = f"/v1/councils/{format_operation_id(hall.world.council.id)}"
+            client = Client(load_config(hall.node.home))
+            client.wait(None, lambda: client.get(path, CouncilAnswer).members == 3 or None, 100)
             # Ada's payment and its confirmation build on those changes.
             money = f"{hall.path}/money"
             ada = phones.of(ADA)
@@ -201,6 +204,7 @@ def test_restored_council_counts_again_after_one_press(
             expect(new.get_by_role("heading", name="Mill Lane has been restored.")).to_be_visible()
             expect(new.get_by_text("It has 4 members.")).to_be_visible()
             expect(new.get_by_text("Does anyone else’s computer have a copy?")).to_be_visible()
+            assert find_barriers(new) == []
             cleo.goto(url)
             expect(cleo.get_by_text("The server is waiting for its administrator.")).to_be_visible()
             start_counting(new)

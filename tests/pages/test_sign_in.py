@@ -188,6 +188,7 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     finn.goto(hall.url)
     open_pending_item(finn, "Kofi wants to join")
     expect(finn.get_by_role("heading", name="Let Kofi join?")).to_be_visible()
+    assert find_barriers(finn) == []
     finn.get_by_role("button", name="I agree").click()
     expect(finn.get_by_text("You agree. Now it is up to the others.", exact=True)).to_be_visible()
     put_phone_away(finn)
@@ -199,6 +200,7 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     for paper in (code, f"{hall.url}/open#000000000"):  # after it has expired, no one can find its code
         new.goto(paper)
         expect(new.get_by_role("link", name="Kofi", exact=True)).to_be_visible()
+    assert find_barriers(new) == []
     new.goto(f"{hall.url}/words")  # he wanted to be reminded
     expect(words).to_have_count(24)
     asked = re.search(r"what is word (\d+)\?", new.locator("#paper").inner_text())

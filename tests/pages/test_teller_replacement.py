@@ -90,11 +90,15 @@ def test_delegates_replace_a_silent_teller_and_are_warned_before_leaving(
         kim.evaluate(KEEP_DELEGATE_KEY, [valley, list(KIM.device_seed(DELEGATE))])
         open_pending_item(kim, "Change the counting computers")
         expect(kim.get_by_text("The previous one has been offline for a long time")).to_be_visible()
+        assert find_barriers(kim) == []
         press_button(kim, "I agree")
         wait_until_done(kim, "I agree")
         dock.until(lambda: dock.hall.ask("GET", f"/v1/councils/{valley}")["epoch"] > worlds[-1].council.head.number)
         put_phone_away(kim)
 
+        dock.open(OTTO, council="Valley")
+        expect(otto.get_by_role("navigation", name="Valley")).to_be_visible()
+        expect(otto.get_by_text("was last online")).to_have_count(0)
         dock.open(OTTO, f"/federation/{valley}")
         otto.get_by_label("More", exact=True).click()
         otto.get_by_text("We want to leave").click()
@@ -109,6 +113,7 @@ def test_delegates_replace_a_silent_teller_and_are_warned_before_leaving(
     "tests/pages/test_teller_replacement.py::test_delegates_replace_a_silent_teller_and_are_warned_before_leaving",
     "tests/network/test_teller_exchange.py::test_the_teller_of_a_departed_commune_is_exchanged_at_once",
     "tests/unit/cli/test_motions.py::test_tellers_that_are_gone_are_replaced_by_the_members",
+    "tests/unit/council/federation/test_recovery.py::test_only_the_new_teller_enacts_decisions_after_a_replacement",
 )
 def test_teller_is_replaced_after_its_commune_leaves(
     browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
