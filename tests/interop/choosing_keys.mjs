@@ -1,5 +1,5 @@
 // Chooses a secret vote's keys as the hall's pages do. `node choosing_keys.mjs SCRIPTS` reads `{council, items, ballots}`
-// and prints, for each ballot, the keys or the reason why it was refused. `items` are those that the page encloses.
+// and prints, for each ballot, the keys and encoding, or why it was refused. `items` are those that the page encloses.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -15,6 +15,6 @@ const records = { find: (id) => findRecord(council, id) };
 const answers = [];
 for (const id of ballots) {
   const ballot = await records.find(unhex(id));
-  answers.push(await loadSealing(council, ballot, records).then(({ secret }) => secret.keys, (error) => error.message));
+  answers.push(await loadSealing(council, ballot, records).then(({ secret }) => secret, (error) => error.message));
 }
 console.log(JSON.stringify(answers));

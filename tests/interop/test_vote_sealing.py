@@ -123,6 +123,38 @@ def test_page_refuses_keys_outside_the_group(scripts: Path) -> None:
         assert "refused" in answer, bad
 
 
+def load_sealings(scripts: Path, cases: SecretCases, ballots: list[Any]) -> list[Any]:
+    """Return for each ballot how the page would seal a vote, or why it refuses."""
+    items = {envelope.operation.id.hex(): envelope.encode().hex() for envelope in cases.received}
+    epochs = [one.encode() for one in cases.said if one.operation.kind in ("council.found", "council.epoch")]
+    items["epochs"] = encode({"first": 0, "epochs": epochs, "rolls": []}).hex()
+    page = {"council": format_operation_id(cases.council.id), "items": items, "ballots": [id.hex() for id in ballots]}
+    return run_script("choosing_keys.mjs", scripts, page)
+
+
+def test_page_chooses_the_same_encoding_as_the_tellers(scripts: Path) -> None:
+    cases = SecretCases(charter=small_charter(tellers="4", rules=RULES), tellers=FOUR_TELLERS)
+    cases.start()
+    trees = {"options": ["Oak", "Elm", "Ash"]}
+    grades = {**trees, "settings": {"best": 5}}
+    money = {**trees, "settings": {"budget": 100, "costs": [50, 60, 70]}}
+    questions = {
+        "majority-simple/1": {},
+        "consent/1": {},
+        "approval/1": trees,
+        "score/1": grades,
+        "majority-judgement/1": grades,
+        "irv/1": trees,
+        "schulze-winning/1": trees,
+        "equal-shares-cost/1": money,
+        "equal-shares-points/1": money,
+    }
+    ballots = [cases.open_secret(question={"rule": rule, **fields}) for rule, fields in questions.items()]
+    for (rule, fields), sealing in zip(questions.items(), load_sealings(scripts, cases, ballots), strict=True):
+        expected = get_choice_format(BallotQuestion(rule, options=tuple(fields.get("options", ()))))
+        assert (sealing["sort"], tuple(sealing["answers"]), sealing["options"]) == expected, rule
+
+
 def test_page_seals_only_for_proven_keys_of_a_quorum_of_tellers(scripts: Path) -> None:
     """The server encloses ballots that nodes give no effect, each with one fault in its keys."""
     cases = SecretCases(charter=small_charter(tellers="4", rules=RULES), tellers=FOUR_TELLERS)
@@ -142,12 +174,8 @@ def test_page_seals_only_for_proven_keys_of_a_quorum_of_tellers(scripts: Path) -
     }
     ballots = [cases.open_secret(keys=cases.keys[::-1])]
     ballots += [cases.open_secret(keys=[*cases.keys[:2], *last], breaks=why) for why, last in last_keys.items()]
-    items = {envelope.operation.id.hex(): envelope.encode().hex() for envelope in cases.received}
-    epochs = [one.encode() for one in cases.said if one.operation.kind in ("council.found", "council.epoch")]
-    items["epochs"] = encode({"first": 0, "epochs": epochs, "rolls": []}).hex()
-    page = {"council": format_operation_id(cases.council.id), "items": items, "ballots": [id.hex() for id in ballots]}
-    keys, *refusals = run_script("choosing_keys.mjs", scripts, page)
-    assert keys == [key.hex() for key in cases.ballot(ballots[0]).votes.sums]
+    sealing, *refusals = load_sealings(scripts, cases, ballots)
+    assert sealing["keys"] == [key.hex() for key in cases.ballot(ballots[0]).votes.sums]
     for why, refusal in zip(last_keys, refusals, strict=True):
         assert "does not match our records" in refusal, why
 

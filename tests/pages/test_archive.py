@@ -33,6 +33,7 @@ def test_loomio_export_is_imported_as_an_archive(phones: Phones, hall: RunningHa
     expect(ada.get_by_text(BROKEN)).to_be_visible()
     ada.get_by_role("button", name="Add to our archive").click()
     expect(ada.get_by_role("heading", name="Mill Lane")).to_be_visible()
+    assert find_barriers(ada) == []
 
     results = fetch_html(hall, BEN, f"{hall.path}/search?q=companies%20Cleo")
     found = re.findall(r'<li><a class="voice" href="([^"#]+)', results)[0]
@@ -96,4 +97,6 @@ def test_everyone_on_a_list_gets_an_invitation(phones: Phones, hall: RunningHall
     ada.get_by_role("button", name="Create the invitations").click()
     expect(ada.get_by_text("For Uma Lind", exact=True)).to_be_visible()
     expect(ada.get_by_text("For Ben", exact=True)).to_have_count(0)
-    assert "Uma Lind" in fetch_html(hall, ADA, f"{hall.path}/letters", start='id="missing"')
+    ada.goto(f"{hall.path}/letters")
+    expect(ada.locator("#missing").get_by_text("Uma Lind")).to_be_visible()
+    assert find_barriers(ada) == []

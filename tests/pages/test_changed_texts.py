@@ -6,7 +6,7 @@ from playwright.sync_api import Page, expect
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_idle
-from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone, sign_text_on
+from tests.pages.shortcuts import open_phone, sign_in_phone, sign_text_on
 from tests.pages.test_page_order import fetch_html
 from tests.support.councils.small_councils import Person
 
@@ -63,10 +63,13 @@ def test_an_alternative_can_win_under_its_authors_name(phones: Phones, hall: Run
     ada.goto(address)
     expect(ada.locator("#head")).to_contain_text("Ben proposes something to do")
     expect(ada.locator("#text .said > p").first).to_have_text("A well of stone.")
+    assert find_barriers(ada) == []
     ada.locator("#rivals").get_by_role("link", name="Read it").click()
     expect(ada.locator("#answer ins")).to_contain_text("wood")
     press(ada, "Yes, I agree")
     expect(ada.get_by_text("We decided this today")).to_be_visible()
+    ada.get_by_role("link", name="History").click()
+    expect(ada.locator("#history")).to_contain_text("First text, by Cleo")
     assert get_decided_text(hall, address) == "A well of wood."
 
 
@@ -85,7 +88,6 @@ def test_proposing_what_someone_has_proposed_only_agrees_to_it(phones: Phones, h
     expect(ada.get_by_text("We decided this today")).to_be_visible()
     assert len(load_proposal(hall, address)["versions"]) == 2
     assert get_decided_text(hall, address) == text
-    assert "First text, by Cleo" in fetch_text(hall, ADA, f"{address}?history=1")
 
 
 def test_deleting_a_version_offers_to_delete_its_copies(phones: Phones, hall: RunningHall) -> None:

@@ -7,12 +7,12 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from protocol.ids import format_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_adas_node, set_page_hidden
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, hide_pages, run_adas_node
 from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
 from tests.pages.signatures import sign_votes, split_address
 from tests.pages.test_voting import MONEY, NAMES, TASKS, cast_of, send_vote
 from tests.pages.votes import expect_queued, expect_sent
-from tests.support.harness.repetitions import covered_by, repetitions
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = pytest.mark.long
 
@@ -126,9 +126,8 @@ def test_offline_vote_waits_and_is_sent_automatically(phones: Phones, hall: Runn
     phone.route("**/*", lambda route: route.abort())
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect_queued(phone)
-    phone.unroute_all()
-    set_page_hidden(phone, away=True)
-    set_page_hidden(phone, away=False)
+    with hide_pages(phone):
+        phone.unroute_all()
     expect_sent(phone, "Yes")
 
 
@@ -222,16 +221,12 @@ def test_votes_from_another_node_appear_without_a_reload(browser: Browser, hall:
         assert "2 of 3 voted." in fetch_text(hall, BEN, address)
 
 
-@pytest.mark.parametrize("first", repetitions(range(3), quick=0, long=1))
-def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall, first: int) -> None:
-    """Each run takes every third result. The first has a majority, scores, rounds and a budget."""
+def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall) -> None:
     phone = sign_in_phone(phones, ADA)
     long = "Whom do we ask to look after the money of the street, the hall and the boat until the summer after next?"
     options = [f"Somebody whose name is as long as this, number {number}" for number in range(14)]
     pages = [hall.asks(long, "schulze-winning/1", options)]
-    pages += [
-        f"{hall.path}/b/{format_operation_id(ballot)}" for ballot in list(hall.world.council.box.ballots)[first::3]
-    ]
+    pages += [f"{hall.path}/b/{format_operation_id(ballot)}" for ballot in hall.world.council.box.ballots]
     for address in pages:
         phone.goto(address)
         expect(phone.locator("h1")).to_be_visible()

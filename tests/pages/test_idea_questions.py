@@ -46,6 +46,7 @@ def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall
     expect(form.get_by_role("radio", name="Everyone’s ideas")).to_be_checked()
     expect(form.locator("[name=until] option:checked")).to_have_text("Until 8 pm tomorrow")
     form.get_by_label("What do you suggest?").fill("Quiet after ten")
+    assert find_barriers(ada) == []
     form.get_by_role("button", name="Ask", exact=True).click()
     expect(ada.get_by_text("All 3 of us can see the question under “Now”.")).to_be_visible()
     question = ada.url
@@ -82,6 +83,7 @@ def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall
     expect(answered).to_contain_text(
         re.compile(r"Your answer is in\.\s*Change my answer\s*No: Quiet after ten\s*The other ideas are OK for you\.")
     )
+    assert find_barriers(cleo) == []
     answered.get_by_label("Why could you not accept “Quiet after ten”?").fill("I come home at eleven.")
     answered.get_by_role("button", name="Send reason").click()
     expect(answered.get_by_label("Why could you not accept")).to_have_count(0)
@@ -144,3 +146,4 @@ def test_answer_without_a_connection_counts_for_the_ideas_that_its_author_saw(
     expect(new).to_have_count(1)
     ben.get_by_text("1 new idea", exact=True).click()
     expect(find_row(ben, "A shed in your garden").locator(":checked")).to_have_count(0)
+    hall.node.say(ADA, council, "topic.end", {"ask": ask, "back": True}, needs=[question_id])

@@ -6,9 +6,9 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from node.engine.home.recovery_words import seed_to_words
-from tests.pages.halls import Phones, RunningHall, go_away, put_phone_away
+from tests.pages.halls import Phones, RunningHall, find_barriers, go_away, put_phone_away
 from tests.pages.other_councils import IDA, JON, KIM, LEA
-from tests.pages.shortcuts import fetch_text, open_phone
+from tests.pages.shortcuts import open_phone
 from tests.pages.signatures import sign_assents, split_address
 from tests.pages.tabs import find_row, press_row
 
@@ -81,6 +81,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones, hal
     kim.locator("#answer").get_by_role("button", name="Send").click()
     expect(kim.get_by_role("heading", name="You disagree. Now it is up to the others.")).to_be_visible()
     expect(ida.locator("#answer")).to_contain_text("Kim disagrees")
+    assert find_barriers(kim) == []
     put_phone_away(kim)
     pass_motion(hall, ida, "Change how we decide?")
     # The adopted rules can be read afterwards.
@@ -90,6 +91,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones, hal
     ida.get_by_role("link", name="Kim", exact=True).click()
     ida.get_by_text("Remove Kim from Ash Lane").click()
     expect(ida.get_by_text("It is decided once 2 of 3 agree.")).to_be_visible()
+    assert find_barriers(ida) == []
     ida.get_by_label("Why?").fill("The drums at night.")
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("The drums at night.")).to_be_visible()
@@ -98,6 +100,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones, hal
     kim.get_by_label("Your comment").fill("I play the flute.")
     kim.get_by_role("button", name="Send").click()
     expect(ida.locator("#talk")).to_contain_text("I play the flute.")
+    assert find_barriers(kim) == []
     put_phone_away(kim)
     pass_motion(hall, ida, "Remove Kim from Ash Lane?")
     put_phone_away(ida)
@@ -125,9 +128,10 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones, hal
     expect(jon.get_by_role("navigation", name="Oak Yard")).to_be_visible()
     expect(other.get_by_role("heading", name="You cannot open this page.")).to_be_visible()
     assert len([url for url in refused if url.endswith("/events")]) <= 1, refused
-    news = fetch_text(hall, IDA, lane)
-    assert "Jon left." in news
-    assert "I move to Hamburg." in news
+    ida.goto(lane)
+    expect(ida.locator("#news")).to_contain_text("Jon left.")
+    expect(ida.locator("#news")).to_contain_text("I move to Hamburg.")
+    # This comes last, since opening the page marks that news as read.
     ida.goto(f"{lane}/us")
     expect(ida.locator(".people li")).to_have_count(1)
 

@@ -14,6 +14,7 @@ def test_a_question_takes_three_presses_from_any_page(phones: Phones, hall: Runn
     dialog = ada.get_by_role("dialog", name="New")
     proposal = dialog.get_by_role("link", name="Propose a text")
     expect(proposal).to_be_visible()
+    assert find_barriers(ada) == []
     question = dialog.get_by_label("Ask a quick question")
     expect(question).not_to_be_focused()  # no keyboard covers the list
     for text, answers in (("When do we meet?", "Days"), ("Is Ben in?", "Yes or no"), ("Tea or juice?", "Answers")):

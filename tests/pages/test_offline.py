@@ -282,6 +282,7 @@ def test_shared_computer_stores_no_pages(phones: Phones, hall: RunningHall) -> N
     ben.evaluate("""async () => {
       const [{ kept, keep, clear }, { signIn }] = await Promise.all(["browser_storage", "submit_operation"].map((name) => import(`${STATIC}/${name}.js`)));
       const device = { ...(await kept("device")), until: Date.now() + 600000 };
+      await keep("device", device);  // otherwise the worker could store a page during `clear`
       await clear();
       await keep("device", device);
       await signIn(device);

@@ -81,7 +81,6 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Ru
     answered.get_by_text("Change my answer").click()
     answered.get_by_role("button", name="Soup", exact=True).click()
     expect(answered).to_contain_text("Your answer: Soup")
-    put_phone_away(ben)
     expect(ada.locator("#quick li", has_text="Soup")).to_contain_text("Ben")
     expect(ada.locator("#quick li", has_text="Pizza")).not_to_contain_text("Ben")
     cleo = phones.of(CLEO)
@@ -93,7 +92,8 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Ru
     assert "None of them" in home.partition('id="answered"')[2]
     press_button(ada, "Soup")
     expect(ada.locator("#quick")).to_contain_text("Soup: 2 of 3")
-    assert "Soup: 2 of 3" in fetch_text(hall, BEN, hall.path)
+    expect(ben.locator("#news")).to_contain_text("Soup: 2 of 3")
+    put_phone_away(ben)
     # People who pressed the wrong button can still change their answer, even after everyone has answered.
     ada.get_by_text("Change my answer").click()
     press_button(ada, "Soup")

@@ -60,6 +60,7 @@ def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Running
     expect(ada.locator(".files")).to_contain_text("the pond.jpg")
     image.scroll_into_view_if_needed()
     expect(image).to_have_js_property("naturalWidth", 1600)
+    assert find_barriers(ada) == []
     saved = ada.get_by_role("link", name=re.compile("Größe.txt")).get_attribute("href") or ""
     answer = send_request(hall, "GET", saved, cookie=sign_in_headers(hall, ADA)["cookie"])
     assert answer.said == b"four by two"

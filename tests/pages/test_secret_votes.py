@@ -107,6 +107,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     expect(leo.get_by_text("They will once 2 of us agree.")).to_be_visible()
     expect(leo.get_by_text("may be too old for this")).to_be_visible()
     expect(leo.get_by_role("radio", name="Only")).to_have_count(0)
+    assert_accessible_and_fits(leo)
     leo.get_by_role("button", name="Ask the others to allow it").click()
     expect(leo.get_by_role("heading", name="Change how we decide?")).to_be_visible()
     motion = leo.url.rpartition("/")[2]
@@ -155,6 +156,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     tab_and_press(mia, "Vote")
     expect(mia.get_by_text("You cannot look up your answer later.")).to_be_visible()
     expect(mia.locator("#bar")).to_contain_text("Until ")
+    assert_accessible_and_fits(mia)
     mia.get_by_role("link", name="Change my vote").click()
     wait_until_idle(mia)
     assert mia.locator("[name=choice]:checked").count() == 0
@@ -233,6 +235,7 @@ def test_hall_refuses_invalid_secret_votes(hall: RunningHall) -> None:
     "tests/pages/test_secret_votes.py::test_members_allow_and_hold_a_secret_vote",
     "tests/pages/test_secret_votes.py::test_offline_secret_vote_is_forgotten_by_the_page_and_sent_automatically",
     "tests/interop/test_vote_sealing.py::test_tellers_open_choices_under_every_rule",
+    "tests/interop/test_vote_sealing.py::test_page_chooses_the_same_encoding_as_the_tellers",
 )
 def test_secret_vote_is_sealed_under_every_rule(
     phones: Phones, hall: RunningHall, rule: str, options: Any, question: Any, answer: Callable[[Page], None]

@@ -40,6 +40,7 @@ def test_text_in_a_meeting_stays_until_its_reader_asks_for_the_new_one(browser: 
         expect(ben.get_by_role("link", name="Show the new text")).to_be_visible()
         expect(ben.locator("#turn")).to_contain_text("We spend 20 euros.")
         expect(ben.locator("#turn .ring")).to_be_hidden()
+        assert find_barriers(ben) == []
         ben.get_by_role("button", name="Yes, I agree").click()
         expect(ben.get_by_text("2 of us agreed.")).to_be_visible()
         path = f"/v1/councils/{format_operation_id(hall.world.council.id)}/proposals/{dear}"
@@ -82,6 +83,7 @@ def test_chair_chooses_the_version_and_voters_see_how_it_differs(browser: Browse
         card.get_by_label("Yes").check()
         card.page.get_by_role("button", name="Vote", exact=True).click()
         expect(card).to_contain_text("1 of 3 voted.")
+        assert find_barriers(voter) == []
 
 
 def test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes(browser: Browser, tmp_path: Path) -> None:

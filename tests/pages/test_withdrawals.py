@@ -37,6 +37,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     ben.locator("#rarely > summary").click()
     ben.get_by_role("button", name="Withdraw my proposal").click()
     expect(ben.get_by_text("Ben withdrew this")).to_be_visible()
+    assert find_barriers(ben) == []
     put_phone_away(ben)
 
     ada = open_phone(phones, ADA, hall.asks("Do we paint the goor?"))
@@ -75,6 +76,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
 def test_a_member_asks_to_cancel_a_lot(phones: Phones, hall: RunningHall) -> None:
     ben = open_phone(phones, BEN, hall.asks("Which tree do we fell?", "sortition/1", ["Oak", "Elm"]))
     ben.get_by_label("More about this vote").click()
+    assert find_barriers(ben) == []
     ben.get_by_role("button", name="Ask to cancel it").click()
     expect(ben.get_by_text("Ben asks to cancel this vote")).to_be_visible()
     expect(ben.locator("#signed")).to_contain_text("You asked to cancel: Which tree do we fell?")

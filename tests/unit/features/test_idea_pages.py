@@ -84,6 +84,7 @@ async def test_a_proposal_or_vote_keeps_the_reasons(tmp_path: Path) -> None:
     async with open_pages(tmp_path, world) as hall:
         page = plain_page_text(await hall.page(BEN, f"/ideas/{format_operation_id(ask)}"))
         assert "Ask everyone to agree to “Felt”" in page
+        assert "Let everyone choose one of these" in page
         assert "Hidden: That hurts." in page
         form = await hall.page(BEN, f"/new?what=vote&quick={format_operation_id(ask)}")
         assert "Felt\nQuiet after ten\nLeave it as it is</textarea>" in form
