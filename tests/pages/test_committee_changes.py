@@ -8,6 +8,7 @@ from playwright.sync_api import Browser, expect
 from protocol.council.charter import NEWEST_RULES, SECRET_RULES
 from tests.pages.co_op.committees import ROLES, tick
 from tests.pages.co_op.fixture import CHARTER, CoOp
+from tests.pages.halls import find_barriers
 from tests.pages.tabs import press_row
 from tests.pages.valleys import KIM, LEA, MAX, found_commune, press_button, run_hall
 from tests.support.harness.clocks import use_clock
@@ -25,10 +26,11 @@ def draw_and_enlarge(co_op: CoOp) -> None:
     press_button(lea, "Start the draw")
     expect(lea.get_by_text("tick more people than that")).to_be_visible()
     lea.get_by_label("How many are drawn?").fill("2")
+    assert find_barriers(lea) == []
     press_button(lea, "Start the draw")
     lea.wait_for_url("**/b/*")
     drawn = co_op.count(lea).brief.elected
-    co_op.open(LEA, lea.url)
+    assert find_barriers(co_op.open(LEA, lea.url)) == []
     lea.get_by_role("link", name="Propose them as a committee").click()
     expect(lea.locator(".chips label:has(:checked)")).to_have_text(sorted(drawn))
     press_button(lea, "Ask the others")
@@ -76,6 +78,7 @@ def test_a_drawn_committee_elects_in_secret_and_ends(
             ("End this committee", "Propose to end it", "This committee no longer exists."),
         ):
             lea.get_by_text(row).click()
+            assert find_barriers(lea) == []
             press_button(lea, button)
             co_op.agree(lea, [MAX], on_phone=False)
             expect(co_op.open(LEA, JURY).get_by_text(outcome)).to_be_visible()

@@ -7,7 +7,7 @@ from node.client import Client
 from node.engine.home.config import load_config
 from node.engine.home.recovery_words import seed_to_words
 from protocol.ids import format_operation_id
-from tests.pages.halls import Phones, RunningHall, put_phone_away
+from tests.pages.halls import Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.reviewing_councils import PIA, QUIN, RAE, SAM
 from tests.pages.tabs import open_us_row
 from tests.pages.test_reviews import MINE, agree_at_terminal
@@ -28,6 +28,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     words.fill(seed_to_words(SAM.seed))
     quin.get_by_role("button", name="It’s me").click()
     expect(quin.get_by_text("These are not your 24 words.")).to_be_visible()
+    assert find_barriers(quin) == []
     words.fill(seed_to_words(QUIN.seed))
     quin.get_by_role("button", name="It’s me").click()
     expect(quin.get_by_role("navigation", name="The Glen")).to_be_visible()
@@ -51,6 +52,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     pia = phones.of(PIA, council="Reed Lane")
     pia.goto(parent_url)
     pia.get_by_text("Propose to recall Quin").click()
+    assert find_barriers(pia) == []
     pia.get_by_role("button", name="Ask the others").click()
     expect(pia.get_by_text(MINE)).to_be_visible()
     pia.get_by_role("button", name="Withdraw my agreement").click()

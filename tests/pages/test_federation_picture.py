@@ -107,6 +107,7 @@ def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site, code
                     assert find_barriers(phone) == []
         phone.locator("#glance a", has_text="Riverland").click()
         expect(phone.locator("#glance").get_by_text("Coast", exact=True)).to_be_visible()
+        assert find_barriers(phone) == []
         for code in sorted({*codes, "de"}):  # German has the longest words.
             open_pictures(phone, hall, code)
             expect(phone.locator("svg.chart")).to_have_count(12)
@@ -141,5 +142,6 @@ def test_margin_page_signs_a_pause_and_more_time(browser: Browser, site: Site) -
         for fold, button in (("#seats", "Propose a pause for Cedar"), ("#time", "Propose 14 days")):
             phone.goto(f"{hall.place(valley.world)}/federation/{format_operation_id(valley.id)}/margin")
             phone.locator(f"{fold} summary").click()
+            assert find_barriers(phone) == []
             phone.get_by_role("button", name=button).click()
             phone.wait_for_url("**/m/*")

@@ -14,6 +14,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
+from node.client import Client
+from node.engine.home.config import load_config
 from node.engine.serialization.key_offers import CouncilAddress
 from protocol.ids import format_operation_id
 from tests.pages.gateways import moot, offer_name, run_gateway, run_gateway_and_hall
@@ -71,6 +73,7 @@ def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
         run_gateway_and_hall(tmp_path, others=found_review_councils()) as (gate, hall),
         Phones(browser, hall.url, copies=0) as phones,
     ):
+        wait_for_mandate(Client(load_config(hall.node.home)), hall)  # Its delivery adds lines to the node's log.
         quin = phones.of(QUIN, council="Reed Lane")
         digits = use_invitation(phones, quin)
         ben = phones.of(BEN)
@@ -167,6 +170,12 @@ def change_address(phones: Phones, ben: Page, gate: NodeProcess, hall: RunningHa
     expect(ben.get_by_role("navigation", name="Mill Lane")).to_be_visible()
 
 
+def wait_for_mandate(client: Client, hall: RunningHall) -> None:
+    """Wait until a node's log of The Glen has Quin's mandate, which the hall delivers only after its start."""
+    path = f"/v1/councils/{format_operation_id(hall.others['Reed Lane'].council.id)}/mandates"
+    client.wait(None, lambda: any(one["heard"] for one in client.get(path, list)) or None, 60)
+
+
 def record_federations_address(hall: RunningHall) -> None:
     """Write into Reed Lane's log where its nodes find The Glen, as joining on the pages does."""
     lane = hall.others["Reed Lane"].council.id
@@ -187,6 +196,7 @@ def join_and_vote_above(quin: Page, hall: RunningHall, folder: Path) -> None:
         quin.close()
         home = laptop.home
         home.client().wait(None, lambda: "Reed Lane" in home.moot("council", "roll", "-c", "The Glen").out or None, 60)
+        wait_for_mandate(home.client(), hall)
         home.sign("ballot", "open", "A bridge?", "-c", "The Glen", "--in", "30d", *wait)
         home.sign("ballot", "cast", "A bridge?", "yes", *wait)
         votes = home.moot("ballot", "show", "A bridge?", "--json").json["votes"]

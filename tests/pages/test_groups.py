@@ -53,6 +53,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         # Ben joins with one press, without his recovery words. His open page shows the question by itself.
         asks = ben.get_by_role("heading", name="asks you to join the group “Garden”.")
         asks.click()
+        assert find_barriers(ben) == []
         ben.get_by_role("button", name="Yes, I’ll join").click()
         ben.wait_for_url(garden)
         expect(ben.get_by_role("navigation", name="Garden")).to_be_visible()
@@ -87,6 +88,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         ada.goto(f"{garden}/us")
         ada.get_by_role("link", name="Invite someone").click()
         ada.get_by_role("checkbox", name="Dov").check()
+        assert find_barriers(ada) == []
         ada.get_by_role("button", name="Ask them").click()
         expect(ada.get_by_text("has not answered yet")).to_have_count(2)
         put_phone_away(ada)
@@ -114,7 +116,7 @@ def replace_lost_phone(phones: Phones, hall: RunningHall, group: str, ada: Page,
     dov.locator("#phone1").evaluate("(one) => { one.open = true; }")
     dov.get_by_role("button", name="I don’t know about this").click()
     expect(dov.get_by_text("You said that you do not know about a new phone for Ben.")).to_be_visible()
-    wait_until_idle(dov)
+    assert find_barriers(dov) == []
     dov.locator("#phone1").evaluate("(one) => { one.open = true; }")
     dov.get_by_role("button", name="Yes, confirm it").click()
     waiting = new.get_by_text("“Garden” has not confirmed this phone yet")

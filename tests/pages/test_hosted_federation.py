@@ -150,6 +150,7 @@ def test_communes_on_two_hosts_start_a_federation(browser: Browser, tmp_path: Pa
     "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
     "tests/pages/test_federation_forms.py::test_a_subject_is_handed_over_and_a_text_has_to_name_one",
     "tests/pages/test_federation_forms.py::test_a_later_commune_gets_the_delegates_agreement",
+    "tests/unit/web/pages/test_growing_federation.py::test_the_communes_read_what_a_later_seat_means",
     "tests/pages/test_new_federation.py::test_three_communes_start_in_one_step",
     "tests/network/test_hosted_federation.py::test_sleeping_councils_exchange_their_decisions",
     "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",

@@ -88,6 +88,7 @@ def test_questions_and_ideas_pass_through_a_district(browser, tmp_path, real_tim
         put_phone_away(phone)
         phone = hall.of(member)
         open_pending_item(phone, "not following our answer")
+        assert find_barriers(phone) == []
         press_button(phone, "Insist on our answer")
         expect(phone.locator("#wishes")).to_contain_text("You insist on it.")
         for told in (instructions := list_effects(mill, "instruct")):
@@ -108,6 +109,7 @@ def test_questions_and_ideas_pass_through_a_district(browser, tmp_path, real_tim
         expect(phone.locator("#upward")).to_contain_text("Not yet taken up")
         other = hall.of(delegate)
         open_pending_item(other, "take this up to Riverland")
+        assert find_barriers(other) == []
         press_button(other, "Take it up")
         expect(phone.locator("#upward")).to_contain_text("Taken up to Riverland, word for word")
         assert [len(list_effects(tier, "adopt")) for tier in (north, top)] == [0, 1]

@@ -1,4 +1,4 @@
-"""Test of a month of cooking on a phone: contributions, the rota, and the work done,
+"""Test of a month of cooking on two phones: contributions, the rota, and the work done,
 without typing anything twice.
 """
 
@@ -62,6 +62,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         follow_links(roy, "Plan a month")
         expect(roy.get_by_label("What shall we call it?")).to_have_value(re.compile("^Kitchen rota for "))
         month = "/" + roy.url.partition("/c/")[2].partition("/")[2]
+        assert find_barriers(roy) == []
         needed = int(roy.get_by_label("How many hours do we need?").input_value())
         roy.get_by_label("Until when?").select_option("In ten minutes, while we are together")
         press_button(roy, "Ask everyone")
@@ -74,6 +75,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         wait_for_count(farm, moot, roy)
         open_pending_item(open_small_phone(farm, ROY), "One press creates the rota.")
         expect(roy.get_by_role("listitem").filter(has_text="Ted").first).to_contain_text(f"{part} hours")
+        assert find_barriers(roy) == []
         press_button(roy, "Propose this rota")
         expect(roy.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
         sign_assents(farm.hall, *split_address(roy.url), [SUE])
@@ -89,3 +91,10 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         drafts.first.click()
         expect(roy.get_by_role("button", name=first, exact=True)).to_have_count(0)
         expect(drafts).to_have_count(count - 1)
+        put_phone_away(roy)
+
+        sue = open_small_phone(farm, SUE, month)
+        expect(sue.get_by_text("Roy did this for all of us: 2 hours.")).to_be_visible()
+        assert find_barriers(sue) == []
+        press_button(sue, "Yes: Roy did this for all of us: 2 hours.")
+        expect(sue.get_by_text(f"2 hours of {needed} hours recorded.")).to_be_visible()

@@ -49,10 +49,14 @@ def gather_applications(communes: Sequence[Commune]) -> Page:
 
     The second member of the first commune agrees on his phone, and those of the others sign directly.
     """
-    lea, invitation = found_on_phone(communes[0], by_links=True)
-    offer_computer(lea)
-    put_phone_away(lea)
-    open_pending_item(phone := communes[0].of(MAX))
+    communes[0].of(LEA)  # Only the first phone keeps a copy of the log.
+    phone = communes[0].of(MAX)
+    with hide_pages(phone):
+        lea, invitation = found_on_phone(communes[0], by_links=True)
+        offer_computer(lea)
+        put_phone_away(lea)
+    expect(phone.locator(f"{QUESTIONS}[open]"), "it arrives unfolded").to_be_visible()
+    open_pending_item(phone)
     expect(phone.get_by_role("heading", name="Should we join Valley")).to_be_visible()
     assert find_barriers(phone) == []
     press_button(phone, "Yes")

@@ -138,6 +138,7 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones,
     expect(fay.locator("#head")).to_contain_text("The Valley: Approved, 5 to 0.")
     fay.locator("#votes summary").click()
     expect(fay.locator("#votes")).to_contain_text("Mill Row Yes")
+    assert find_barriers(fay) == []
     fay.get_by_role("link", name="You said: No. 1 of the 2 needed said the same.").click()
     expect(fay.get_by_text("This did not go ahead: the federation has already counted the votes.")).to_be_visible()
     put_phone_away(fay)
@@ -157,6 +158,7 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones,
     expect(hal.locator(".msg", has_text="passed on")).to_contain_text("We have one.")
     hal.locator("#our-answer").get_by_role("button", name="No", exact=True).click()
     expect(hal.locator("#our-answer")).to_contain_text("You said no")
+    assert find_barriers(hal) == []
 
 
 def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: RunningHall) -> None:
@@ -173,6 +175,7 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Runnin
     # A new substitute changes nothing for Gus.
     fay = open_parent_page(phones, hall, FAY, "/delegate")
     fay.get_by_text("I’d stand in if Gus leaves or is recalled", exact=True).click()
+    assert find_barriers(fay) == []
     fay.locator("#after").fill(seed_to_words(FAY.seed))
     fay.locator("form[data-after]").get_by_role("button", name="Ask the others").click()
     expect(fay.locator("main li", has_text="Substitutes").locator("ins")).to_have_count(1)

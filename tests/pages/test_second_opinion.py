@@ -42,6 +42,7 @@ def compare_at_home(member: Page, url: str, files: dict[str, dict[str, bytes]]) 
             (claims,) = sent.value.post_data_json
             assert claims.keys() <= {"council", "name", "epochs", "results", "motions", "heads"}
             assert "treasurer" not in str(claims)
+    assert find_barriers(member) == []
 
 
 def check_forged_traces(page: Page) -> None:

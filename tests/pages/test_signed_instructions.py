@@ -19,6 +19,8 @@ REPLY_WITH = """(plan) => {
   window.fetch = async (path, options) => (options?.method === "POST" && path.includes("/asked/") ? Response.json(plan) : send(path, options));
 }"""
 FETCH = "async (address) => [...new Uint8Array(await (await fetch(address)).arrayBuffer())]"
+CLEAR_REFUSALS = "document.querySelectorAll('#our-answer [role=status]').forEach((one) => one.replaceChildren())"
+"""A locator would take two steps, between which an update of the page could copy the refusal."""
 
 
 def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(browser, tmp_path, real_time_moot):
@@ -88,7 +90,7 @@ def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path,
         page.on("dialog", lambda dialog: (dialogs.append(dialog.message), dialog.dismiss()))
 
         def press(label, lie=None):
-            form.locator("[role=status]").evaluate_all("(all) => all.forEach((one) => one.replaceChildren())")
+            page.evaluate(CLEAR_REFUSALS)
             expect(form).not_to_contain_text("This phone did not sign")
             if lie:
                 page.evaluate(REPLY_WITH.replace("/asked/", "/votes"), lie)

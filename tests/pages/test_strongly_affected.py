@@ -36,7 +36,7 @@ def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Pho
     expect(cleo.get_by_role("heading", name="This strongly affects you.")).to_be_visible()
     expect(ada.get_by_text("Cleo is strongly affected")).to_be_visible()
     expect(ada.locator("#answer .said")).to_contain_text("Behind the shed is fine. <script>")
-    assert find_barriers(cleo) == []
+    assert find_barriers(ada) == find_barriers(cleo) == []
     ada.get_by_role("link", name="Change the text").click()
     ada.get_by_label("The text").fill("They go behind the shed.")
     sign_text(ada)

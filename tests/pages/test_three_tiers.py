@@ -76,6 +76,8 @@ def send_answer(phone: Page) -> None:
 @covered_by(
     "tests/pages/test_federation_forms.py::test_one_press_answers_about_joining_and_the_delegate",
     "tests/pages/test_federation_forms.py::test_a_delegate_founds_a_third_tier",
+    "tests/unit/web/pages/test_growing_federation.py::test_a_delegate_starts_a_third_tier",
+    "tests/unit/web/pages/test_growing_federation.py::test_the_card_about_joining_has_the_reason_and_the_code",
     "tests/pages/test_new_federation.py::test_three_communes_start_in_one_step",
     "tests/pages/test_middle_tier.py::test_questions_and_ideas_pass_through_a_district",
     "tests/pages/test_reading_pass.py::test_delegate_allows_her_hall_votes_and_withdraws",
