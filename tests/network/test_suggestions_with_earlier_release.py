@@ -78,6 +78,12 @@ def test_earlier_node_passes_on_suggestions_likes_and_talks_and_keeps_the_same_s
     about = {"council": bytes(32), "on": bytes(32)}
     anchor = say(ADA, "talk.about", about)
     argument = say(ADA, "comment.write", {"on": anchor, "text": 0}, "The weir.", on=anchor)
+    opening = {"title": 0, "names": 1, "until": world.clock}
+    totals = {"round": 1, "figures": [[1, 1]]}
+    plan = say(ADA, "plan.open", opening, "Harvest", "Wheat")
+    say(BEN, "plan.say", {"plan": plan, "at": world.clock, **totals}, on=plan)
+    say(ADA, "plan.again", {"plan": plan, "round": 2, "until": world.clock}, on=plan)
+    say(ADA, "plan.pass", {"origin": "above", "state": "open", "people": 1, **opening, **totals}, "Harvest", "Wheat")
     for on in (kept, *comments):
         say(ADA, "talk.like", {"on": on, "likes": True}, on=on)
     for on in (insult, gossip):

@@ -31,8 +31,15 @@ from tests.warm_moot import PreloadedMoot
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
 
-def enter_proxy_from_letter(ana: Page, address: str) -> None:
+def count_devices(evening: PhoneAssembly, name: str) -> int:
+    roll = evening.house.hall.ask("GET", f"/v1/councils/{evening.council}/roll")
+    return next(len(one["devices"]) for one in roll if one["name"] == name)
+
+
+def enter_proxy_from_letter(ana: Page, evening: PhoneAssembly) -> None:
     """Let Ana print the letter of Dov, whom she helps, and appoint Cleo with its code."""
+    address = evening.address
+    devices = count_devices(evening, "Dov")
     ana.goto(f"{address.partition('/assembly/')[0]}/paper")
     ana.get_by_text("Someone with 24 recovery words").click()
     ana.get_by_label("Their 24 recovery words").fill(seed_to_words(DOV.seed))
@@ -48,6 +55,8 @@ def enter_proxy_from_letter(ana: Page, address: str) -> None:
     expect(ana.locator(".digits")).to_have_text(re.compile(r"^(\d{4} ){3}\d{4}$"))
     assert find_barriers(ana) == []
     code = ana.locator(".digits").inner_text()
+    # The code can sign only once an epoch has enrolled it, after his key on Ana's phone.
+    evening.house.until(lambda: count_devices(evening, "Dov") == devices + 2)
     ana.goto(f"{address}/slips")
     ana.get_by_label("Who signed the letter?").select_option(label="Dov")
     ana.get_by_label("Who votes for them?").select_option(label="Cleo")
@@ -77,9 +86,10 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         press_button(ana, "Call the assembly")
         expect(ana.get_by_text("The server had the invitation on")).to_be_visible()
         expect(ana.locator(".points > li", has_text="3 of 4 votes")).to_contain_text(ITEMS[3])
+        assert find_barriers(ana) == []
         evening = PhoneAssembly(house, warm_moot, ana.url)
         warm_moot.clock.reach(begins)
-        enter_proxy_from_letter(ana, evening.address)
+        enter_proxy_from_letter(ana, evening)
         ana.goto(evening.address)
         ana.locator("[name=minutes]").select_option("10")
         votes = sorted(evening.open(ana, 0, 1, 2), key=lambda vote: ITEMS.index(vote.title))
@@ -105,6 +115,7 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         evening.answer(votes, [BEN], "yes")
         expect(items[2]).to_contain_text("1 of 5 voted.")
         expect(bar).to_contain_text("Items 2 and 3 Press Vote to send", use_inner_text=True)
+        assert find_barriers(ana) == []
 
         # A refused answer is named, stops no other, and stays ticked.
         intercept_next(ana, "**/operations", corrupt_request)

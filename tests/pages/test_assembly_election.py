@@ -136,6 +136,7 @@ def test_board_is_elected_in_two_rounds(browser: Browser, tmp_path: Path, warm_m
             ana.get_by_role("link", name="Save the proof").click()
         follow_links(ana, "Print, with lines to sign")
         expect(ana.locator("#item2")).to_contain_text("In this role after the election: Ana, Cleo and Dov.")
+        assert find_barriers(ana) == []
         ana.goto(f"{house.phones.url}/check")
         ana.get_by_label("The file").set_input_files(proof.value.path())
         expect(ana.locator("#found")).to_contain_text(re.compile("The signatures are valid\\..*Round 2.*Elected: Dov"))

@@ -39,6 +39,7 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: RunningHall)
     expect(ben.get_by_text("We wanted to look at this again. Is it still right?")).to_be_visible()
     ben.goto(shelf)
     expect(ben.locator("#doing")).to_contain_text("Cleo will do this by")
+    assert find_barriers(ben) == []
     ben.get_by_role("button", name="It is still right").click()
     wait_until_done(ben, "It is still right")
 

@@ -105,13 +105,14 @@ def test_a_service_is_commissioned_put_to_its_assessors_and_ended(co_op: CoOp) -
     press_button(lea, "Propose and agree")
     address = co_op.agree(lea, [MAX], on_phone=False).partition("?")[0]
     ending = co_op.open(LEA, address).get_by_role("link", name="End it").evaluate("(link) => link.href")
+    assert find_barriers(lea) == []
     press_button(lea, "Start the assessment")
     expect(lea.get_by_role("group", name=PROMISES[1])).to_be_visible()
     service = f"/services/{split_address(address)[1]}"
     assert read_council(co_op, service)["running"] == split_address(lea.url)[1]
     press_button(co_op.open(LEA, ending), "Propose and agree")
     co_op.agree(lea, [MAX], on_phone=False)
-    assert read_council(co_op, service)["step"] == "ended"
+    co_op.hill.until(lambda: read_council(co_op, service)["step"] == "ended")
 
 
 def test_payments_are_assigned_to_pledges_and_to_a_budget(co_op: CoOp) -> None:
@@ -133,6 +134,7 @@ def test_payments_are_assigned_to_pledges_and_to_a_budget(co_op: CoOp) -> None:
         lea.locator("#pay-in").get_by_role("button", name="Record it").click()
         expect(lea.get_by_text(f"There is €{balance}.00 in the common fund.")).to_be_visible()
     expect(lea.locator("#contribution")).to_contain_text("Max, The roof: €1,500.00 due")
+    assert find_barriers(lea) == []
 
     budget = find_ballot(co_op, "The budget")
     form = lea.get_by_role("form", name="I bought something for us")
@@ -146,6 +148,7 @@ def test_payments_are_assigned_to_pledges_and_to_a_budget(co_op: CoOp) -> None:
     follow_links(lea, "Name the decision")
     lea.wait_for_url("**/w/*")
     lea.get_by_label("Did we decide on this?").select_option(label="The budget")
+    assert find_barriers(lea) == []
     press_button(lea, "Name the decision")
     lea.get_by_role("link", name="The budget").click()
     expect(lea.get_by_text("Allocated €900.00 · paid €1,750.00")).to_be_visible()

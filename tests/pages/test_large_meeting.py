@@ -229,6 +229,8 @@ def test_wall_counts_the_raised_hands_that_it_has_no_room_for(hall: RunningHall,
         wall.goto(f"{address}/wall")
         expect(wall.locator("#speakers li")).to_have_count(5)
         expect(wall.locator("#speakers")).to_contain_text("And 16 more")
+        assert post_json(hall, live_path, {"does": "hand"}, **sign_in_headers(hall, BEN)).status == 200
+        expect(wall.locator("#speakers")).to_contain_text("And 17 more")
 
 
 def test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock(browser: Browser, tmp_path: Path) -> None:

@@ -75,5 +75,6 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     tim.goto(bea.url)
     expect(tim.locator("#bill")).to_contain_text("paid €32.90. Your share is")
     expect(tim.locator("#bill").get_by_role("heading", name="Is this correct?")).to_be_visible()
+    assert find_barriers(tim) == []
     press_button(tim, "Yes")
     expect(tim.locator("#bill").get_by_role("heading", name="Is this correct?")).to_be_hidden()

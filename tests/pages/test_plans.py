@@ -47,6 +47,7 @@ def test_a_plan_is_passed_down_answered_and_proposed(mill: Commune) -> None:
         lea.get_by_label("I can provide").first.fill("19,5")
         press_button(lea, "Send my figures")
         expect(lea.locator("main")).to_contain_text(result)
+        assert find_barriers(lea) == []
     press_button(lea, "Send our totals")
     expect(lea.get_by_text("matches our totals")).to_be_visible()
 

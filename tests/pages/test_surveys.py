@@ -53,6 +53,7 @@ def test_communes_are_asked_and_answer_on_their_pages(
         dan.get_by_role("link", name="Ask all communes").click()
         dan.get_by_label("What is it about?").fill("The bus")
         dan.get_by_label("What could people agree with?").fill(STATEMENTS[0])
+        assert find_barriers(dan) == []
         dan.get_by_role("button", name="Ask all communes").click()
         expect(dan.get_by_text("Write 2 to 12 different statements")).to_be_visible()
         dan.get_by_label("What could people agree with?").fill("\n".join(STATEMENTS))
@@ -70,6 +71,7 @@ def test_communes_are_asked_and_answer_on_their_pages(
         expect(
             fay.get_by_role("button", name="Vote", exact=True)
         ).to_be_enabled()  # The page reloads when voting starts.
+        assert find_barriers(fay) == []
         expect(fay.get_by_text("0 means no, 1 if need be, and 2 yes.")).to_be_visible()
         for place, who in enumerate(PEOPLE):
             body = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": [place % 3, 2]}

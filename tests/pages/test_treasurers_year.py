@@ -185,6 +185,7 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear, months:
     expect(page.get_by_label("How much was there before these payments?")).to_have_value("1000.00")
     page.get_by_label("City Power power").select_option("Something of ours that is not listed yet")
     page.get_by_label("What is it called?").and_(page.locator(":visible")).fill("power")
+    assert find_barriers(page) == []
     house.agrees()
     house.asks()
 
