@@ -19,7 +19,6 @@ from node.runtime.demo.deadlines import MissedDeadline, keep_deadline
 from node.runtime.demo.federation_story import play_ferry_story
 from node.runtime.demo.village import DemoNetwork
 from tests.support.harness.clocks import Clock
-from tests.support.harness.repetitions import repetitions
 from tests.warm_moot import PreloadedMoot
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -71,23 +70,18 @@ def test_story_is_short_and_ends_with_the_verdict(tmp_path: Path, warm_moot: Pre
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize(
-    "steps",
-    repetitions(
-        [("Ben puts her text", "Mill decides to vote yes"), ("Her substitute Finn", "Just before the count")],
-        quick=0,
-        long=1,
-    ),
+    ("last_step", "missed_step"),
+    [("Ben puts her text", "Mill decides to vote yes"), ("Her substitute Finn", "Just before the count")],
 )
 def test_story_says_that_a_deadline_was_missed_and_starts_again(
-    tmp_path: Path, village_clock: Clock, steps: tuple[str, str]
+    tmp_path: Path, village_clock: Clock, last_step: str, missed_step: str
 ) -> None:
-    last_step, missed_step = steps
     lines: list[str] = []
 
     def tell(line: str) -> None:
+        if "Ben puts her text" in line and any(last_step in earlier for earlier in lines):
+            raise KeyboardInterrupt  # The tests above play the rest.
         if last_step in line:
-            if any(last_step in earlier for earlier in lines):
-                raise KeyboardInterrupt  # The tests above play the rest.
             village_clock.pass_by(120)
         lines.append(line)
 

@@ -66,6 +66,19 @@ def enter_proxy_from_letter(ana: Page, evening: PhoneAssembly) -> None:
     assert find_barriers(ana) == []
 
 
+def open_last_items(ana: Page, evening: PhoneAssembly) -> None:
+    """Let Ana open item 4 and the election, in which she offers only two of the three seats."""
+    for item in (f"4. {ITEMS[3]}", "5. Elect the board"):
+        ana.get_by_role("checkbox", name=item).check()
+    for who in (CLEO, DOV, EVA):
+        ana.get_by_role("group", name="Who can be elected?").get_by_label(who.name).check()
+    ana.get_by_label("How many of them are elected?").fill("2")
+    ana.get_by_role("button", name=re.compile("^Open item")).click()
+    evening.house.until(lambda: len(evening.running()) == 2)
+    election = next(one.ballot for one in evening.running() if one.title == "Elect the board")
+    assert evening.house.hall.ask("GET", f"/v1/councils/{evening.council}/ballots/{election}")["question"]["seats"] == 2
+
+
 def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     charter = {
         "rules": [NEWEST_RULES, ASSEMBLY_RULES],
@@ -79,9 +92,13 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         house.phones.copies = 0
         ana = house.of(ANA)
         ana.goto(f"{ana.url}/assembly/new")
-        paste_agenda(ana, ITEMS[:4])
+        paste_agenda(ana, [*ITEMS[:4], "Elect the board"])
         ana.get_by_text("More: chairs, majorities").click()
         ana.locator("#how4").select_option("special")
+        election = ana.locator(".agenda > li").nth(4)
+        election.get_by_label("What is decided?").select_option("election")
+        election.get_by_label("Which role?").fill("Board")
+        election.get_by_label("How many are elected?").fill("3")
         begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
         press_button(ana, "Call the assembly")
         expect(ana.get_by_text("The server had the invitation on")).to_be_visible()
@@ -167,6 +184,6 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         wall.close()
         expect(ana.locator("#agenda")).to_contain_text("Approved. 1 yes, 0 no, 1 abstention")
         wait_until_idle(ana)
-        evening.open(ana, 3)
+        open_last_items(ana, evening)
         expect(ana.get_by_role("region", name=ITEMS[3]).get_by_role("group", name="Your answer")).to_be_visible()
         expect(ana.locator("[data-fate=sent], [data-fate=confirmed]")).to_have_count(0)

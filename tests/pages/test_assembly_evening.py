@@ -213,6 +213,7 @@ def cut_power(evening: PhoneAssembly) -> None:
     "tests/pages/test_assembly_answers.py::test_one_button_sends_every_tick",
     "tests/pages/test_assembly_election.py::test_board_is_elected_in_two_rounds",
     "tests/unit/features/test_assembly_pages.py::test_an_assembly_goes_from_the_invitation_to_the_minutes",
+    "tests/unit/features/test_assembly_pages.py::test_twelve_items_are_decided_within_ninety_minutes",
     "tests/unit/features/test_assembly_pages.py::test_a_proxy_answers_for_others_unless_they_vote_themselves",
 )
 def test_assembly_ends_in_time(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot, size: int) -> None:

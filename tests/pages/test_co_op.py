@@ -47,6 +47,7 @@ STEPS = (
     "tests/unit/web/pages/test_rules.py::test_terms_of_delegates_are_added_and_dropped",
     "tests/unit/web/pages/test_rules.py::test_a_delegate_names_a_reviewer_and_members_read_it",
     "tests/unit/web/pages/test_matters.py::test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote",
+    "tests/network/test_services_with_earlier_release.py::test_earlier_release_stores_a_service_and_reaches_the_same_state",
     "tests/network/test_suggestions_with_earlier_release.py::test_earlier_node_passes_on_suggestions_likes_and_talks_and_keeps_the_same_state",
 )
 def test_co_op_runs_itself_from_phones(co_op: CoOp, tmp_path: Path, warm_moot: PreloadedMoot) -> None:  # noqa: F811  # the fixture

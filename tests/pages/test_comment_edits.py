@@ -11,12 +11,15 @@ def test_edited_comment_shows_its_earlier_text(phones: Phones, hall: RunningHall
     address = hall.proposes(ADA, "A swing", "From the old oak.")
     comment = sign_text_on(hall, BEN, address, "Oak is storng.")
     sign_text_on(hall, ADA, f"{hall.path}/w/{comment}", "It is!")
+    ada = open_phone(phones, ADA, address)
+    expect(ada.locator("#talk")).to_contain_text("Oak is storng.")
     ben = open_phone(phones, BEN, f"{hall.path}/w/{comment}")
     text = ben.get_by_label("Your comment")
     expect(text).to_have_value("Oak is storng.")
     text.fill("Oak is strong.")
     ben.get_by_role("button", name="Save").click()
-    talk = ben.locator("#talk")
+    expect(ben.locator("#talk")).to_contain_text("Oak is strong.")
+    talk = ada.locator("#talk")
     expect(talk).to_contain_text("Oak is strong.")
     expect(talk).not_to_contain_text("storng")
     expect(talk.locator(".msg:has(.cited)")).to_contain_text("before the edit")
@@ -28,6 +31,8 @@ def test_edited_comment_shows_its_earlier_text(phones: Phones, hall: RunningHall
     ben.get_by_role("button", name="Delete what I wrote").click()
     expect(ben.get_by_text("This was deleted.")).to_be_visible()
     expect(ben.get_by_text("Oak is")).to_have_count(0)
+    expect(talk).to_contain_text("This was deleted.")
+    expect(talk).not_to_contain_text("Oak is")
 
 
 @pytest.mark.long

@@ -11,7 +11,7 @@ from node.web.components.federation.federation_picture import PictureCommune, Up
 from node.web.rendering import _build_environment
 from node.web.static_files import get_static_path
 from protocol.ids import format_operation_id
-from tests.pages.halls import Phones, RunningHall, find_barriers, put_phone_away, run_hall
+from tests.pages.halls import Phones, RunningHall, find_barriers, run_hall, wait_until_idle
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate
@@ -118,21 +118,27 @@ def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(bro
     hall, valley, address = site
     with Phones(browser, hall.url, copies=0) as phones:
         delegate, member = (phones.of(who, council="Cedar") for who in valley.below[0].people)
-        for phone, choice, button, outcome in (
-            (
-                delegate,
-                "I’d like to keep representing us",
-                "Put it to a vote",
-                "Another term for Cedar 1 in The valley?",
-            ),
-            (delegate, "I’d like to keep representing us", "Ask the others", "Now it is up to the others."),
-            (member, "Propose to recall Cedar 1", "Put it to a vote", "Recall Cedar 1 from The valley?"),
+        for button, outcome in (
+            ("Put it to a vote", "Another term for Cedar 1 in The valley?"),
+            ("Ask the others", "Now it is up to the others."),
         ):
-            phone.goto(f"{address}/delegate")
-            phone.get_by_text(choice).click()
-            phone.get_by_role("button", name=button).click()
-            expect(phone.get_by_role("heading", name=outcome)).to_be_visible()
-            put_phone_away(phone)
+            delegate.goto(f"{address}/delegate")
+            delegate.get_by_text("I’d like to keep representing us").click()
+            delegate.get_by_role("button", name=button).click()
+            expect(delegate.get_by_role("heading", name=outcome)).to_be_visible()
+
+        # Her own page and that of a motion both offer a vote on her recall, and lead to the same one.
+        delegate.goto(f"{address}/delegate")
+        delegate.get_by_text("Step down", exact=True).click()
+        member.goto(f"{address}/delegate")
+        member.get_by_text("Propose to recall Cedar 1").click()
+        member.get_by_role("button", name="Ask the others").click()
+        member.wait_for_url("**/m/*")
+        for phone in (member, delegate):
+            phone.get_by_role("button", name="Put it to a vote").click()
+            phone.wait_for_url("**/b/*")
+            expect(phone.get_by_role("heading", name="Recall Cedar 1 from The valley?")).to_be_visible()
+        assert member.url == delegate.url
 
 
 def test_margin_page_signs_a_pause_and_more_time(browser: Browser, site: Site) -> None:
@@ -145,3 +151,10 @@ def test_margin_page_signs_a_pause_and_more_time(browser: Browser, site: Site) -
             assert find_barriers(phone) == []
             phone.get_by_role("button", name=button).click()
             phone.wait_for_url("**/m/*")
+
+        # The rules' form previews what a reviewer would change.
+        phone.goto(f"{hall.place(valley.world)}/rules/change?rule=check.council")
+        wait_until_idle(phone)
+        phone.get_by_role("radio", name="Cedar").check()
+        expect(phone.locator("#outcome")).to_contain_text("A text waits until")
+        assert find_barriers(phone) == []

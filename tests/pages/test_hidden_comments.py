@@ -73,6 +73,7 @@ def test_summary_of_reasons_keeps_its_earlier_versions(phones: Phones, hall: Run
     ben.get_by_label("What are the reasons for and against?").fill("Against it: the smell.")
     ben.get_by_role("button", name="Save the summary").click()
     expect(ben.locator("#reasons .sheet")).to_contain_text("Against it: the smell.")
+    expect(ben.locator("#reasons .sheet")).to_contain_text("Summary by Ben")
     assert find_barriers(ben) == []
     ben.get_by_text("Earlier summaries", exact=True).click()
     expect(ben.locator("#reasons .talk")).to_contain_text("For it: no mower.")

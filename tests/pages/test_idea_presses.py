@@ -87,12 +87,19 @@ def like_idea(house: RunningHall, title: str, people: Sequence[Person]) -> None:
         house.node.say(who, council, "topic.mark", body, needs=[question["ask"], *ideas])
 
 
+def withdraw_proposals(hall: RunningHall) -> None:
+    """Withdraw the proposals with which a hall starts, so that nothing waits for its members."""
+    council = hall.world.council
+    for proposal in council.talk.proposals:
+        hall.node.say(
+            ADA, council.id, "proposal.withdraw", {"proposal": proposal}, needs=[format_operation_id(proposal)]
+        )
+
+
 @pytest.fixture
 def house(tmp_path: Path) -> Iterator[RunningHall]:
     with run_hall(tmp_path / "house", past=admit_neighbours) as made:
-        for other in made.world.council.talk.proposals:  # nothing else waits for them
-            needs = [format_operation_id(other)]
-            made.node.say(ADA, made.world.council.id, "proposal.withdraw", {"proposal": other}, needs=needs)
+        withdraw_proposals(made)
         yield made
 
 

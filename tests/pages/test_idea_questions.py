@@ -11,8 +11,9 @@ from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, run_hall
 from tests.pages.shortcuts import fetch_text
 from tests.pages.tabs import open_tab
+from tests.pages.test_idea_presses import MAX_PRESSES, IdeaPressCounter, withdraw_proposals
 from tests.pages.test_offline import phone_with_worker
-from tests.pages.test_quick_questions import open_item, press_button
+from tests.pages.test_quick_questions import open_item
 
 
 def find_row(parent: Page | Locator, idea: str) -> Locator:
@@ -28,6 +29,7 @@ def mark_idea(place: Page | Locator, idea: str, mark: str) -> None:
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RunningHall]:
     """A hall whose home page is not crowded by other tests, so that each item has its buttons there."""
     with run_hall(tmp_path_factory.mktemp("ideas") / "home") as running:
+        withdraw_proposals(running)
         yield running
 
 
@@ -95,13 +97,14 @@ def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall
     put_phone_away(cleo)
 
     # Ada sees which idea meets the least resistance, and proposes it with what the others said.
-    ada.goto(hall.path)
-    mark_idea(open_item(ada, "What do we do about the noise?"), "Felt under all chairs", "Yes")
-    press_button(ada, "Done")
-    ada.get_by_role("link", name="Ask everyone to agree to “Felt under all chairs”").click()
+    counter = IdeaPressCounter(ada, hall.path)
+    counter.opens()
+    counter.answers(("Felt under all chairs", "Yes"))
+    counter.press(ada.get_by_role("link", name="Ask everyone to agree to “Felt under all chairs”"))
     expect(ada.locator("[name=title]")).to_have_value("Felt under all chairs")
-    press_button(ada, "Propose and agree")
+    counter.press(counter.button("Propose and agree"))
     ada.wait_for_url("**/p/*")
+    assert counter.presses <= MAX_PRESSES
     page = fetch_text(hall, ADA, question)
     assert "2 yes · 1 OK · 0 no" in page
     assert "Go to the proposal “Felt under all chairs”" in page

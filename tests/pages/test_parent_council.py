@@ -86,8 +86,11 @@ def test_members_instruct_their_delegate(phones: Phones, hall: RunningHall) -> N
     now = fetch_page(hall, GUS, hall.place(hall.others["Mill Row"]))
     assert "You represent us in The Valley." in now
     assert "Shall we?" not in read_part(now, "turns")
-    ballot = fetch_page(hall, GUS, f"{hall.place(hall.others['The Valley'])}/b/{split_address(question)[1]}")
-    assert "Mill Row has answered: Yes. That is your vote; you do not need to do anything." in read_part(ballot)
+    gus = phones.of(GUS, council="Mill Row")
+    gus.goto(f"{hall.place(hall.others['The Valley'])}/b/{split_address(question)[1]}")
+    note = "Mill Row has answered: Yes. That is your vote; you do not need to do anything."
+    expect(gus.get_by_text(note)).to_be_visible()
+    assert find_barriers(gus) == []
 
 
 READ_STORED_PAGE = """async () => {

@@ -157,6 +157,7 @@ def test_only_single_words_are_suggested_as_answers(phones: Phones, hall: Runnin
     expect(ada.locator("[name=answers]")).to_have_value("")
     expect(ada.locator("[name=sort][value=yes]")).to_be_checked()
     for code, asked, answers in (
+        ("de", "Pizza oder Suppe?", "Pizza\nSuppe"),
         ("es", "¿Pizza o sopa?", "Pizza\nSopa"),
         ("ar", "شاي أو قهوة؟", "شاي\nقهوة"),
         ("tr", "Çay mı, kahve mi?", "Çay\nKahve"),

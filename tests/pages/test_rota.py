@@ -12,7 +12,8 @@ from tests.pages.signatures import sign_assents, split_address
 @pytest.mark.long
 def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: RunningHall) -> None:
     ben = phones.of(BEN)
-    ben.goto(f"{hall.path}/rota/tasks")
+    ben.goto(f"{hall.path}/rota")
+    ben.get_by_role("link", name="See what needs doing").click()
     add_task(ben, "Cooking")
     expect(ben.get_by_role("group", name="Cooking")).to_be_visible()
     assert find_barriers(ben) == []

@@ -8,9 +8,11 @@ from typing import Any
 import pytest
 
 from node.features.assembly import queries
+from node.features.assembly.evening_pages import USUAL_MINUTES
 from node.views.queries.ballots.ballot_results import build_ballot_result
 from node.views.queries.tellers.seals import compute_council_seal
 from protocol.codec import decode
+from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
 from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal
 from protocol.ids import format_operation_id
@@ -101,6 +103,30 @@ async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Pat
         assert "There was no vote on this item." in plain_page_text(await hall.page(DOV, address))
         assert "Minutes of the assembly" in plain_page_text(await hall.page(DOV, "/decided"))
         assert "/assembly/new" in await hall.page(DOV, "/meet")
+
+
+@pytest.mark.slow
+async def test_twelve_items_are_decided_within_ninety_minutes(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    items = [*[ROOF] * 10, STATUTES, BOARD]
+    call = us.call(*items)
+    us.reach(call)
+    end = us.world.clock + 90 * MINUTE
+    for place, item in enumerate(items):
+        vote = us.open(call, place, minutes=USUAL_MINUTES)
+        for who in (ADA, BEN, CYD):
+            cast_in_ballot(us.world, vote, who, [[0], [1]] if item is BOARD else "yes")
+        while us.world.council.box.ballots[vote].final is None:
+            us.wait(MINUTE)
+            assert us.world.clock < end
+    async with open_pages(tmp_path, us.world) as hall:
+        address = build_assembly_path(call)
+        minutes = plain_page_text(await hall.page(DOV, f"{address}/minutes"))
+        assert "12. The board" in minutes
+        assert "There was no vote on this item." not in minutes
+        proof = await hall.download(DOV, f"/c/{format_operation_id(us.world.council.id)}{address}/proof")
+    result = verify_assembly(read_assembly_file(proof))
+    assert (len(result.votes), result.problems) == (12, ())
 
 
 async def test_phones_and_the_wall_say_why_a_vote_was_extended(tmp_path: Path) -> None:

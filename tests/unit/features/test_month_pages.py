@@ -94,8 +94,11 @@ async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Pa
         assert [shift_counts[format_operation_id(membership(world, who))] for who in PEOPLE] == [6, 10, 15]
         await hall.hears()
         assert "One press creates the rota" not in await hall.page(opener)
-        assert "It applies once enough of us agree." in await hall.page(BEN, "/month")
+        page = await hall.page(BEN, "/month")
+        assert "It applies once enough of us agree." in page
+        (address,) = re.findall(r'href="([^"]+)">Look at the rota</a>', page)
         page = await hall.page(BEN, "/rota")
+        assert f'href="{address}">Take a look</a>' in page
         assert "The server has checked it: no other rota would be fairer." in page
         assert re.search(r'href="[^"]+/month" dir="auto">Kitchen rota for October</a>', page)
 
