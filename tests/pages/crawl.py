@@ -2,12 +2,11 @@
 
 import re
 from collections import deque
-from importlib.resources import files
 from urllib.parse import parse_qsl, urlsplit
 
 from playwright.sync_api import Error
 
-from tests.pages.halls import find_barriers, wait_until_idle
+from tests.pages.halls import find_barriers, load_axe, wait_until_idle
 
 RAW_DATA = re.compile(
     r"bafy\w{6}|z6Mk\w{4}|12D3Koo\w|did:key|\b[0-9a-f]{16,}"  # ids and keys
@@ -39,8 +38,7 @@ def crawl(phone):
     """Start at the phone's page, 320 px wide. Return the addresses that were opened, each with a list of its faults."""
     phone.set_viewport_size({"width": 320, "height": 640})
     # Chromium compiles such a script only once, but one that `find_barriers` evaluates again on each page.
-    axe = files("axe_playwright_python").joinpath("axe.min.js").read_text()
-    phone.add_init_script(f"self.loadAxe = () => {{ {axe}\n }}")
+    phone.add_init_script(f"self.loadAxe = () => {{ {load_axe()}\n }}")
     waiting, seen, faults = deque([phone.url]), {}, {}
     while waiting:
         address = waiting.popleft()

@@ -7,7 +7,7 @@ from typing import Any
 from playwright.sync_api import Page
 
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import SIGN_IN, Phones, RunningHall
+from tests.pages.halls import Phones, RunningHall
 from tests.pages.signatures import split_address
 from tests.pages.test_page_order import fetch_html
 from tests.support.councils.small_councils import Person
@@ -19,8 +19,7 @@ def sign_in_phone(phones: Phones, who: Person, **options: Any) -> Page:
     options: as in `Phones.new`.
     """
     phone = phones.new(**options)
-    phones.aside(phone)
-    phone.evaluate(SIGN_IN, list(who.device_seed()))
+    phones.sign_in(phone, who)
     return phone
 
 

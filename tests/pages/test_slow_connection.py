@@ -15,12 +15,19 @@ def test_member_sees_a_waiting_message_while_the_session_is_renewed(phones: Phon
     held: list[Route] = []
     ben.route("**/session", lambda route: held.append(route))  # Playwright accepts no built-in functions
     with ben.expect_request("**/session"):
-        ben.goto(hall.url)
+        ben.goto(hall.url, wait_until="load")
     expect(ben.get_by_text("One moment. This page will open by itself.")).to_be_visible()
     for words in ("This page is for members.", "Do you have an invitation?"):
         expect(ben.get_by_role("heading", name=words)).to_be_hidden()
     held.pop().continue_()
     expect(ben.get_by_role("navigation", name="Mill Lane")).to_be_visible()
+
+    # Other tests rely on `goto` to return only after the renewal.
+    phones.aside(ben)
+    ben.unroute_all()
+    ben.context.clear_cookies()
+    assert ben.goto(hall.url).status == 403
+    assert ben.evaluate("document.querySelector('nav') !== null")
 
 
 @pytest.mark.slow
