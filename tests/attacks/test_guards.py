@@ -7,7 +7,6 @@ import pytest
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES, TELLER_PROFILES
 from tests.attacks.councils import new_tellers
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
-from tests.support.councils.case_selection import select_cases
 from tests.support.councils.former_tellers import copy_world
 from tests.support.councils.real_charters import (
     DAY,
@@ -20,6 +19,7 @@ from tests.support.councils.real_charters import (
 )
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.councils.unseen_decisions import accept_choice, vote_unseen
+from tests.support.harness.case_selection import select_cases
 from tests.vectors.council_histories import cast_in_ballot, charter_change
 
 pytestmark = [pytest.mark.slow, pytest.mark.versions(NEWEST_RULES)]

@@ -14,10 +14,10 @@ from protocol.log.operation import Content
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import found_with_members, membership
 from tests.attacks.test_roll import rekey
-from tests.support.councils.case_selection import select_cases
 from tests.support.councils.changing_rolls import RULES, assert_verifiable, readmit
 from tests.support.councils.council_replicas import Computers
 from tests.support.councils.small_councils import Invitation, Person, Teller, seed
+from tests.support.harness.case_selection import select_cases
 
 HALLS = tuple(Teller(name) for name in ("hall", "barn", "mill", "weir"))
 HALF = {"question": {"rule": "majority-absolute/1"}}
