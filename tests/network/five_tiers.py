@@ -10,7 +10,7 @@ phones. Lea has a laptop, and is the delegate of each council in the upper row.
 import shutil
 import sys
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass
 from functools import partial
@@ -34,6 +34,7 @@ from tests.support.nodes.node_processes import ROOT
 from tests.warm_moot import PreloadedMoot
 
 COMMUNE_OF = {"District": "Barn", "Region": "Coast", "Province": "Lake", "Union": "Peak"}
+TIERS = ["Hill", *COMMUNE_OF]
 PEOPLE = {"Barn": ("Ana", "Ben"), "Coast": ("Cleo", "Dan"), "Lake": ("Eva", "Finn"), "Peak": ("Gus", "Ida")}
 """The first of each pair is the commune's delegate, and founds its federation."""
 QUICK = {"durations": {"notice": 0, "discussion": 0, "grace": 1}}
@@ -42,19 +43,13 @@ MAX, UMA = Person("Max"), Person("Uma")
 
 
 class FiveTiers:
-    """The computers, phones and people. `ids` has the id of each council by its name.
-
-    names: the tiers that have been added, from Hill upwards.
-    """
+    """The computers, phones and people. `ids` has the id of each council by its name."""
 
     def __init__(self, village: DemoNetwork, clock: Clock, host: HostHome, ticket: Ticket) -> None:
         self.village, self.clock, self.host, self.laptop = village, clock, host, village["Laptop"]
         self.ids = {"Hill": format_operation_id(ticket.council)}
-        self.names = ["Hill"]
         self.people: dict[str, KeyHolder] = {}
-        residents = {**PEOPLE, "Laptop": ("Lea",)}
-        for home in village.homes:
-            names = residents[home]
+        for home, names in {**PEOPLE, "Laptop": ("Lea",)}.items():
             village[home].create_keys(*names)
             for name in names:
                 self.people[name] = KeyHolder(name, village[home].folder, passphrase=PASSPHRASE, patience=GUARD)
@@ -96,9 +91,7 @@ class FiveTiers:
 
     def add_tier(self, name: str) -> None:
         """Found a federation and its commune, and start it once the tier below has joined with Lea as its delegate."""
-        commune = COMMUNE_OF[name]
-        below = self.names[-1]
-        self.names.append(name)
+        commune, below = COMMUNE_OF[name], TIERS[TIERS.index(name) - 1]
         founder, other = (self.people[one] for one in PEOPLE[commune])
         self.ids[commune] = founder.found(commune, other, **QUICK)
         rules = ("--endorsement", "more_than:1/2", "--endorsement-notice", "0", "--notice", "0", "--discussion", "0")
@@ -129,7 +122,7 @@ class FiveTiers:
             self.wait(lambda: self.read(self.laptop, council, f"/motions/{joining}")["state"] == "waiting")
             self.at(colleague, council).assent(choosing)
         else:
-            sender = self.names[self.names.index(council) - 1]
+            sender = TIERS[TIERS.index(council) - 1]
             self.teller(council).moot_as(colleague, "seat", "join", invitation, "--delegate", sender, "-c", council)
         return self.endorse(council, 2)
 
@@ -146,7 +139,7 @@ class FiveTiers:
         """Let all communes say yes to `count` questions of a federation, and wait until each tier has counted."""
         for question in self.list_questions(self.laptop, "Hill", count):
             self.second(self.at("Lea", "Hill").endorse(question["subject"], "yes"))
-        for name in self.names[1 : self.names.index(origin) + 1]:
+        for name in TIERS[1 : TIERS.index(origin) + 1]:
             home, commune = self.teller(name), COMMUNE_OF[name]
             questions = self.list_questions(home, commune, count)
             for question in questions:
@@ -182,12 +175,9 @@ def _host_hill(host: HostHome) -> Ticket:
 
 
 @contextmanager
-def run_five_tiers(
-    folder: Path, moot: PreloadedMoot, federations: Sequence[str], old: tuple[str, str] | None = None
-) -> Iterator[FiveTiers]:
+def run_five_tiers(folder: Path, moot: PreloadedMoot, old: tuple[str, str] | None = None) -> Iterator[FiveTiers]:
     """Start all computers, let Lea join Hill, and yield them while time passes quickly.
 
-    federations: those whose communes get a computer.
     old: a commune, and the commit of the earlier release that its node runs.
     """
     with ExitStack() as stack:
@@ -205,7 +195,6 @@ def run_five_tiers(
         if old:
             village.homes[old[0]] = home = _EarlierHome(old[0], folder / old[0], program=earlier.moot)
             home.prepare(*free_ports(1))
-        communes = [COMMUNE_OF[name] for name in federations]
-        village.build([name for name in (*communes, "Laptop") if name not in village.homes])
+        village.build([name for name in (*PEOPLE, "Laptop") if name not in village.homes])
         stack.enter_context(clock.hurrying())
         yield FiveTiers(village, clock, host, ticket)

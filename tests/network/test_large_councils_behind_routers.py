@@ -15,7 +15,6 @@ from node.testing import give_keys
 from protocol.codec import encode
 from protocol.council.rules import FIRST_RULES
 from protocol.ids import format_node_key, format_operation_id
-from tests.support.harness.repetitions import covered_by
 
 from .earlier_releases import WITHOUT_SUGGESTIONS, Releases
 from .lab import LAB_MARKS, NODE_PORT, Computer, Lab, run_together
@@ -68,11 +67,6 @@ def run_dishonest_nodes(server: Computer, village: BenchCouncil, members: Sequen
         done.result()
 
 
-@covered_by(
-    "tests/network/test_lazy_push.py::test_earlier_release_gets_full_copies",
-    "tests/network/test_suggestions_with_earlier_release.py::test_earlier_node_passes_on_suggestions_likes_and_talks_and_keeps_the_same_state",
-    "tests/network/test_large_councils_behind_routers.py::test_dishonest_teller_and_three_dishonest_members_cut_no_one_off",
-)
 def test_council_in_which_half_of_the_nodes_are_of_an_earlier_release_stays_in_sync(
     lab: Lab, releases: Releases
 ) -> None:

@@ -6,7 +6,7 @@ from functools import partial
 
 import pytest
 
-from tests.support.harness.repetitions import covered_by
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.warm_moot import PreloadedMoot
 
 from .earlier_releases import WITHOUT_DOOR, Releases
@@ -296,11 +296,7 @@ def test_gate_or_holder_of_an_earlier_release_needs_a_second_name(
     check_survives_each(valley, alder)
 
 
-@pytest.mark.parametrize("seconds_late", [40, 130])
-@covered_by(
-    "tests/network/test_ways_in.py::test_forecast_holds_for_one_gate_two_gates_and_a_forwarded_port",
-    "tests/unit/council/teller_tasks/test_attendance.py::test_cutting_the_tellers_connections_does_not_change_the_result",
-)
+@pytest.mark.parametrize("seconds_late", repetitions([130, 40], quick=0, long=1))
 def test_outage_over_a_deadline_counts_every_vote(lab: Lab, seconds_late: int) -> None:
     gate = add_gate(lab)
     homes = add_homes(lab)

@@ -15,7 +15,6 @@ import pytest
 from scripts.links import list_linked_files
 from tests.package.disposable_computer import ROOT
 from tests.package.repositories import git
-from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.example_programs import EXAMPLES, check_delegate_app, run_program
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
@@ -84,12 +83,6 @@ def test_installed_commands_ignore_modules_in_the_current_folder(python: Path, t
         assert result.stdout.startswith("moot "), result.stderr
 
 
-@covered_by(
-    "tests/network/test_demo.py::test_five_nodes_decide_after_a_partition_and_a_killed_node",
-    "tests/package/test_wheel.py::test_installed_commands_ignore_modules_in_the_current_folder",
-    "tests/package/test_wheel.py::test_installation_from_a_git_url_names_its_commit",
-    "tests/package/test_wheel.py::test_ferry_example_runs_from_the_installed_wheel",
-)
 def test_demo_runs_from_the_installed_wheel(repository: Path, tmp_path: Path) -> None:
     """It runs from any folder, whatever files are in it."""
     subprocess.run([*PIP, "wheel", *OFFLINE, "-w", tmp_path, repository], check=True)

@@ -39,7 +39,6 @@ from tests.pages.votes import expect_sent
 from tests.pages.waiting import wait_until
 from tests.pages.webkit import Page as WebKitPage
 from tests.support.councils.small_councils import Person, World, seed, small_charter
-from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.support.nodes.node_processes import NodeProcess
 from tests.support.pages.rescues import enrol_device
@@ -332,11 +331,6 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
         assert stranger.exchange("/rescue/api/start", encode(request), origin) == {"refused": "host-link"}
 
 
-@covered_by(
-    "tests/pages/test_rescue.py::test_phones_carry_a_council_from_a_deleted_host_to_another",
-    "tests/unit/web/test_rescue_elsewhere.py::test_older_copy_counts_a_signer_with_a_new_phone_but_not_a_revoked_one",
-    "tests/unit/web/test_rescue_elsewhere.py::test_starter_pastes_only_a_start_link_or_a_first_link",
-)
 @pytest.mark.engines
 def test_older_copy_moves_to_a_host_with_its_key(phones, tmp_path, real_time_moot):
     """Ben's copy is older than the phone with which Ada signs."""

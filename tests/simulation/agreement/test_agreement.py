@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 from node.support.gc_pause import paused_gc
-from tests.support.harness.repetitions import repetitions
 
 from .liveness import check_active_liars, check_silent_liars
 from .rounds import GOOD, Model, Violation
@@ -54,30 +53,19 @@ def without_garbage_collection():
         yield
 
 
-SEARCHES = {
-    "4, three rounds": ("4", 3, 1198, 3),
-    "3-absence, three rounds": ("3-absence", 3, 870, 2),
-    "3-liar": ("3-liar", None, 186, None),
-    "4": ("4", None, 3728, 3),
-    "3-absence": ("3-absence", None, 2796, 2),
-}
-"""The profile of each search, and three numbers:
+@pytest.mark.parametrize(
+    ("profile", "states", "rounds"), [("4", 3728, 3), ("3-absence", 2796, 2), ("3-liar", 186, None)]
+)
+def test_tellers_decide_one_acceptable_value_once_the_network_heals(profile, states, rounds):
+    """states: how many there are between rounds, so that the search cannot shrink unnoticed.
 
-- how many rounds pass before the network heals, or None for any number; each planted fault shows within three;
-- how many states there are between rounds, so that the search cannot shrink unnoticed;
-- how many rounds a decision takes at most, or None if it needs the liar.
-"""
-
-
-@pytest.mark.parametrize("search", repetitions(SEARCHES, quick=0, long=3))
-def test_tellers_decide_one_acceptable_value_once_the_network_heals(search):
-    profile, depth, states, rounds = SEARCHES[search]
+    rounds: how many a decision takes at most, or None if it needs the liar.
+    """
     model = Model(build_variant(profile))
-    pasts = check_safety(model, depth)
+    pasts = check_safety(model)
     assert len(pasts) == states
     assert {tuple(past.decided) for past in pasts.values()} == {(), *((value,) for value in GOOD)}
-    if depth is None:
-        assert check_walks(model, pasts, 100) > 10
+    assert check_walks(model, pasts, 100) > 10
     if rounds is not None:
         assert check_silent_liars(model, pasts) == rounds
         assert check_active_liars(model, pasts) == rounds
@@ -89,12 +77,7 @@ def check_everything(model, rounds):
     check_active_liars(model, pasts)
 
 
-ONE_FOR_EACH_FINDING = list({finding: fault for fault, (_, _, finding) in FAULTS.items()}.values())
-
-
-@pytest.mark.parametrize(
-    "fault", repetitions(dict.fromkeys([*ONE_FOR_EACH_FINDING, *FAULTS]), quick=0, long=len(ONE_FOR_EACH_FINDING))
-)
+@pytest.mark.parametrize("fault", FAULTS)
 def test_a_planted_fault_is_found(fault):
     plant, rounds, finding = FAULTS[fault]
     with pytest.raises(Violation, match=finding):
