@@ -15,6 +15,7 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, FrameLocator, Page, expect
 
 from tests.pages.halls import PATIENCE, SIZE, put_phone_away
+from tests.support.harness.midday_zone import MIDDAY_ZONE
 from tests.support.harness.repetitions import repetitions
 from tests.warm_moot import PreloadedMoot
 
@@ -32,7 +33,7 @@ def run_app_try(folder: Path, command: str) -> Iterator[dict[str, str]]:
     root = str(GUIDES.parents[1])
     program = [sys.executable, "-P", "-m", "cli", *words[1:], "--json"]  # The preloaded one would not get Ctrl+C.
     with subprocess.Popen(
-        program, cwd=folder, env={"PYTHONPATH": root, "HOME": str(folder)}, stdout=subprocess.PIPE
+        program, cwd=folder, env={"PYTHONPATH": root, "HOME": str(folder), "TZ": MIDDAY_ZONE}, stdout=subprocess.PIPE
     ) as running:
         assert running.stdout is not None
         try:

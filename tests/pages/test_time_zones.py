@@ -12,9 +12,10 @@ from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.tabs import open_settings
 from tests.pages.test_motions import away_and_back
 from tests.support.councils.small_councils import attachment
+from tests.support.harness.midday_zone import HOURS_EAST
 
-FAR_ZONE = "Etc/GMT-14" if time.localtime().tm_gmtoff < 7 * 3600 else "Etc/GMT+12"
-"""A time zone far from that of this computer: when it is 6 a.m. here, it is another date there."""
+FAR_ZONE = "Etc/GMT-14" if HOURS_EAST < 7 else "Etc/GMT+12"
+"""A time zone far from that of the hall: when it is 6 a.m. there, the hall has another date."""
 
 
 @pytest.mark.long

@@ -68,7 +68,7 @@ class TreasurerYear:
         self.month = self.today().replace(day=1)
 
     def today(self) -> date:
-        return datetime.fromtimestamp(self.moot.clock.wall() / 1e9, UTC).date()
+        return datetime.fromtimestamp(self.moot.clock.wall() / 1e9, UTC).astimezone().date()
 
     def goes(self, path: str) -> Page:
         self.phone.goto(f"{self.place.hall.url}{self.path}{path}")

@@ -123,6 +123,7 @@ def test_a_wrong_passphrase_is_reported_and_nothing_is_signed(hall: Hall) -> Non
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("midday")
 def test_a_text_is_proposed_amended_discussed_and_adopted(hall: Hall) -> None:
     done = hall.sign("ana", "propose", "Heat  the hall", "--text", "We buy a stove.")
     assert done.out.startswith("You proposed 'Heat the hall'.\n")

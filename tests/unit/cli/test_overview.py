@@ -48,6 +48,7 @@ def test_without_keys_the_overview_is_the_help_text(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("midday")
 def test_the_overview_shows_open_tasks_and_news(home: Home) -> None:
     alone = run_overview(home, "--as", "ana")
     assert alone.startswith(

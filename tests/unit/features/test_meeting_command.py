@@ -11,6 +11,7 @@ from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("midday")
 def test_meeting_is_called_held_and_minuted_from_the_terminal(tmp_path: Path) -> None:
     local_now = format_local_time(time.time_ns() // 1_000_000)
     with run_in_thread(tmp_path / "home") as node:

@@ -9,6 +9,7 @@ from tests.unit.cli.test_ballots import SECONDS, WAIT, found_mill
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("midday")
 def test_month_is_planned_and_its_hours_confirmed_from_the_terminal(tmp_path: Path) -> None:
     with found_mill(tmp_path) as hall:
         assert "moot rota task Cooking daily" in hall.look("month", "show").out

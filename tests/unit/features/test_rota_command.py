@@ -13,6 +13,7 @@ def wait_for_operation(home: Home, operation: str) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("midday")
 def test_a_rota_applies_once_both_agree_and_a_shift_is_swapped(tmp_path: Path) -> None:
     with two_members(tmp_path, "--min", "2", "--reason", "a test") as (ana, ben):
         assert "moot rota task Cooking daily" in ana.moot("rota", "list").out

@@ -428,7 +428,7 @@ async def test_federations_service_ends_once_the_communes_agree(tmp_path):
 
 
 @pytest.mark.long
-@pytest.mark.usefixtures("preloaded_commands")
+@pytest.mark.usefixtures("midday", "preloaded_commands")
 def test_program_takes_each_step():
     with people("Ana") as (person,):
         ana = person.at(

@@ -28,6 +28,7 @@ def run_refused(home: Home, *args: str) -> str:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("midday")
 def test_a_purchase_is_repaid_and_its_receipt_kept(tmp_path: Path) -> None:
     paper = tmp_path / "receipt.jpg"
     paper.write_bytes(b"\xff\xd8\xff\xda\x00\x02 what flour costs\xff\xd9")  # has the start and end markers of a JPEG

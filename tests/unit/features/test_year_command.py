@@ -16,6 +16,7 @@ JUNE = "14.05.2027;Stadtwerke;power;-30,00;EUR;170,75\n02.06.2027;N. Novak;June;
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("midday")
 def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path: Path) -> None:
     may, june = tmp_path / "may.csv", tmp_path / "june.csv"
     may.write_text(HEAD + MAY)

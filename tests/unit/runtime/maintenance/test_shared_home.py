@@ -104,6 +104,7 @@ def fetch_home_page(home: Home) -> str:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("midday")
 def test_councils_with_the_same_name_are_distinguished_by_their_founding(tmp_path: Path) -> None:
     with run_in_thread(tmp_path / "home") as node:
         node.home.person("ana")
