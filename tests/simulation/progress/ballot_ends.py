@@ -23,9 +23,9 @@ from .story import Story
 from .terms import find_opening_epoch, get_team, is_out_of_term, list_answers, list_past
 from .violation import Violation
 
-__all__ = ["check_ballot_end"]
+__all__ = ["DECLINED", "check_ballot_end"]
 
-_DECLINED: Final = "its tellers declined it"
+DECLINED: Final = "its tellers declined it"
 _KNOWN_LIMIT: Final = "it waits for a liar, since an honest teller was exchanged before it had accepted"
 """The one way in which a ballot may stay without an end. docs/limits/council.md lists it."""
 
@@ -50,7 +50,7 @@ def check_ballot_end(story: Story, id: bytes, now: int) -> str:
             return _KNOWN_LIMIT
         if standing.phase != "failed":
             raise Violation("ballots", f"a {facts.sort} ballot stays {standing.phase}")
-        reason = _DECLINED if standing.state == "declined" else standing.void
+        reason = DECLINED if standing.state == "declined" else standing.void
     if is_owed:
         raise Violation("ballots", f"a {facts.sort} ballot that enough honest tellers accepted lapses: {reason}")
     if ballot is not None and not (reason in _REASONS and _REASONS[reason](facts)):
@@ -192,7 +192,7 @@ class _BallotFacts:
 
 
 _REASONS: Final[dict[str, Callable[[_BallotFacts], bool]]] = {
-    _DECLINED: _BallotFacts.has_many_declines,
+    DECLINED: _BallotFacts.has_many_declines,
     BALLOT_WITHDRAWN: _BallotFacts.has_withdrawal,
     BALLOT_KEYS_LOST: _BallotFacts.has_lost_keys,
     BALLOT_NOT_OPENED: _BallotFacts.is_closed_but_sealed,

@@ -23,7 +23,7 @@ from tests.simulation.count.council import HOUR
 from tests.simulation.count.invariants import Findings, check_opened_votes
 from tests.support.councils.operation_delivery import build_replica, comparable_state
 
-from .ballot_ends import check_ballot_end
+from .ballot_ends import DECLINED, check_ballot_end
 from .story import Story
 from .violation import Violation
 
@@ -116,8 +116,28 @@ def _check_new_decisions(story: Story) -> None:
     _settle(story)
     if not all("treasurer" in node.council.head.offices for node in story.list_honest_nodes()):
         raise Violation("decisions", "a new unanimous motion has no effect")
-    if ballot is not None and (outcome := check_ballot_end(story, ballot, story.time + _PATIENCE)) != "decided":
-        raise Violation("decisions", f"a new ballot is not decided: {outcome}")
+    if ballot is None:
+        return
+    spent_keys = _list_keys_of_dropped_ballots(story)
+    while (outcome := check_ballot_end(story, ballot, story.time + _PATIENCE)) != "decided":
+        named_keys = _list_named_keys(story, ballot)
+        if outcome != DECLINED or spent_keys.isdisjoint(named_keys):
+            raise Violation("decisions", f"a new ballot is not decided: {outcome}")
+        # docs/limits/council.md lists this case. Each such key excuses only one ballot.
+        spent_keys -= named_keys
+        story.tally["new ballots that had to be opened again"] += 1
+        ballot = members.open(story.hall, members.draw_ballot(story.hall, sort="secret"))
+        _settle(story)
+
+
+def _list_named_keys(story: Story, ballot: bytes) -> set[bytes]:
+    return set(story.said[ballot].operation.body.get("secret", ()))
+
+
+def _list_keys_of_dropped_ballots(story: Story) -> set[bytes]:
+    """Return the keys that can look unused in the log, although their tellers may have used and deleted them."""
+    dropped = [ballot for ballot in story.ballots if ballot not in story.hall.council.box.ballots]
+    return {key for ballot in dropped for key in _list_named_keys(story, ballot)}
 
 
 def _check_restarts(story: Story) -> None:

@@ -52,6 +52,13 @@ def test_a_secret_ballot_that_one_honest_teller_closed_as_withdrawn_lapses_with_
     assert result.story.tally[f"outcome: {BALLOT_NOT_OPENED}"] > 0
 
 
+@pytest.mark.long
+def test_a_secret_ballot_that_names_the_keys_of_a_dropped_one_is_decided_when_opened_again():
+    result = run_story(Scenario("succession", "4", 7001630))
+    assert result.violation is None
+    assert result.story.tally["new ballots that had to be opened again"] == 1
+
+
 def plant(fault, scene, profile, first, finding):
     """Return the parameters for one planted fault. first: a seed whose story has found it,
     at which the search begins.
