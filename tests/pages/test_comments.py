@@ -63,6 +63,11 @@ def test_replying_sending_a_photo_and_suggesting_take_three_presses_each(
     assert first.evaluate("(message) => message.isConnected"), "screen readers hear only the new messages"
     height = first.evaluate("(message) => message.parentElement.offsetHeight - message.offsetTop")
     assert height <= 740 - 56 - 60, "eight messages fit between the bar and the composer"
+    # After five seconds, the outbox would take the reply over, and empty the field too early.
+    cleo.evaluate("""() => {
+      const later = setTimeout;
+      self.setTimeout = (then, ms, ...more) => later(then, ms === 5000 ? 180000 : ms, ...more);
+    }""")
     intercept_next(cleo, "**/operations", lambda route: (field.fill("I do.And", early=True), route.continue_()))
     send.click()
     expect(field).to_have_value("And")  # typed while the reply was on its way

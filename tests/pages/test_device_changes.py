@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from node.engine.home.recovery_words import seed_to_words
-from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away
+from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, unfold
 from tests.pages.other_councils import LEA, MAX, NOA
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.signatures import sign_assents, split_address
@@ -32,7 +32,7 @@ def open_confirmation(phones: Phones) -> Page:
     card = cleo.locator("#turns .turn", has_text="Ben has a new phone.")
     expect(card).to_be_visible()
     # If another item is expanded, the new one is collapsed when it arrives.
-    card.evaluate("(one) => { one.open = true; }")
+    unfold(card)
     return cleo
 
 

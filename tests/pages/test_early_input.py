@@ -11,7 +11,7 @@ from tests.pages.test_apps import CAKES, propose_app
 from tests.pages.test_outbox import take
 from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_queued
-from tests.pages.waiting import wait_until
+from tests.pages.waiting import NO_TIME_LIMITS, wait_until
 
 pytestmark = pytest.mark.long
 
@@ -27,8 +27,6 @@ HOLD_CHOICE = """{
     }
     return get.call(this, name);
   };
-  const repeat = setInterval;
-  self.setInterval = (then, ms) => repeat(then, ms === 250 ? 60000 : ms);  // The page must not give up on its storage.
 }"""
 """Lets the reading of an unsent choice fail, or wait for a call of `answer`, as the page's address says."""
 
@@ -75,6 +73,7 @@ def test_ballot_takes_answers_once_its_stored_choice_is_back_or_has_failed(lane,
     address = lane.asks("Sell the meadow?")
     yes, no = (ben.get_by_label(name, exact=True) for name in ("Yes", "No"))
     ben.add_init_script(HOLD_CHOICE)
+    ben.add_init_script(NO_TIME_LIMITS)
     with hold_script(ben, address, "page"):
         check_locked(no)
         yes.press("ArrowDown", early=True)

@@ -9,7 +9,7 @@ from node.engine.home.recovery_words import seed_to_words
 from node.runtime.run import read_clock
 from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text, sign_text
-from tests.pages.halls import find_barriers, open_pending_item, wait_until_done
+from tests.pages.halls import find_barriers, open_pending_item, unfold, wait_until_done
 from tests.pages.test_parent_council import KEEP
 from tests.pages.valleys import press_button, run_hall
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
@@ -61,7 +61,7 @@ def list_open_effects(commune, kind, council=""):
 def test_one_press_answers_about_joining_and_the_delegate(commune, delegate, tiers):
     phone = commune.open(delegate)
     card = phone.locator("#turns [data-item]", has_text="Your answer counts for both questions.")
-    card.evaluate("(card) => { card.open = true; }")
+    unfold(card)
     assert find_barriers(phone) == []
     card.get_by_role("button", name="Yes", exact=True).click()
     commune.until(lambda: len(list_open_effects(commune, "instruct")) == 2)

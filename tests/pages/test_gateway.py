@@ -6,6 +6,7 @@ They run the gateway, a certificate authority, the node, and phones.
 import json
 import shutil
 import signal
+import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from functools import partial
@@ -15,6 +16,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from node.client import Client
+from node.client.cancellation import pace_attempts
 from node.engine.home.config import load_config
 from node.engine.serialization.key_offers import CouncilAddress
 from protocol.ids import format_operation_id
@@ -49,6 +51,12 @@ def restart_node(node: NodeProcess) -> None:
     node.end(signal.SIGTERM)
     node.begin()
     node.ready()
+
+
+def wait_for_hall(gate: NodeProcess) -> None:
+    """Wait until the hall has reconnected, since a gateway lets a phone wait for only ten seconds."""
+    attempts = pace_attempts(time.monotonic() + 120)
+    assert any(lease["state"] == "here" for _ in attempts for lease in gate.ask("GET", "/v1/gate")["names"])
 
 
 def move_node(node: NodeProcess, home: Path) -> None:
@@ -107,12 +115,14 @@ def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
         )
         names.write_text("127.0.0.2")
         move_node(gate, tmp_path / "gate2")
+        wait_for_hall(gate)
         vote_yes(ben, ballot)
 
         # The hall's saved data about its gateway is damaged; then the hall moves to another computer.
         (hall.node.home / "hall" / "gate.json").write_bytes(b"{")
         restart_node(hall.node)
         move_node(hall.node, tmp_path / "hall2")
+        wait_for_hall(gate)
         ben.reload()
         expect_sent(ben, "Yes")
 

@@ -16,6 +16,7 @@ from tests.pages.halls import (
     find_barriers,
     put_phone_away,
     run_hall,
+    unfold,
     wait_until_done,
     wait_until_idle,
 )
@@ -113,18 +114,18 @@ def replace_lost_phone(phones: Phones, hall: RunningHall, group: str, ada: Page,
     new = add_phone_with_words(phones, hall, lost=True)
     expect(new.get_by_text("Now a member has to confirm it.")).to_be_visible()
     dov.goto(hall.path)
-    dov.locator("#phone1").evaluate("(one) => { one.open = true; }")
+    unfold(dov.locator("#phone1"))
     dov.get_by_role("button", name="I don’t know about this").click()
     expect(dov.get_by_text("You said that you do not know about a new phone for Ben.")).to_be_visible()
     assert find_barriers(dov) == []
-    dov.locator("#phone1").evaluate("(one) => { one.open = true; }")
+    unfold(dov.locator("#phone1"))
     dov.get_by_role("button", name="Yes, confirm it").click()
     waiting = new.get_by_text("“Garden” has not confirmed this phone yet")
     expect(waiting).to_be_visible()
     put_phone_away(dov)
 
     ada.goto(group)
-    ada.locator("#phone1").evaluate("(one) => { one.open = true; }")
+    unfold(ada.locator("#phone1"))
     ada.get_by_role("button", name="Yes, confirm it").click()
     expect(ada.get_by_role("heading", name="Ben has a new phone.")).to_be_hidden()
     expect(waiting).to_be_hidden()

@@ -49,6 +49,7 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     tab_to(phone, "Topics").press("Enter")
     expect(phone.get_by_role("heading", name="Topics")).to_be_visible()
     tab_to(phone, "New").press("Enter")
+    expect(phone.get_by_role("dialog", name="New")).to_be_visible()
     tab_to(phone, "Propose a text").press("Enter")
     expect(phone.get_by_label("What should happen?")).to_be_visible()
     with phone.expect_file_chooser() as chooser:

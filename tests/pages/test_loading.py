@@ -12,7 +12,7 @@ from node.formats.i18n.script_texts import list_script_texts
 from node.support.hook_registry import feature_files
 from node.web.static_files import add_script_parts, get_static_path, load_scripts
 from protocol.ids import format_operation_id
-from tests.pages.halls import BEN, BROKEN, CLEO, Phones, intercept_next, run_hall
+from tests.pages.halls import BEN, BROKEN, CLEO, Phones, intercept_next, run_hall, unfold
 from tests.pages.lines import open_line
 from tests.pages.secret_councils import UMA, found_birch_close
 from tests.pages.test_offline import wait_until_cached
@@ -197,7 +197,7 @@ def test_form_from_a_live_update_finds_its_action(lane, phones, trouble):
     council, until = lane.world.council.id, time.time_ns() // 1_000_000 + 3_600_000
     ask = lane.node.say(CLEO, council, "quick.ask", {"title": 0, "until": until}, [title])
     card = ben.locator("details.turn", has_text=title)
-    card.evaluate("(one) => { for (let box = one; box; box = box.parentElement.closest('details')) box.open = true; }")
+    unfold(card)
     ben.unroute("**/quick.part.js")
     card.get_by_role("button", name="Yes", exact=True).click()
     expect(ben.get_by_text("Your answer: Yes").first).to_be_visible()

@@ -9,6 +9,7 @@ from tests.pages.editor import open_preview, propose_text, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away
 from tests.pages.messages import find_message, reply_to
 from tests.pages.tabs import open_settings, open_tab, press_row
+from tests.pages.waiting import wait_until
 from tests.support.harness.repetitions import covered_by, repetitions
 
 HOSTILE = (
@@ -138,8 +139,8 @@ def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -
     phone.locator("#call").evaluate(
         "(field) => { field.value = 'Ring'; field.dispatchEvent(new Event('input', { bubbles: true })) }"
     )
-    has_stored_key = "async (half) => (await (await import(STATIC + '/browser_storage.js')).names()).some((name) => name.startsWith(half))"
-    phone.wait_for_function(has_stored_key, arg="draft ")
+    has_draft = "async () => (await (await import(STATIC + '/browser_storage.js')).names()).some((name) => name.startsWith('draft '))"
+    wait_until(phone, has_draft)
     open_settings(phone, "This device")
     phone.get_by_role("button", name="Sign out").click()
     expect(phone.get_by_role("dialog")).to_contain_text("Ring")
@@ -147,7 +148,7 @@ def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -
     expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()
     phone.reload()
     expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()
-    assert not phone.evaluate(has_stored_key, "draft "), "what somebody has half written is nobody else's"
+    assert not phone.evaluate(has_draft), "what somebody has half written is nobody else's"
 
 
 @pytest.mark.slow

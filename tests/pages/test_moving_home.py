@@ -10,7 +10,7 @@ from tests.network.test_hosted_rooms import MILL
 from tests.network.test_moving_group import GardenGroup
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
 from tests.pages.gateways import start_warm_moot
-from tests.pages.halls import Phones, admit_member, find_barriers, put_phone_away
+from tests.pages.halls import Phones, admit_member, find_barriers, put_phone_away, unfold
 from tests.pages.tabs import open_us_row
 from tests.pages.test_groups import start_group
 from tests.support.councils.small_councils import Teller, World, small_charter
@@ -33,7 +33,7 @@ def open_group_question(phone: Page, url: str, name: str) -> Locator:
     """On the home page at `url`, open and return the question whether the group `name` should move along."""
     phone.goto(url)
     card = phone.locator(".turn", has_text=f"Should the group “{name}” move along")
-    card.evaluate("(card) => { card.open = true; }")
+    unfold(card)
     expect(card).to_contain_text("Ada looks after that computer, and could read everything")
     return card
 

@@ -22,6 +22,7 @@ from tests.pages.halls import (
     RunningHall,
     find_barriers,
     run_hall,
+    unfold,
     wait_until_idle,
 )
 from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
@@ -159,7 +160,7 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         ben.goto(own.url)
         expect(ben.get_by_text("The server cannot be reached.")).to_be_visible()
         assert find_barriers(ben) == []
-        ben.locator("#turns .turn", has_text="Pizza or soup?").evaluate("(one) => { one.open = true; }")
+        unfold(ben.locator("#turns .turn", has_text="Pizza or soup?"))
         ben.get_by_role("button", name="Soup", exact=True).click()
         expect(ben.locator(".unsent")).to_contain_text("Soup")
         ben.goto(vote)
@@ -498,6 +499,7 @@ def test_two_windows_send_waiting_answers_once_and_keep_drafts(
     ask, before = question(), len(hall.node.ask("GET", comments))
     ben = phone_with_worker(phones)
     ben.goto(f"{hall.path}/quick/{ask}")
+    wait_until_cached(ben, ben.url)
     ben.context.set_offline(True)
     ben.get_by_label("Your comment").fill("I can drive")
     ben.get_by_role("button", name="Send").click()

@@ -31,6 +31,7 @@ from tests.pages.halls import (
     go_away,
     put_phone_away,
     run_hall,
+    unfold,
     wait_until_done,
 )
 from tests.pages.tabs import open_settings, open_tab
@@ -171,7 +172,7 @@ def test_restored_council_counts_again_after_one_press(
             # Changes that the backup does not include: Ben's phone was lost, and Dan has left.
             bens_new = replace_phone(phones, seed_to_words(BEN.seed))
             cleo.goto(url)
-            cleo.locator("#turns .turn", has_text="Ben has a new phone.").evaluate("(one) => { one.open = true; }")
+            unfold(cleo.locator("#turns .turn", has_text="Ben has a new phone."))
             cleo.get_by_role("button", name="Yes, confirm it").click()
             expect(bens_new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
             phones.aside(bens_new)

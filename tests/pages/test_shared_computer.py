@@ -15,6 +15,7 @@ from tests.pages.halls import (
     find_barriers,
     intercept_next,
     put_phone_away,
+    wait_until_idle,
 )
 from tests.pages.tabs import open_settings
 from tests.support.councils.small_councils import Person
@@ -89,7 +90,8 @@ def test_each_person_signs_in_with_a_pin(phones: Phones, hall: RunningHall) -> N
     expect(computer.get_by_role("heading", name="Who are you?")).to_be_visible()
     computer.get_by_label("Your name").select_option("Cleo")
     sign_in_cleo()
-    # The next day she leaves it open.
+    # The next day she leaves it open. Its timer is set once it has started.
+    wait_until_idle(computer)
     computer.clock.fast_forward("11:00")
     expect(computer.get_by_role("heading", name="Who are you?")).to_be_visible()
     # Her last press may have happened while the page was signing her out.

@@ -9,7 +9,7 @@ from node.formats.parsing.effect_sheet import EffectSheet, format_sheet
 from protocol.codec import encode
 from protocol.council.operations.kinds import CharterChange
 from protocol.ids import format_operation_id
-from tests.pages.halls import Phones, run_hall
+from tests.pages.halls import Phones, run_hall, unfold
 from tests.support.federations.busy_communes import AskedCommunes
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 
@@ -64,7 +64,7 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
         neighbour = phones.of(mill.people[2], council="Mill")
         neighbour.goto(place)
         card = neighbour.locator(f"#i{format_operation_id(other)[-16:]}")
-        card.evaluate("(card) => { card.open = true; }")
+        unfold(card)
         card.get_by_role("button", name="Abstain").click()
         expect(card).to_contain_text("You abstained")
         expect(page.locator("#wishes li")).to_have_count(1)

@@ -5,7 +5,7 @@ import time
 import pytest
 from playwright.sync_api import Route, expect
 
-from tests.pages.halls import BEN, Phones, RunningHall
+from tests.pages.halls import BEN, Phones, RunningHall, unfold
 
 
 @pytest.mark.slow
@@ -36,7 +36,7 @@ def test_a_button_stays_busy_until_the_page_shows_the_answer(phones: Phones, hal
     hall.node.say(BEN, hall.world.council.id, "quick.ask", {"title": 0, "until": until}, ["Is the gate shut?"])
     ben = phones.of(BEN, fresh=True)
     card = ben.locator("details.turn", has_text="Is the gate shut?")
-    card.evaluate("(one) => { for (let box = one; box; box = box.parentElement.closest('details')) box.open = true; }")
+    unfold(card)
     held: list[Route] = []
     ben.route(ben.url, lambda route: held.append(route))  # Playwright accepts no built-in functions
     with ben.expect_request(ben.url):

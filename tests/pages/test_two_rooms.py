@@ -41,6 +41,7 @@ def test_each_request_reaches_the_right_hosted_council(
         page.on("response", lambda response: statuses.add(response.status))
         for council in councils:
             page.goto(council)
+            page.locator("#looking").wait_for(state="hidden")  # The page has found no key, so it stays.
             page.evaluate(SIGN_IN, list(ADA.device_seed()))
         seen = []
         for council in councils * 2:

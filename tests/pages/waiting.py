@@ -6,6 +6,11 @@ from playwright.sync_api import Error, FrameLocator, Page, expect
 
 from tests.pages.halls import PATIENCE
 
+NO_TIME_LIMITS = """{
+  const repeat = setInterval;
+  self.setInterval = (then, ms) => repeat(then, ms === 250 ? 60000 : ms);
+}"""
+"""A script that keeps a page from giving up on its storage or on the hall (`withinSeconds` in browser_storage.js)."""
 _POLL = """async () => {
   const end = performance.now() + %d;
   while (!(await (%s)())) {
