@@ -91,7 +91,8 @@ class FiveTiers:
 
     def add_tier(self, name: str) -> None:
         """Found a federation and its commune, and start it once the tier below has joined with Lea as its delegate."""
-        commune, below = COMMUNE_OF[name], TIERS[TIERS.index(name) - 1]
+        commune = COMMUNE_OF[name]
+        below = TIERS[TIERS.index(name) - 1]
         founder, other = (self.people[one] for one in PEOPLE[commune])
         self.ids[commune] = founder.found(commune, other, **QUICK)
         rules = ("--endorsement", "more_than:1/2", "--endorsement-notice", "0", "--notice", "0", "--discussion", "0")

@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from playwright.sync_api import Route, expect
 
-from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, RunningHall, find_barriers, intercept_next, set_page_hidden
+from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, intercept_next, set_page_hidden
 from tests.pages.tabs import open_settings, open_tab
 from tests.pages.test_sign_in import create_invitation
 from tests.pages.waiting import wait_until
@@ -92,8 +92,7 @@ def test_browser_without_cookies_gets_an_explanation_and_stops_asking(phones: Ph
         route.fulfill(status=answer.status, body=answer.body(), content_type="application/json")
 
     phone.route("**/session", drop_cookies)
-    phones.aside(phone)
-    phone.evaluate(SIGN_IN, list(BEN.device_seed()))
+    phones.sign_in(phone, BEN)
     phone.goto(hall.url)
     expect(phone.get_by_text("This browser does not accept cookies")).to_be_visible()
     assert len(requests) == 2, "once for the key, and once at the door"

@@ -11,13 +11,10 @@ from tests.pages.test_apps import CAKES, propose_app
 from tests.pages.test_outbox import take
 from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_queued
-from tests.pages.waiting import NO_TIME_LIMITS, wait_until
+from tests.pages.waiting import HAS_CHOICE, NO_TIME_LIMITS, wait_until
 
 pytestmark = pytest.mark.long
 
-HAS_CHOICE = (
-    "async () => (await (await import(`${STATIC}/browser_storage.js`)).names()).some((name) => /^picked /.test(name))"
-)
 HOLD_CHOICE = """{
   const { get } = IDBObjectStore.prototype;
   IDBObjectStore.prototype.get = function (name) {

@@ -17,7 +17,6 @@ from tests.pages.halls import (
     BEN,
     CLEO,
     SETTINGS,
-    SIGN_IN,
     Phones,
     RunningHall,
     find_barriers,
@@ -242,8 +241,7 @@ def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phon
     ben.evaluate("caches.open('hall older').then((cache) => cache.put('/static/older/page.js', new Response('')))")
     ben.goto(hall.path)
     wait_until(ben, f"() => ({KEPT})().then((found) => !found.some((one) => one.includes('older')))")
-    phones.aside(ben)
-    ben.evaluate(SIGN_IN, list(CLEO.device_seed()))
+    phones.sign_in(ben, CLEO)
     ben.context.set_offline(True)
     with pytest.raises(Exception, match="ERR_"):
         ben.goto(f"{hall.path}/decided")
@@ -328,8 +326,7 @@ def test_phone_with_full_storage_can_still_vote(phones: Phones, hall: RunningHal
     ben = phones.new()
     devtools = ben.context.new_cdp_session(ben)
     devtools.send("Storage.overrideQuotaForOrigin", {"origin": hall.url, "quotaSize": 1 << 20})
-    phones.aside(ben)
-    ben.evaluate(SIGN_IN, list(BEN.device_seed()))
+    phones.sign_in(ben, BEN)
     devtools.send("Storage.overrideQuotaForOrigin", {"origin": hall.url, "quotaSize": 1000})
     assert ben.evaluate(IS_STORAGE_FULL)
     ben.goto(f"{hall.path}/quick/{ask}")
@@ -460,8 +457,7 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHal
     expect(ben.locator(".me")).to_have_count(0)
     expect(ben.get_by_role("navigation", name="Mill Lane")).to_have_count(0)
     # His vote was already signed. It is sent when the next person opens a page here, and she sees it as everyone does.
-    phones.aside(ben)
-    ben.evaluate(SIGN_IN, list(CLEO.device_seed()))
+    phones.sign_in(ben, CLEO)
     ben.goto(vote)
     expect(ben.locator("#main")).to_contain_text("1 of 3 voted")
     expect(ben.locator(".fate:visible")).to_have_count(0)

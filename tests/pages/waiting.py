@@ -6,6 +6,10 @@ from playwright.sync_api import Error, FrameLocator, Page, expect
 
 from tests.pages.halls import PATIENCE
 
+HAS_CHOICE = (
+    "async () => (await (await import(`${STATIC}/browser_storage.js`)).names()).some((name) => /^picked /.test(name))"
+)
+"""A condition for `wait_until`: the phone has stored a choice that is not sent yet."""
 NO_TIME_LIMITS = """{
   const repeat = setInterval;
   self.setInterval = (then, ms) => repeat(then, ms === 250 ? 60000 : ms);
