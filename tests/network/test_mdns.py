@@ -72,10 +72,10 @@ async def test_two_nodes_discover_each_other_without_connecting() -> None:
         assert first.list_connected_peers() == set(), "whom to dial is for others to decide"
         assert await first.dial(event.addresses[0]) == second.peer
     with trio.fail_after(LIMIT):
-        while list_threads() != before:  # a worker thread may still be finishing a call that was abandoned
+        while list_threads() - before:  # a worker thread may still be finishing a call that was abandoned
             await trio.lowlevel.checkpoint()
     gc.collect()
-    assert open_files() == files
+    assert open_files() <= files  # The collection may also close what earlier tests have left open.
 
 
 @pytest.mark.skipif(not has_loopback_multicast(), reason="this machine has no multicast on loopback")

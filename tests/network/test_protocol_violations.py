@@ -313,9 +313,11 @@ async def test_request_for_a_missing_attachment_is_no_violation(tmp_path: Path) 
 
 
 async def test_peer_without_our_protocols_is_logged_once_and_stays_connected(
-    tmp_path: Path, caplog: pytest.LogCaptureFixture
+    tmp_path: Path, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Ben's libp2p host supports none of Folkmoot's protocols: Ada's node logs that once, and continues."""
+    # A scheduled sync would log it too, if it began before the first answer.
+    monkeypatch.setattr("node.engine.p2p.sync.Syncer._is_worth_asking", lambda *_: False)
     async with run_scripted_peer(tmp_path) as on:
         for _ in range(2):
             assert await on.ada.syncer.sync_now(on.ben.peer, on.id) is None

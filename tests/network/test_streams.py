@@ -340,13 +340,14 @@ async def test_reset_by_a_peer_is_not_logged_as_an_error(caplog: pytest.LogCaptu
         assert [record for record in caplog.records if record.levelno >= logging.ERROR] == []
 
 
-async def test_stream_is_reset_when_its_handler_times_out() -> None:
+async def test_stream_is_reset_when_its_handler_times_out(mock_clock: MockClock) -> None:
     async def for_ever(stream: Stream) -> None:
         await trio.sleep_forever()
 
     async with run_host_pair() as (server, client):
         server.handle("/test/ever/1", for_ever, timeout=0.01)
         async with await client.open(server.peer, "/test/ever/1") as stream:
+            mock_clock.rate = 1  # An earlier reset could discard the answer that opens the stream.
             with pytest.raises(StreamReset):
                 await stream.receive(100)
 

@@ -1,5 +1,6 @@
 """Tests of sync between whole nodes over real libp2p: members' nodes get each other's operations, strangers' do not."""
 
+from contextlib import closing
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -80,7 +81,8 @@ async def test_a_fresh_node_does_not_fetch_a_log_while_it_greets_a_peer_that_bri
 ) -> None:
     world = council_of(ADA, BEN)
     id = world.council.id
-    service = CouncilService(Store(tmp_path / "ben.db"), lambda: world.clock, BEN.node)
+    store = Store(tmp_path / "ben.db")
+    service = CouncilService(store, lambda: world.clock, BEN.node)
     await service.fetch_council(id, [(ADA.node, ())])
     fetching: set[bytes] = set()
     received: list[int] = []
@@ -99,7 +101,7 @@ async def test_a_fresh_node_does_not_fetch_a_log_while_it_greets_a_peer_that_bri
         received.append((await SyncResponder(service, stream, fetching).run()).received)
         answered.set()
 
-    with trio.fail_after(GUARD):
+    with closing(store), trio.fail_after(GUARD):
         async with run_node_of(tmp_path, ADA) as ada, open_host(HostSettings(BEN.node_seed)) as ben:
             await submit(ada, all_envelopes(world))
             ben.handle(SYNC_PROTOCOL, answer)
