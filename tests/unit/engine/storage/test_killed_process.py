@@ -14,6 +14,7 @@ from tests.support.councils.small_councils import Person, World, wire
 ADA = Person("Ada")
 
 _WRITER = """
+import os
 import sys
 from pathlib import Path
 import trio
@@ -26,7 +27,9 @@ async def main(path, envelopes):
     service.load()
     for data in envelopes:
         (outcome,) = await service.submit([data])
-        print(type(outcome).__name__, outcome.id.hex(), flush=True)
+        line = f"{type(outcome).__name__} {outcome.id.hex()}\\n"
+        # Without a buffer, `print` writes each word separately, so the kill could leave half a line.
+        os.write(sys.stdout.fileno(), line.encode())
     await trio.sleep_forever()
 
 lines = [bytes.fromhex(line) for line in Path(sys.argv[2]).read_text().split()]
