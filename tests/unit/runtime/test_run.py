@@ -14,9 +14,10 @@ import trio
 from node.cli.actions.proofs.traces import check_trace
 from node.cli.actions.proofs.votes import check_votes
 from node.client import process_of
-from node.engine.home.config import PORT, Config, Settings
+from node.engine.home.config import Config, Settings
 from node.engine.serialization.log_export import check_log
 from node.errors import Refused, StoreFailed
+from node.runtime.demo.village import free_ports
 from node.runtime.maintenance.repair import repair_database
 from node.runtime.run import Node, lock_home, open_node, serve
 from node.support.isolated_tasks import flatten_exceptions
@@ -96,14 +97,18 @@ def get_ports(node: Node) -> set[int]:
     return {int(address.split("/")[4]) for address in node.host.addresses}
 
 
-async def test_two_homes_on_one_machine_share_no_port(tmp_path: Path) -> None:
+async def test_two_homes_on_one_machine_share_no_port(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    # Another test could release the real default ports between the starts of the two nodes.
+    default_port, default_api_port = free_ports(2)
+    monkeypatch.setattr("node.runtime.startup.ports.PORT", default_port)
+    monkeypatch.setattr("node.runtime.startup.ports.API_PORT", default_api_port)
     settings = Settings(mdns=False)
     async with trio.open_nursery() as nursery:
         first, _ = await nursery.start(partial(serve, Config(tmp_path / "first", settings)))
         second, api = await nursery.start(partial(serve, Config(tmp_path / "second", settings)))
         kept = get_ports(second)
         assert not get_ports(first) & kept
-        assert PORT not in kept
+        assert default_port not in kept
         assert (
             len({json.loads((tmp_path / name / "run.json").read_bytes())["port"] for name in ("first", "second")}) == 2
         )
