@@ -26,7 +26,8 @@ def test_a_vote_that_never_left_the_laptop_is_named_before_it_goes_off(tmp_path)
             confirmed = laptop.moot()
             assert confirmed.err == ""
             assert "waiting for:" not in confirmed.out
-        laptop.sign("ballot", "cast", "A bridge?", "no")
+        changed = laptop.sign("ballot", "cast", "A bridge?", "no", "--json").json
+        assert changed["stands"] == "cast"
         wait_until(laptop, lambda: "cannot be reached from here" in laptop.moot().out)
         waiting = laptop.moot()
         assert waiting.code == 0
