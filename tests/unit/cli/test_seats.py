@@ -39,6 +39,7 @@ def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[FederationCompu
         homes.ben.sign("join", homes.ana.sign("invite", "--json").json["ticket"])
         homes.ana.moot("admit", "--wait-for", "1", "--seconds", PATIENCE)
         homes.ana.sign("admit", "ben", *WAIT)
+        assert homes.ben.moot("council", "list", *WAIT).code == 0
         homes.vera.sign("council", "found", "--template", "federation", "--name", "The valley", "--min", "1", *OLDER)
         yield homes
 
