@@ -84,15 +84,19 @@ def signer_of(home: Home, name: str) -> Signer:
     return Signer(client, line, own_membership(client, caller, line), name, lambda: secrets)
 
 
+def _write_comment(signer: Signer, text: str) -> str:
+    """Write a comment on the council, and return its id once the node has acknowledged it."""
+    attached = AttachmentList.empty()
+    body = Comment(parse_operation_id(signer.council.council), attached.add(text))
+    return signer.sign_body("comment.write", body, attached, [signer.council.council])
+
+
 def write_until_stopped(signer: Signer) -> tuple[list[str], str]:
     """Write comments until the node stops; return the ids that it acknowledged, and the message of its refusal."""
     ids: list[str] = []
-    council = parse_operation_id(signer.council.council)
     try:
         while True:
-            attached = AttachmentList.empty()
-            body = Comment(council, attached.add(f"word {len(ids)} " * 20))
-            ids.append(signer.sign_body("comment.write", body, attached, [signer.council.council]))
+            ids.append(_write_comment(signer, f"word {len(ids)} " * 20))
     except Refused as refused:
         # A killed node seems to be starting if its port closes before its lock ends.
         if refused.rule not in ("node-stopped", "no-node", "node-starting", "store"):
@@ -133,6 +137,8 @@ def run_kill_rounds(folder: Path, kills: int, seed: int, warm: PreloadedMoot | N
         for _ in range(kills):
             with start_node(home, warm) as node:
                 signer = signer_of(home, "ana")
+                # On a busy computer, the node could otherwise be killed before it has acknowledged anything.
+                results.acknowledged.append(_write_comment(signer, "The first word."))
                 killer = threading.Timer(
                     _MAX_KILL_DELAY * chance.random(), os.kill, (process_of(home.config), signal.SIGKILL)
                 )

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 
 from node.cli.terminal.formatting import now_ms
+from node.client.waiting import require, retry
 from node.engine.home.config import Config
 from node.engine.home.keystore import NodeKeys
 from node.runtime.demo.village import Home, free_ports
@@ -174,15 +175,11 @@ class NodeCluster:
 
     def alike(self, *names: str) -> None:
         """Wait until these nodes have the same state of the council."""
-        while len(digests := self._fetch_digests(names)) > 1:
-            behind = min(names, key=lambda name: self.homes[name].council(self.council).operations)
-            self.until(behind, partial(self._have_digests_changed, names, digests))
+        # Any of them may be the last to catch up, so the events of one node are not enough.
+        retry(lambda: require(len(self._fetch_digests(names)) == 1, "The nodes have different states."), GUARD)
 
     def _fetch_digests(self, names: Sequence[str]) -> set[str]:
         return {self.homes[name].council(self.council).state_digest for name in names}
-
-    def _have_digests_changed(self, names: Sequence[str], before: set[str]) -> bool:
-        return self._fetch_digests(names) != before
 
 
 @pytest.fixture

@@ -181,6 +181,7 @@ async def test_port_in_use_is_reported_and_nothing_stays_open() -> None:
     """Unpatched libp2p sets SO_REUSEPORT, so a second node would silently get half of the connections."""
     async with run_hosts(host_settings(1)) as (server,):
         taken = server.addresses[0].split("/p2p/")[0]
+        gc.collect()  # The garbage of earlier tests may still have open files.
         files = open_files()
         with pytest.raises(ListenFailed, match="another program uses that port, perhaps a second node"):
             async with open_host(host_settings(2, listen=("/ip4/127.0.0.1/tcp/0", taken))):
