@@ -139,6 +139,9 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         press_button(ana, "Vote")
         expect(bar).to_contain_text(re.compile("Item [23] was not sent"))
         assert list_choices("Ana").count(None) == 1
+        # A receipt shortens its line, and the controls that this moves ignore presses for a moment.
+        received = ana.locator("[data-fate=confirmed]")
+        expect(received).to_have_count(2)
         press_button(ana, "Vote")
         expect(bar).to_be_hidden()
         assert list_choices("Ana") == ["yes", "no", "abstain"]
@@ -151,6 +154,7 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         tick(1, "Yes", "Eva’s answer")
         press_button(ana, "Vote")
         expect(items[1]).to_contain_text("3 of 5 voted.")
+        expect(received).to_have_count(4)
 
         # Without a connection she changes two answers, and one of them on another device too.
         ana.context.set_offline(True)

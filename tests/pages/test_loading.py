@@ -70,6 +70,8 @@ def test_vote_needs_one_request_and_three_after_the_session_has_ended(lane, line
     address = lane.asks("A bench?")
     assert count_requests(ben, line, address) == {"page": 1}
     vote(ben, "Yes")
+    # A page that shows an unconfirmed vote fetches itself again, which would be counted.
+    expect(ben.locator("#fate [data-fate=confirmed]")).to_be_visible()
     ben.goto("about:blank")
     ben.context.clear_cookies()
     assert count_requests(ben, line, f"{address}/again") == {"page": 2, "session": 1}
