@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from scripts.npm import assemble
+from tests.support.harness.child_processes import run_child
 from tests.warm_moot import PreloadedMoot
 
 
@@ -29,8 +30,11 @@ def test_client_written_from_the_docs_founds_a_council_and_holds_votes(
     environment = {**os.environ, "MOOT_HOME": str(home)}
     subprocess.run([warm_moot.moot, "node", "start"], env=environment, check=True, capture_output=True)
     try:
-        with warm_moot.clock.hurrying():
-            done = subprocess.run(["node", client, home], capture_output=True, text=True, timeout=120, check=False)
-        assert done.returncode == 0, done.stderr[-3000:]
+        with run_child(["node", client, home], stdout=subprocess.PIPE) as program:
+            # Sealing a secret vote is idle for a second, in which a fast clock would use up the time to vote.
+            while program.stdout.readline() == "voted\n":
+                with warm_moot.clock.hurrying():
+                    assert program.stdout.readline() == "counted\n"
+        assert program.returncode == 0
     finally:
         subprocess.run([warm_moot.moot, "node", "stop"], env=environment, check=True, capture_output=True)

@@ -84,7 +84,7 @@ const results = {};
 for (const how of ["open", "hidden", "secret"]) {
   const keys = how === "secret" ? await waitFor(async () => ((found) => found.length && found)((await callApi("GET", `${council}/secrecy`)).keys)) : [];
   const terms = { question: { rule: "approval/1", options: ["Larch", "Oak"] }, title: 0, ...(how === "hidden" && { hidden: true }), ...(keys.length && { secret: keys.map(parseOperation) }) };
-  const ends = ({ epoch_digest, now }) => ({ ...terms, epoch: unhex(epoch_digest), deadline: now + 60_000 });
+  const ends = ({ epoch_digest, now }) => ({ ...terms, epoch: unhex(epoch_digest), deadline: now + 40_000 });
   const ballot = await publish(ana, "ballot.open", ends, { needs: keys.map(parseOperation), texts: ["Which wood?"] });
   const path = `${council}/ballots/${operationText(ballot)}`;
   for (const [voter, choice] of [[ana, [0]], [others[0], [0, 1]], [others[1], [1]]]) {
@@ -93,7 +93,9 @@ for (const how of ["open", "hidden", "secret"]) {
     const { body, parts } = await castOf(operationText(ballot), draft, choice);
     await publish(voter, "ballot.cast", body, { needs: draft.needs.map(parseOperation), parts });
   }
+  console.log("voted");
   const { result } = await waitFor(async () => ((found) => found.result && found)(await callApi("GET", path)));
+  console.log("counted");
   results[how] = [result.outcome, result.voted, result.result.rounds[0].sums];
 }
 equal(results, { open: ["decided", 3, [2, 2]], hidden: ["decided", 3, [2, 2]], secret: ["decided", 3, [2, 2]] });

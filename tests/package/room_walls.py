@@ -33,11 +33,30 @@ def main(home: Path, own: str, other: str) -> None:
         "the host: become its user": partial(os.setuid, host),
         "root: become it": partial(os.setuid, 0),
     }
+    print_permitted(attempts)
     for process in Path("/proc").glob("[0-9]*"):
-        if f"Uid:\t{user}\t" not in (process / "status").read_text():  # a council may end its own process
-            name = f"{(process / 'comm').read_text().strip()} ({process.name})"
-            attempts[f"{name}: signal"] = partial(os.kill, int(process.name), 0)
-            attempts[f"{name}: read its memory"] = partial(open, process / "mem", "rb")
+        try:
+            probe_process(process, user)
+        except (FileNotFoundError, ProcessLookupError):
+            if process.exists():  # An idle council or a helper of systemd can end at any time.
+                raise
+
+
+def probe_process(process: Path, user: int) -> None:
+    """Print what can be done to a process, given by its folder in /proc, unless it belongs to `user`."""
+    if f"Uid:\t{user}\t" in (process / "status").read_text():  # a council may end its own process
+        return
+    name = f"{(process / 'comm').read_text().strip()} ({process.name})"
+    print_permitted(
+        {
+            f"{name}: signal": partial(os.kill, int(process.name), 0),
+            f"{name}: read its memory": partial(open, process / "mem", "rb"),
+        }
+    )
+
+
+def print_permitted(attempts: dict[str, Callable[[], object]]) -> None:
+    """Make each attempt, and print the names of those that succeed."""
     for name, act in attempts.items():
         try:
             act()

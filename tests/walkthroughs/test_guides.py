@@ -1,6 +1,7 @@
 """Tests that follow the guides with several computers word for word, with a real node for each computer."""
 
 import shlex
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -121,6 +122,7 @@ def wait_for_sync(receiver: Terminal, sender: Terminal, clock: Clock) -> None:
     peer = local.get("/v1/node", NodeAnswer).peer
     councils = {line.council for line in local.get("/v1/councils", list[CouncilLine])}
     councils |= {joining.council for joining in local.get("/v1/joining", list[JoinAnswer])}
+    give_up_at = time.monotonic() + 120
     for line in remote.get("/v1/councils", list[CouncilLine]):
         path = f"/v1/councils/{line.council}"
         if line.council not in councils or all(
@@ -129,13 +131,15 @@ def wait_for_sync(receiver: Terminal, sender: Terminal, clock: Clock) -> None:
             continue
 
         def is_synced(council: str = line.council, path: str = path) -> bool | None:
+            if time.monotonic() > give_up_at:
+                raise TimeoutError(f"{receiver.home.name} and {sender.home.name} still have different logs")
             if all(known.council != council for known in local.get("/v1/councils", list[CouncilLine])):
                 return None
             return local.get(f"{path}/heads", HeadsAnswer) == remote.get(f"{path}/heads", HeadsAnswer) or None
 
+        # Either node can be behind, so the events of one are not enough. Disconnected nodes also need time to pass.
         if not is_synced():
-            with clock.hurrying():  # Disconnected nodes wait a while before they reconnect.
-                local.wait(None, is_synced, 120)
+            clock.wait_for(is_synced)
 
 
 def approach_deadline(terminal: Terminal, title: str, clock: Clock) -> None:
