@@ -306,23 +306,21 @@ class DemoNetwork:
         for home in homes:
             self.wait_until(home, None, partial(home.has_council, council))
         while True:
-            digests = {home.council(council).state_digest for home in homes}
-            if len(digests) == 1:
+            states = [(home, home.council(council)) for home in homes]
+            digests = {state.state_digest for _, state in states}
+            counts = {state.operations for _, state in states}  # The digest omits annotations, such as suggestions.
+            if len(digests) == len(counts) == 1:
                 return digests.pop()
-            # Wait for the home with the fewest operations. If it has caught up in the meantime, the loop checks again.
-            behind = min(homes, key=lambda home: home.council(council).operations)
-            seen = behind.council(council).state_digest
-            if seen in digests:
-                self.wait_until(behind, council, partial(self._has_changed, behind, council, seen, homes))
+            # The node with the fewest operations lacks one, so it will change. If it were asked again first, it might
+            # have caught up, and would then report nothing while the others do.
+            behind, seen = min(states, key=lambda pair: pair[1].operations)
+            self.wait_until(behind, council, partial(self._has_changed, behind, seen))
 
     @staticmethod
-    def _has_changed(home: Home, council: str, seen: str, homes: Sequence[Home]) -> bool:
-        """Return whether to stop waiting for the node `home` while nodes sync a council.
-
-        That is the case once its state digest is no longer `seen`, or all nodes in `homes` have that digest.
-        """
-        digests = {other.council(council).state_digest for other in homes}
-        return digests == {seen} or home.council(council).state_digest != seen
+    def _has_changed(home: Home, seen: CouncilAnswer) -> bool:
+        """Return whether a council's log or state on a node differs from an earlier answer of that node."""
+        state = home.council(seen.council)
+        return (state.operations, state.state_digest) != (seen.operations, seen.state_digest)
 
     def wait_until(
         self, home: Home, council: str | None, condition: Callable[[], bool], seconds: float = _PATIENCE
