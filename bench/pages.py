@@ -5,7 +5,6 @@ new vote, when nearly everyone has voted. All times are processor times.
 """
 
 import os
-import socket
 import subprocess
 import sys
 from contextlib import closing
@@ -19,6 +18,7 @@ from typing import Any
 import psutil
 import trio
 
+from node.runtime.demo.village import free_ports
 from tests.support.councils.large_votes import LargeVote
 from tests.support.pages.page_client import open_pages
 
@@ -67,8 +67,7 @@ async def _measure_pages(home: Path, size: int) -> dict[str, float]:
 
 
 def _measure_start(home: Path) -> dict[str, Any]:
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        port = probe.getsockname()[1]
+    (port,) = free_ports(1)
     home.mkdir(mode=0o700)
     settings = f'listen = ["/ip4/127.0.0.1/tcp/0"]\nmdns = false\napi_port = 0\nhall_port = {port}\n'
     (home / "settings.toml").write_text(settings)

@@ -15,6 +15,7 @@ from statistics import median
 from tempfile import TemporaryDirectory
 from typing import Any, Final
 
+import psutil
 import trio
 
 from protocol.ids import parse_operation_id
@@ -102,7 +103,9 @@ def _measure_votes(folder: Path, votes: int, ahead: int) -> dict[str, Any]:
     labels = _copy_room(host, votes)
     with host.running() as process:
         time.sleep(max(0.0, ends - ahead - time.time()))
-        for pid in [process, *_list_children(process), *_list_rooms(process)]:
+        os.kill(process, signal.SIGSTOP)  # Otherwise it would start the councils again.
+        # The host comes last, because the others end by themselves once it is gone.
+        for pid in [*_list_rooms(process), *_list_children(process), process]:
             os.kill(pid, signal.SIGKILL)
     with host.running():
         time.sleep(max(0.0, ends + 1 - time.time()))
@@ -133,8 +136,7 @@ def _copy_room(host: HostHome, count: int) -> list[str]:
 
 
 def _list_children(process: int) -> list[int]:
-    tasks = Path(f"/proc/{process}/task").iterdir()
-    return [int(child) for task in tasks for child in (task / "children").read_text().split()]
+    return [child.pid for child in psutil.Process(process).children()]
 
 
 def _list_rooms(process: int) -> list[int]:
