@@ -30,7 +30,9 @@ def hold_demo_vote(street: MillStreet, batch: OperationBatch) -> bytes:
     question = build_question(terms)
     deadline = choose_short_deadline(batch)
     title = f"Assessment: {_TITLE}"
-    ballot = street.open_ballot(batch, "Grace", title, question, deadline, committee=COMMITTEE, pins=[text])
+    ballot = street.open_ballot(
+        batch, "Grace", title, question, deadline, needs=[text], committee=COMMITTEE, pins=[text]
+    )
     for name, grades in zip(COMMITTEE_MEMBERS, _GRADES, strict=True):
         street.cast_vote(batch, ballot, name, grades, ago=0)
 

@@ -2,7 +2,7 @@
 
 import secrets
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any, Final
@@ -200,14 +200,16 @@ class MillStreet:
         question: BallotQuestion,
         deadline: int,
         text: str = "",
+        needs: Sequence[bytes] = (),
         **fields: Any,
     ) -> bytes:
         """Let the member with the name `opener` open a ballot. Return its id once people can vote.
 
         deadline: in ms since 1970.
+        needs: the ids of the operations to which `fields` refer.
         fields: other fields of the operation.
         """
-        batch.load_draft(*fields.get("pins", ()))
+        batch.load_draft(*needs)
         body = OpenBallot(batch.epoch, question, 0, deadline, text=1 if text else None, **fields)
         ballot = batch.sign_operation(
             self.people[opener], "ballot.open", body.data(), title, *filter(None, [text]), ago=30
@@ -241,6 +243,10 @@ class MillStreet:
         return ballot
 
     def _add_ballots(self, batch: OperationBatch, stove: Adopt) -> None:
+        topics = StreetTopics(batch, self.people)
+        text = _STOVE.replace("900", "1200").replace("Omar", "A fitter")
+        dearer = topics.amend("Omar", stove, text, "The insurance insists on a fitter.", 31)
+        batch.submit()
         names = ["Ali", "Mei", "Rosa", "Tom", "None of them"]
         memberships = batch.memberships()
         question = BallotQuestion("schulze-winning/1", names, 1, {"status_quo": 4})
@@ -263,13 +269,15 @@ class MillStreet:
             rest = sorted(set(range(5)) - {option for tier in order for option in tier})
             self.cast_vote(batch, money, name, [*order, rest], ago=1 + index / 2)
         batch.submit()
-        topics = StreetTopics(batch, self.people)
-        text = _STOVE.replace("900", "1200").replace("Omar", "A fitter")
-        dearer = topics.amend("Omar", stove, text, "The insurance insists on a fitter.", 31)
-        batch.submit()
         deadline = get_next_evening(datetime.now().astimezone(), days=9)  # after the ferry, which thus comes first
         vote = self.open_ballot(
-            batch, "Sara", "Can we afford our stove?", BallotQuestion("consent/1"), deadline, effect=dearer.data()
+            batch,
+            "Sara",
+            "Can we afford our stove?",
+            BallotQuestion("consent/1"),
+            deadline,
+            needs=[dearer.version],
+            effect=dearer.data(),
         )
         # Nina has not voted, so that the visitor can.
         for index, name in enumerate(("Omar", "Priya", "Ben", "Lena", "Ivo", "Noor", "Jan")):
@@ -298,7 +306,8 @@ def choose_short_deadline(batch: OperationBatch) -> int:
     """Return a deadline that leaves just enough time to vote, in ms since 1970."""
     started = time.monotonic()
     batch.memberships()
-    seconds = 6 + round(40 * (time.monotonic() - started))  # A slow computer needs longer to vote.
+    # A slow computer needs longer to vote. The limit keeps one slow request from delaying the result for minutes.
+    seconds = min(45, 10 + round(40 * (time.monotonic() - started)))
     return time.time_ns() // 1_000_000 + 1000 * seconds
 
 
