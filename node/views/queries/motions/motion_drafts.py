@@ -16,7 +16,7 @@ from node.views.schemas.mandates import TellingAnswer
 from protocol.council.council import Council
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.committees import Overrule
-from protocol.council.operations.kinds import Effect, Move
+from protocol.council.operations.kinds import Admit, Adopt, Effect, Erase, Move
 from protocol.council.operations.seats import Instruct, Join, Mandated, Recall, SeatChild
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
@@ -47,8 +47,7 @@ def _list_missing_steps(council: Council, effect: Effect, me: bytes, now: int) -
         if one.end is None and one.reason in council.motions and is_same_effect(effect_data(one.effect), wanted):
             return AgreeingAnswer([format_operation_id(one.reason)], [], None, [], [], back)
     if not same:
-        needs = [format_operation_id(effect.application)] if isinstance(effect, SeatChild) else []
-        needs += [format_operation_id(effect.ballot)] if isinstance(effect, Overrule) else []
+        needs = [format_operation_id(id) for id in _list_needs(effect)]
         return AgreeingAnswer([], [], wanted, needs, [], back, choices=list_choices_to_withdraw(council, effect))
     unsigned = [format_operation_id(one.id) for one in same if me not in council.count(one).done]
     if isinstance(effect, Join | Mandated | SeatChild | Recall | Instruct) and any(
@@ -56,6 +55,21 @@ def _list_missing_steps(council: Council, effect: Effect, me: bytes, now: int) -
     ):
         unsigned = []  # It is as good as in force.
     return AgreeingAnswer([format_operation_id(one.id) for one in same], unsigned, None, [], [], back)
+
+
+def _list_needs(effect: Effect) -> list[bytes]:
+    """Return the operations that a motion for `effect` has to name among its deps."""
+    match effect:
+        case (
+            Admit(request=id)
+            | Adopt(version=id)
+            | Erase(operation=id)
+            | SeatChild(application=id)
+            | Overrule(ballot=id)
+        ):
+            return [id]
+        case _:
+            return []
 
 
 def _is_same(first: Effect, second: Effect) -> bool:
