@@ -125,11 +125,12 @@ async def wait_until_in_sync(council: bytes, *nodes: Node, operations: int | Non
 
         async def watch(node: Node) -> None:
             await settled(node, is_in_sync)
+            # Compare before any other task runs, since a teller may add an operation.
+            digests = {council_at(one, council).digest() for one in nodes}
+            assert len(digests) == 1
             done.set()
 
         for node in nodes:
             nursery.start_soon(watch, node)
         await done.wait()
         nursery.cancel_scope.cancel()
-    digests = {council_at(node, council).digest() for node in nodes}
-    assert len(digests) == 1

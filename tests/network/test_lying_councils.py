@@ -81,14 +81,22 @@ def found_member_commune(parent: World, name: str) -> tuple[World, list[Person],
     return child, people, seat_id
 
 
-def build_operation(node: Node, who: bytes, council: bytes, kind: str, body: dict[str, object], *parts: bytes) -> bytes:
+def build_operation(
+    node: Node,
+    who: bytes,
+    council: bytes,
+    kind: str,
+    body: dict[str, object],
+    *parts: bytes,
+    needs: tuple[bytes, ...] = (),
+) -> bytes:
     """Return an encoded operation that builds on everything that a node holds, without submitting it.
 
     who: the seed that signs it.
     kind, body: its contents.
     parts: its attachments.
     """
-    draft = node.service.get_heads(council)
+    draft = node.service.get_heads(council, needs)
     contents = tuple(Content(b"", part) for part in parts)
     operation = Draft(
         council, derive_public_key(who), draft.depth, draft.deps, node.service.clock(), kind, body, contents
@@ -137,7 +145,7 @@ async def test_lying_commune_is_reported_and_votes_once(tmp_path: Path, capsys: 
                 build_carry(mill_seat, epochs_from(mill)[0]),
                 build_carry(weir_seat, made_up(weir, roll=encode_claimed_roll(-1_000_000))),
                 *(build_carry(weir_seat, one) for one in both),
-                build_operation(hall, liars[0].device_seed(5), id, "ballot.cast", cast),
+                build_operation(hall, liars[0].device_seed(5), id, "ballot.cast", cast, needs=(ballot,)),
                 build_operation(hall, node, id, "merge", {}),
             ]
             answers = await send_envelopes("weir 0", id, lies, hall)

@@ -260,8 +260,9 @@ class Soak:
         self.report.epochs = statuses[0]["epoch"]
 
     def _check_disks(self) -> None:
-        """Check that the databases of all nodes hold every accepted operation, and the same state."""
-        digests = set()
+        """Check that the databases of all nodes hold every accepted operation and shared epoch, and agree."""
+        # The teller may sign another epoch just before it stops, which need not reach every node.
+        digests: dict[int, bytes] = {}
         for node in self._nodes:
             with contextlib.closing(Store(load_config(node.home).database_path)) as store:
                 service = CouncilService(store, lambda: 0, bytes(32))
@@ -270,9 +271,11 @@ class Soak:
                 missing = [id for id in self._acknowledged if id not in council]
                 if missing:
                     raise InvariantError(f"{len(missing)} accepted operations are not on the disk of node {node.place}")
-                digests.add(council.digest())
-        if len(digests) != 1:
-            raise InvariantError(f"the disks hold {len(digests)} different states")
+                epoch = council.head.number
+                if epoch < self.report.epochs:
+                    raise InvariantError(f"epoch {self.report.epochs} is not on the disk of node {node.place}")
+                if digests.setdefault(epoch, council.digest()) != council.digest():
+                    raise InvariantError(f"the disks hold different states at epoch {epoch}")
 
 
 def can_fake_clocks() -> bool:

@@ -128,7 +128,7 @@ class TwoComputers:
         council: the federation.
         """
         opened = self.sign("vera", "ballot", "open", title, "-c", council, *words, "--in", runs, *WAIT, "--json").json
-        self.look("ballot", "show", title, "-c", council, "--wait", "here", *SECONDS)
+        self.look("ballot", "show", title, "-c", council, "--wait", "accepted", *SECONDS)
         return str(opened["ballot"])
 
     def stands(self, title: str) -> list[str]:
