@@ -336,7 +336,7 @@ def test_a_draft_is_signed_outside_and_submitted(ana: Member, council: str) -> N
 def test_a_members_odd_addresses_do_not_prevent_invitations(here: RunningNode, ana: Member, council: str) -> None:
     seed = bytes(range(32))
     proof = sign(seed, NODE_DOMAIN, node_message(parse_operation_id(council), derive_public_key(seed)))
-    addresses = ["/ip4/192.0.2.7/udp/4747/quic-v1", *(f"/ip4/10.0.0.{number}/tcp/4747" for number in range(15))]
+    addresses = ["/ip4/127.0.0.1/udp/4747/quic-v1", *(f"/ip4/127.0.1.{number}/tcp/9" for number in range(15))]
     listed = {"node": derive_public_key(seed), "possession": proof, "addresses": addresses}
     assert ana.submit(ana.envelope("node.enrol", listed)).without_effect is None
     here.home.sign("node", "enrol", "--wait", "--seconds", PATIENCE)
