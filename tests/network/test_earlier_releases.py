@@ -232,7 +232,8 @@ def test_earlier_and_current_programs_share_a_council_for_all_commands(both: tup
 @pytest.mark.parametrize("both", [("ben", FIRST)], indirect=True)
 def test_first_program_casts_and_counts_pledges(both: tuple[Installation, Installation]) -> None:
     ana, ben = both
-    ben.sign("join", found_mill(ana, "--rules", "folkmoot/1"))
+    # If this machine is paused at the deadline, as virtual ones can be, the teller extends the ballot.
+    ben.sign("join", found_mill(ana, "--rules", "folkmoot/1", "--extension", "5s"))
     ana.do("admit", "--wait-for", "1", "--seconds", PATIENCE)
     ana.sign("admit", "ben", *WAIT)
     ben.do("council", "list", *WAIT)
@@ -246,7 +247,9 @@ def test_first_program_casts_and_counts_pledges(both: tuple[Installation, Instal
     for one in both:
         shown = one.do("ballot", "show", "Wood for", "--wait", "certified", "--seconds", PATIENCE, "--json").json
         assert shown["result"]["result"]["rounds"] == [{"sums": [110, 20, 10], "cast": 2}]
-    (given,) = ana.do("ballot", "show", "Wood for", "--json").json["brief"]["given"]
+    shown = ana.do("ballot", "show", "Wood for", "--json").json
+    assert not shown["cut_off"], "the first program has to answer the teller at the deadline"
+    (given,) = shown["brief"]["given"]
     assert (given["sums"], given["enough"]) == ([110, 130, 140], 1)
     wait_until_in_sync(*both)
 

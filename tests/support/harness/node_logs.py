@@ -1,6 +1,11 @@
-"""Show the end of each node's log when a test fails. CI keeps no files, and a rare failure may not come again."""
+"""Show the end of each node's log when a test fails, and whether the machine was paused meanwhile.
 
+CI keeps no files, and a rare failure may not come again.
+"""
+
+import time
 from collections.abc import Generator
+from datetime import UTC, datetime
 from typing import Any
 
 import pytest
@@ -13,11 +18,19 @@ _LINES = 12
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, Any]:
+    offset = _read_clock_offset()
     try:
         return (yield)
     except Exception:
         _attach_logs(item)
+        if leap := round(_read_clock_offset() - offset):
+            item.add_report_section("call", "clock", f"The clock leapt by {leap} s, as after a pause of the machine.")
         raise
+
+
+def _read_clock_offset() -> float:
+    # Unlike `time.time`, this is not replaced by the clocks of tests.
+    return datetime.now(UTC).timestamp() - time.perf_counter()
 
 
 def _attach_logs(item: pytest.Item) -> None:
