@@ -30,7 +30,7 @@ def test_client_written_from_the_docs_founds_a_council_and_holds_votes(
     environment = {**os.environ, "MOOT_HOME": str(home)}
     subprocess.run([warm_moot.moot, "node", "start"], env=environment, check=True, capture_output=True)
     try:
-        with run_child(["node", client, home], stdout=subprocess.PIPE) as program:
+        with run_child(["timeout", "120", "node", client, home], stdout=subprocess.PIPE) as program:
             # Sealing a secret vote is idle for a second, in which a fast clock would use up the time to vote.
             while program.stdout.readline() == "voted\n":
                 with warm_moot.clock.hurrying():

@@ -358,10 +358,11 @@ def test_disconnected_nodes_have_equal_accounts_once_they_sync(both: tuple[Insta
     ana.do("node", "stop")
     ben.do("node", "start")
     ben.sign("hours", "gave", "2h", "ana", "shelves")
-    ben.sign("hours", "got", "45m", "ana", "soup")
+    (bens_last,) = ben.sign("hours", "got", "45m", "ana", "soup", "--json").json["entries"]
     ana.do("node", "start")
     ana.meet(ben)
     ben.do("show", last, "--wait", "here", "--seconds", PATIENCE)
+    ana.do("show", bens_last, "--wait", "here", "--seconds", PATIENCE)  # The digest omits accounts.
     wait_until_in_sync(ana, ben)
     books = [one.do("hours", "list", "--json").json for one in both]
     assert [book["balance"] for book in books] == [-75, 75]

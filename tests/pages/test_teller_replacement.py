@@ -181,7 +181,7 @@ def test_teller_is_replaced_after_its_commune_leaves(
         before = get_epoch(dock)
         hill.hall.on()
         hill.keeps(2)
-        dock.until(lambda: get_epoch(dock) == get_epoch(elder))
+        elder.until(lambda: get_epoch(dock) == get_epoch(elder))
         assert get_epoch(dock)[0] >= before[0]
 
 

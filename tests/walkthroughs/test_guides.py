@@ -139,7 +139,10 @@ def wait_for_sync(receiver: Terminal, sender: Terminal, clock: Clock) -> None:
 
         # Either node can be behind, so the events of one are not enough. Disconnected nodes also need time to pass.
         if not is_synced():
-            clock.wait_for(is_synced)
+            with clock.hurrying() as passed:
+                while not is_synced():
+                    passed.wait(1)  # The clock stands still while a process is busy.
+                    passed.clear()
 
 
 def approach_deadline(terminal: Terminal, title: str, clock: Clock) -> None:

@@ -64,6 +64,7 @@ def test_the_seed_library_works_across_a_node_without_it(
         ]
         for newcomer, members in ((between, [ana]), (ben, [between, ana])):
             newcomer.moot("join", ana.moot("invite")["ticket"])
+            ana.moot_unsigned("admit", "--wait-for", "1", "--seconds", "60")
             for member in members:
                 village.wait_until_synced(council, [ana.name, member.name])
                 member.moot("admit", newcomer.name)
