@@ -10,7 +10,8 @@ SHORT_NOTICE: Final = "Too few of the counting computers are connected."
 """The first sentence of the warning about a deadline that is close to the charter's minimum."""
 
 
-class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True):
+# Defaults are not sent, because an earlier node refuses the fields that it does not know.
+class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """A ballot that a member wants to open. It needs `endorses`, or a `title` with `lasts` or `deadline`."""
 
     membership: str
