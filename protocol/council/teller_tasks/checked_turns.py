@@ -75,14 +75,16 @@ class CheckedTurns:
         """Return whether a teller that is no liar has completed a quorum, so that every honest teller can sign."""
         return any(place + 1 == self.votes.q for _, place in self.turns)
 
-    def find_liars_turn_before(self, teller: bytes) -> OpeningTurn | None:
-        """Return a liar's valid turn that this teller has yet to continue, or None.
+    def find_abandoned_turn_before(self, teller: bytes) -> OpeningTurn | None:
+        """Return a valid turn that this teller has yet to continue, and that is a liar's or leads to one, or None.
 
-        A teller of an earlier release that saw this turn first does not know the liar, and waits for the next turn.
+        A teller of an earlier release may not know the liar. It waits for the next turn, and otherwise avoids every
+        quorum with this teller.
         """
         done = {turn.quorum for turn in self.votes.turns.values() if turn.teller == teller}
         for turn in self._valid_turns:
             following = self.votes.quorums[turn.quorum][turn.place + 1 :]
-            if turn.teller in self.liars and following[:1] == (teller,) and turn.quorum not in done:
+            involves_liar = not self.liars.isdisjoint((turn.teller, *following))
+            if involves_liar and following[:1] == (teller,) and turn.quorum not in done:
                 return turn
         return None

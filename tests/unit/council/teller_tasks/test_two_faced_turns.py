@@ -15,8 +15,8 @@ WEEK = 7 * 86_400
 class TwoFacedTurn:
     """A closed secret ballot, in which the liar is about to take its turn at `place` of the first quorum."""
 
-    def __init__(self, place):
-        lane = SecretCouncil("Ben", "Cyd", profile="4")
+    def __init__(self, place, profile="4"):
+        lane = SecretCouncil("Ben", "Cyd", profile=profile)
         self.world = lane.world
         self.ballot = lane.open({"rule": "majority-simple/1"})
         for who, choice in zip(lane.people, ("yes", "no", "yes"), strict=True):
@@ -84,6 +84,23 @@ def test_a_teller_continues_a_liars_valid_turn_for_one_that_does_not_know_the_li
     story.tellers.deliver([follower], [valid, *(story.sign(valid=one) for one in others)])
     story.tellers.run(WEEK, [follower])
     assert [(turn.quorum, turn.place) for turn in story.ballot.votes.turns.values()].count((0, 1)) == 1
+
+
+def test_a_teller_continues_a_quorum_that_another_began_without_knowing_its_liar():
+    """Of seven tellers, one that is silent can keep the quorum with the liar's valid turn from ending."""
+    story = TwoFacedTurn(2, profile="7")
+    first, second, *_ = story.honest
+    votes = story.ballot.votes
+    story.sign(valid=True)
+    story.tellers.deliver([first])
+    story.tellers.run(WEEK, [first])
+    beginning = votes.quorums[0][:3]
+    begun = {turn.quorum for turn in votes.turns.values() if votes.quorums[turn.quorum][:3] == beginning}
+    assert len(begun) > 1
+    story.sign(valid=False)
+    story.tellers.deliver([second])
+    story.tellers.run(WEEK, [second])
+    assert begun <= {turn.quorum for turn in votes.turns.values() if turn.place == 1}
 
 
 def test_a_flood_of_turns_is_not_verified_and_cannot_hide_the_result(monkeypatch):
