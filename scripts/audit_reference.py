@@ -77,7 +77,10 @@ def audit_reference(loaded: Mapping[str, Set[Path]] | None = None) -> str:
     files = loaded or {check: list_loaded_files(f"import {module}") for check, module in CHECKS.items()}
 
     def count_row(row: re.Match[str]) -> str:
-        return f"| {row[1]} |{row[2]}| {_format_lines(files.get(row[1]) or list_named_files(row[0]))} |"
+        counted = files.get(row[1]) or list_named_files(row[0])
+        if not counted:  # The row names no files, so its last figure is no count of lines.
+            return row[0]
+        return f"| {row[1]} |{row[2]}| {_format_lines(counted)} |"
 
     text = AUDIT.read_text("utf-8").partition(_LIST_HEADER)[0]
     return _COUNTED_ROW.sub(count_row, text) + _LIST_HEADER + _format_list(files)
