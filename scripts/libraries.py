@@ -1,6 +1,6 @@
 """Pin the libraries that are installed here: `python -m scripts.libraries`.
 
-Run it after a change of the dependencies, or for newer versions after `make clean && make test UNPINNED=1`.
+Run it after a change of the dependencies, or for newer versions after `make clean && make test ARGS=tests UNPINNED=1`.
 Use the oldest supported Python, since the newest ones lack some of the libraries.
 
 This writes `scripts/package/libraries.txt`: each library that is used, in the version with which the tests run here,

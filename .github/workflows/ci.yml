@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [quick, pages, network, rest, windows]
+        part: [quick, pages, network, rest, windows, extra]
     container:
       # The tests install Debian's browsers and tools, some of which Ubuntu lacks.
       image: buildpack-deps:bookworm

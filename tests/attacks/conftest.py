@@ -16,6 +16,7 @@ from tests.support.councils.small_councils import default_rules
 from tests.support.harness.repetitions import repetitions
 
 
+@pytest.hookimpl(tryfirst=True)  # Otherwise a test's id depends on whether its folder is named on the command line.
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     mark = metafunc.definition.get_closest_marker("versions", pytest.mark.versions.mark)
     in_ci = mark.kwargs.get("in_ci")

@@ -41,7 +41,7 @@ def computers(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[list[Termina
         yield terminals
 
 
-@pytest.mark.slow
+# This is not marked `slow`, so that `make test` tries real nodes once.
 def test_the_readmes_council_decides_and_gets_four_tellers(computers: list[Terminal]) -> None:
     first = computers[0]
     shown = "".join(first.run(Step(line, AGREEING)) for line in list_readme_commands())
