@@ -3,6 +3,9 @@
 A peer is *steady* if it was connected for three quarters of the time that this node ran, since its first connection
 and within the last 30 days on which this node ran. A laptop that is rarely used is not, so its absence extends no
 ballot.
+
+Running is not the same as having listened. After a start, a sleep or a step of its clock, a teller lets phones and
+peers reach it before it attends a deadline or ends a ballot early.
 """
 
 import logging
@@ -21,7 +24,8 @@ from node.engine.transport.errors import HostError
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from protocol.council.council import Council
 from protocol.council.epoch.record import list_carriers
-from protocol.council.teller_tasks.ballots import ATTENDANCE_PERIOD
+from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD
+from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, can_be_extended
 from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed
 from protocol.ids import format_node_key
@@ -39,6 +43,10 @@ _CATCH_UP_MS: Final = 30_000
 """How long a peer has to be connected to count without a complete sync. Some never sync, such as outdated ones."""
 _PAUSE_MS: Final = 10_000
 """The shortest sleep of this computer that is noticed, and the time that it gets to reconnect after one or a start."""
+_LISTENING_MS: Final = _PAUSE_MS + 30_000
+"""The time to reconnect, and the longest pause of a phone that tries to send a vote (`vote_queue.js`)."""
+_SLOWEST_SYNC_MS: Final = VOTE_CHANGE_PERIOD
+"""For how long after its return a teller assumes that a peer which has not synced yet is about to."""
 ANSWER_SECONDS: Final = 30.0
 """How long a test waits for the answers of connected peers."""
 
@@ -183,8 +191,9 @@ class SteadyPeers:
         at = self._run_clock()
         previous = self._clock_offset
         self._clock_offset = self._service.clock() - at
-        if self._clock_offset - previous > _PAUSE_MS:
+        if abs(self._clock_offset - previous) > _PAUSE_MS:
             self._awake_since = at
+        if self._clock_offset - previous > _PAUSE_MS:
             self._connections = {peer: _Connection(at) for peer in self._connections}
         return at
 
@@ -235,10 +244,13 @@ class SteadyPeers:
 
         True if it has none. None while they are being tested, which the first call begins.
 
-        deadline: the end of one of its running ballots, in ms since 1970.
+        deadline: the end of one of its running ballots, in ms since 1970. For an early end, the result is None until
+            this node has caught up after its return, and then True.
         """
         now = self._service.clock()
         running = {ballot.current.deadline for ballot in council.box.running.values()}
+        if deadline not in running:
+            return self._has_caught_up(council) or None
         tests = self._tests[council.id] = {
             end: test
             for end, test in self._tests.get(council.id, {}).items()
@@ -251,11 +263,42 @@ class SteadyPeers:
             return None  # Readers take a close in that period to mean that the teller was on, but cut off.
         return test.result
 
+    def _has_caught_up(self, council: Council) -> bool:
+        """Return whether phones and peers could deliver what they had kept while this node was away."""
+        self._record()
+        awake_ms = self._run_clock() - self._awake_since
+        now = self._service.clock()
+        likely = self._connections.keys() | council.head.carriers()
+        peers = self._list_peers(council) & council.head.entitled()
+        expected = {peer for peer in peers if peer in likely or self._times.is_steady(peer, now)}
+        synced = {peer for peer, connection in self._connections.items() if council.id in connection.synced_at}
+        return awake_ms >= (_LISTENING_MS if expected <= synced else _SLOWEST_SYNC_MS)
+
+    def _has_missed_phones(self, council: Council, ballots: Sequence[Ballot], deadline: int) -> bool:
+        """Return whether this node came back during a ballot, too late for the next try of each phone.
+
+        False if a ballot that ends at `deadline` could lapse for that reason.
+        """
+        back = self._awake_since + self._clock_offset
+        if back <= deadline - _LISTENING_MS or not all(can_be_extended(one, one.current) for one in ballots):
+            return False
+        return any(council.time_of(accept) < back for ballot in ballots for accept in ballot.accepts)
+
+    def _list_tested_ballots(self, council: Council, deadline: int) -> list[Ballot]:
+        """Return the ballots that end at `deadline`, and for which this node's teller asks for a test."""
+        ending = [one for one in council.box.running.values() if one.current.deadline == deadline and one.accepted()]
+        own = [one for one in ending if self._service.node in council.head.map_teller_nodes(one.tellers).values()]
+        return [one for one in own or ending if one.profile.n > 1 or can_be_extended(one, one.current)]
+
     def _start_test(self, council: Council, deadline: int) -> _ConnectionTest:
         self._record()
         end = deadline - self._clock_offset  # The deadline by `run_clock`.
-        test = _ConnectionTest(self._service.clock(), was_off=self._awake_since > end - _PAUSE_MS)
-        requirements = self._list_requirements(council, deadline)
+        test = _ConnectionTest(self._service.clock(), was_off=self._awake_since > end - _LISTENING_MS)
+        ballots = self._list_tested_ballots(council, deadline)
+        if self._has_missed_phones(council, ballots, deadline):
+            requirements = [_Requirement([], 1)]  # Phones cannot be asked.
+        else:
+            requirements = self._list_requirements(council, ballots, deadline)
         peers = {peer for requirement in requirements for group in requirement.groups for peer in group}
         resting = set(filter(self._is_resting, peers))  # For hosted tellers, `Teller.count_contacts` decides.
         if all(requirement.is_met(resting) for requirement in requirements):
@@ -265,7 +308,7 @@ class SteadyPeers:
             self._nursery.start_isolated(self._run_test, test, requirements, ready, resting, deadline)
         return test
 
-    def _list_requirements(self, council: Council, deadline: int) -> list[_Requirement]:
+    def _list_requirements(self, council: Council, ballots: Sequence[Ballot], deadline: int) -> list[_Requirement]:
         """Return who has to answer for the ballots that end at `deadline` (ms since 1970).
 
         A sole teller needs half of its steady peers. One of several needs f + 1 other tellers, or all. At a first
@@ -273,20 +316,24 @@ class SteadyPeers:
         no one can extend a ballot by switching off many nodes.
         """
         head = council.head
-        profile = council.charter.profile()
-        ballots = [one for one in council.box.running.values() if one.current.deadline == deadline and one.accepted()]
         is_first = all(one.current.number == 0 and one.charter.durations.extensions for one in ballots)
         if all(ballot.profile.n == 1 for ballot in ballots):
+            is_just_back = self._awake_since + self._clock_offset > deadline - _SLOWEST_SYNC_MS
+            if not any(is_just_back or ballot.current.number == 0 for ballot in ballots):
+                return []  # Otherwise, peers that stay off would use up an endorsement's extensions.
             steady = self._list_expected(council, ballots, deadline)
             return [_Requirement([{peer} for peer in steady], math.ceil(len(steady) / 2))]
-        nodes = {teller.node for teller in head.tellers} - {self._service.node}
-        tellers = [{node} for node in nodes]
-        requirements = [_Requirement(tellers, min(profile.f + 1, len(tellers)))]
+        nodes: set[bytes] = set()
+        requirements = []
+        for ballot in ballots:
+            team = set(head.map_teller_nodes(ballot.tellers).values()) - {self._service.node}
+            requirements.append(_Requirement([{node} for node in team], min(ballot.profile.f + 1, len(team))))
+            nodes |= team
         if is_first:
             steady = self._list_expected(council, ballots, deadline) - nodes
             members = [steady.intersection(member.nodes) for member in head.members.values() if member.seat is None]
             members += [steady & list_carriers({seat: link}) for seat, link in head.seats.items()]
-            groups = [*tellers, *filter(None, members)]
+            groups = [*({node} for node in nodes), *filter(None, members)]
             requirements.append(_Requirement(groups, len(groups) // 2))
         return requirements
 

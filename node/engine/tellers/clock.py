@@ -94,6 +94,10 @@ class Clock:
     def __call__(self) -> int:
         return self._now()
 
+    def read_uptime(self) -> int:
+        """Return the time, in ms, of a clock that cannot be set, and that runs on while the computer sleeps."""
+        return self._steady_clock()
+
     def has_leapt(self) -> bool:
         """Return whether the clock has jumped since the last call.
 

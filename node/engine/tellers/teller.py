@@ -18,13 +18,15 @@ from node.engine.councils.event_feed import MissedEvents, Subscription
 from node.engine.councils.operation_observers import OperationObserver, StoredOperation
 from node.engine.councils.submission_result import Accepted
 from node.engine.storage.database import read_previous_digest
-from node.engine.storage.store import Store, StoreBatch
+from node.engine.storage.store import Store
+from node.engine.tellers.arrival_times import ArrivalTimes
 from node.engine.tellers.ballot_key_file import BallotKeyFile
 from node.engine.tellers.clock import Clock
 from node.engine.tellers.contacts import Contacts
 from node.engine.tellers.peer_clocks import PeerClocks
 from node.engine.tellers.relayed_questions import check_relay
 from node.engine.tellers.restored_teller import RUNNING_COPY_TEXT, RecoveryTimeouts, TellerRecovery
+from node.engine.tellers.unset_clock import UnsetClock
 from node.support.clock_limits import MAX_OFFSET_MS
 from node.support.isolated_tasks import FaultCounter
 from node.support.system.shell import SET_CLOCK
@@ -59,6 +61,7 @@ class Teller(OperationObserver):
     clock: None to trust the service's clock.
     ballot_keys: the keys for secret ballots. If None, no secret ballot is counted.
     asks_parents: as in `TellerRecovery`.
+    rests: whether the node exits when idle, so that its start is not that of its computer.
     """
 
     def __init__(
@@ -74,6 +77,7 @@ class Teller(OperationObserver):
         patience: RecoveryTimeouts = RecoveryTimeouts(),  # noqa: B008  # The default is immutable.
         faults: FaultCounter | None = None,
         asks_parents: bool = True,
+        rests: bool = False,
     ) -> None:
         self._faults = faults or FaultCounter()
         self._failed_councils: set[bytes] = set()  # Councils in which the last attempt raised an error.
@@ -95,9 +99,10 @@ class Teller(OperationObserver):
         self._feed: Subscription | None = None
         self._is_working = True
         self._started_at = service.clock()
-        self._receipts: dict[bytes, int] = {}  # The arrival times that were read from the database, or corrected.
-        self._latest = store.find_latest_receipt()  # The latest time that the clock has shown, in ms.
-        self._untimed_councils: set[bytes] = set(self.list_councils())  # Councils that may lack some arrival times.
+        self._arrivals = ArrivalTimes(store, self.key, (lambda: 0) if clock is None else clock.read_uptime)
+        self._unset_clock: UnsetClock | None = None
+        if clock is not None and not rests:
+            self._unset_clock = UnsetClock(clock, self.clocks, service.councils.values())
         service.set_receipt_timer(self._time_operations)
         service.earliest_clock = self._get_earliest_time
         if restored:
@@ -205,6 +210,7 @@ class Teller(OperationObserver):
         """
         if self._clock is not None:
             self._clock.accept_time()
+        self._unset_clock = None
         if self.find_possible_sources(council) is not None:
             self._store.save_fact(NO_NEWER_COPY + council.hex(), b"")
         self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), b"%d" % self._count_foreign_epochs(council))
@@ -246,6 +252,7 @@ class Teller(OperationObserver):
         The teller may have signed operations on that branch which are not on this node.
         """
         self._tellerships.pop(council, None)
+        self._arrivals.forget_order(council)
         self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), None)
         self._store.save_fact(NO_NEWER_COPY + council.hex(), None)
         # Earlier operations from that branch do not show that a copy is running.
@@ -311,9 +318,19 @@ class Teller(OperationObserver):
 
         The result is negative if they are behind, and None if at least half of them agree with ours.
         """
-        return self.clocks.find_offset(
-            {teller.node for teller in (*council.head.tellers, *council.head.former) if teller.key != self.key}
-        )
+        return self.clocks.find_offset(self._list_colleagues(council))
+
+    def _list_colleagues(self, council: Council) -> set[bytes]:
+        """Return the nodes of the tellers with which this one signs epochs or counts a ballot.
+
+        A teller that only has keys left to delete gets those of all others.
+        """
+        head = council.head
+        teams = {tuple(teller.key for teller in head.tellers)}
+        if head.former or not self._is_teller_of(council):
+            teams |= {ballot.tellers for ballot in council.box.running.values() if ballot.accepted()}
+        keys = {key for team in teams if self.key in team for key in team} or head.serving()
+        return set(head.map_teller_nodes(keys - {self.key}).values())
 
     def _time_operations(self, council: bytes, operations: Sequence[bytes]) -> list[tuple[bytes, int]]:
         """Return the arrival times to save for new operations of a council, as (operation, ms since 1970).
@@ -326,52 +343,27 @@ class Teller(OperationObserver):
             self.recovery.mark_incomplete(council)
         loaded = self._service.councils.get(council)
         if loaded is None or not self._is_concerned(loaded):
+            self._arrivals.note_gap(council)  # A former teller can be appointed again.
             return []
         if self._clock is not None:
             self._clock.save_time()
         if not self._is_clock_trusted(loaded):
-            self._untimed_councils.add(council)
+            self._arrivals.postpone(council, operations)
             return []
-        # Every operation except plain comments may be the reason for an epoch, a vote or a close.
         now = self._service.clock()
         return [(operation, now) for operation in operations]
 
     def _is_clock_trusted(self, council: Council) -> bool:
-        return self._find_clock_offset(council) is None and (self._clock is None or self._clock.find_doubt() is None)
+        if self._is_astray(council) or (self._clock is not None and self._clock.find_doubt() is not None):
+            return False
+        # The supposed copy may be this teller before a restore, whose clock is now behind.
+        return self._store.load_fact(_COPY_FACT_PREFIX + council.id.hex()) != _COPY_RUNNING
 
-    def _correct_receipts(self) -> None:
-        """If the clock was set back, change operations' arrival times that are now in the future to the current time.
-
-        Otherwise the teller would wait until then.
-        """
-        now = self._service.clock()
-        if now < self._latest - MAX_OFFSET_MS:
-            # The database keeps the original times, since it may be the new time that is wrong.
-            for operation in self._store.load_receipts(after=now):
-                self._receipts[operation] = min(now, self._receipts.get(operation, now))
-            self._tellerships.clear()
-            self._contacts.clear()
-        self._latest = now
-
-    def _time_late_arrivals(self, council: Council) -> None:
-        """Save the current time as the arrival time of votes and similar operations that have none yet.
-
-        They may have arrived while the clock was wrong or before this node was a teller, but no later than now.
-        """
-        box = council.box
-        now = self._service.clock()
-        operations = {*box.revocations}
-        for ballot in box.running.values():
-            operations.update(
-                ballot.casts,
-                ballot.withdrawals,
-                ballot.standpoints.told,
-                *(instance.closes for instance in ballot.instances),
-            )
-        receipts = [(operation, now) for operation in sorted(operations) if self.received(operation) is None]
-        if receipts:
-            self._store.save(StoreBatch(receipts=receipts))
-        self._untimed_councils.discard(council.id)
+    def _is_astray(self, council: Council) -> bool:
+        """Return whether other clocks contradict this one, so that nothing may be signed that depends on the time."""
+        if self._unset_clock is not None and self._unset_clock.is_suspected(council):
+            return True
+        return self._find_clock_offset(council) is not None
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
         """Check newly saved operations for reasons to stop signing.
@@ -493,8 +485,10 @@ class Teller(OperationObserver):
             self.recovery.begin_all(self.list_councils())
         if self.recovery.is_waiting(council) or self.find_silence_reason(council) is not None:
             return None
-        if self._is_clock_trusted(loaded):
-            self._correct_receipts()
+        is_astray = self._is_astray(loaded)
+        if not is_astray and self._arrivals.follow_clock(self._service.clock()):
+            self._tellerships.clear()  # Otherwise they would wait until the clock has caught up.
+            self._contacts.clear()
         tasks = self._tellerships.get(council)
         if tasks is None or tasks.council is not loaded:  # The council is new, or was reloaded from disk.
             facts = _NodeFacts(self, loaded)
@@ -509,11 +503,11 @@ class Teller(OperationObserver):
                 has_synced=partial(self._contacts.has_synced, council),
                 stopwatch=lambda: round(trio.current_time() * 1000),
             )
-            self._untimed_councils.add(council)  # Operations from before this node was a teller have no arrival time.
-        tasks.astray = self._find_clock_offset(loaded) is not None
+            self._arrivals.note_gap(council)
+        tasks.astray = is_astray
         tasks.certain = None if self._clock is None else self._clock.get_certain_time()
-        if council in self._untimed_councils and not tasks.astray:
-            self._time_late_arrivals(loaded)
+        if not is_astray:
+            self._arrivals.complete(loaded, self._service.clock())
         try:
             action = tasks.look(self._service.clock())
         except UnknownRules as error:
@@ -576,9 +570,7 @@ class Teller(OperationObserver):
 
     def received(self, operation: bytes) -> int | None:
         """Return when an operation first arrived on this node, in ms since 1970, or None if that was not recorded."""
-        if operation not in self._receipts and (at := self._store.find_receipt(operation)) is not None:
-            self._receipts[operation] = at
-        return self._receipts.get(operation)
+        return self._arrivals.find(operation)
 
     def is_among_others(self, council: Council) -> bool:
         """Return whether this node recently synced a council with a node that is not a teller's.
@@ -589,12 +581,8 @@ class Teller(OperationObserver):
         return not others or any(self._contacts.is_recent(council.id, node) for node in others)
 
     def count_contacts(self, council: Council) -> int:
-        """Return with how many of a council's other tellers this node has synced it in the last ten minutes."""
-        return sum(
-            1
-            for teller in council.head.tellers
-            if teller.key != self.key and self._contacts.is_recent(council.id, teller.node)
-        )
+        """Return with how many of its fellow tellers this node has synced a council in the last ten minutes."""
+        return sum(self._contacts.is_recent(council.id, node) for node in self._list_colleagues(council))
 
     def has_attachment(self, council: bytes, operation: bytes, index: int) -> bool:
         """Return whether this node has an attachment.

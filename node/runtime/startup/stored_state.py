@@ -114,6 +114,7 @@ def open_stored_state(
                 faults=faults,
                 patience=RecoveryTimeouts(intervals.recall, intervals.recall_most),
                 asks_parents=not rests,
+                rests=rests,
             )
             if not passive:
                 record_start(config, store, node_key)

@@ -187,6 +187,10 @@ class BallotVotes(BallotRoll):
 
     # --- queries ----------------------------------------------------------------------------------
 
+    def list_receipts(self, teller: bytes) -> list[bytes]:
+        """Return the ids of the operations in which a teller has confirmed votes."""
+        return [id for id, (author, _) in self._receipts.items() if author == teller]
+
     def list_votes(self) -> Set[bytes]:
         """Return the ids of all votes, including member councils' decisions on how to vote (instructions)."""
         return self.casts.keys() | self.standpoints.told.keys()
