@@ -177,7 +177,7 @@ async def test_only_a_long_ballot_waits_for_a_peer_that_was_away_throughout(tmp_
 
 @pytest.mark.slow
 @pytest.mark.trio
-async def test_teller_that_starts_or_wakes_counts_only_if_it_has_synced_by_the_deadline(
+async def test_teller_that_starts_or_wakes_counts_only_if_it_has_listened_before_the_deadline(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def assert_reported_as_off() -> None:
@@ -192,8 +192,13 @@ async def test_teller_that_starts_or_wakes_counts_only_if_it_has_synced_by_the_d
     async with run_village(tmp_path) as village:
         village.now += DAY
         await village.open_ballot(10 * MINUTE)
-        await village.restart_hall(10 * MINUTE - 3_000)
+        await village.restart_hall(10 * MINUTE - 41_000)
         assert not await village.close_at(village.deadline)
+
+        await village.open_ballot(10 * MINUTE)
+        await village.restart_hall(10 * MINUTE - 3_000)  # The laptop has synced, but phones have not tried again.
+        village.now = village.deadline
+        await assert_reported_as_off()
 
         await village.open_ballot(10 * MINUTE)
         await village.restart_hall(10 * MINUTE + 20_000)
