@@ -17,7 +17,9 @@ _MAX_DISK_USE: Final = 0.9
 """The fraction of the disk in use at which files are no longer accepted."""
 _VOTE_BYTES: Final = 500_000_000
 """The free space on the disk that is reserved for votes and the like, in bytes."""
-_ALWAYS_ACCEPTED: Final = frozenset({"ballot.cast", "device.revoke", "motion.assent", "node.revoke", "talk.erase"})
+_ALWAYS_ACCEPTED: Final = frozenset(
+    {"ballot.cast", "device.revoke", "motion.assent", "node.revoke", "proxy.cast", "proxy.give", "talk.erase"}
+)
 """Kinds of operations that are accepted even if the space is used up: votes, lost phones, and what frees space.
 
 Features add their own.

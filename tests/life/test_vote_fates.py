@@ -2,19 +2,26 @@
 
 import pytest
 
+from node.engine.councils.council_service import CouncilService
+from node.engine.storage.store import Store
+from node.formats.i18n.languages import Language
+from node.views.messages.ballots.ballot_status import describe_vote_status
 from node.views.messages.ballots.fate_lines import describe_fate
 from node.views.messages.reader_context import Reader
 from node.views.pending.registry import list_answer_notes
 from node.views.pending.unclear_assents import list_assent_notes
 from node.views.queries.ballots.ballots import build_ballot_answer
+from node.views.queries.ballots.vote_fate import BallotFacts, build_proxy_answer
+from node.views.queries.ineffective_operations import reason_without_effect
 from node.views.queries.progress import build_progress
 from protocol.council.teller_tasks.votes_in_time import VotesInTime
 from protocol.log.operation import MAX_DEPS
 from tests.life.assemblies import name_proxy
 from tests.life.ballots import stop_vote
-from tests.life.commune import DAY
+from tests.life.commune import DAY, Actor
 from tests.life.life_events import leave
 from tests.life.two_devices import TwoDevices
+from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.councils.real_charters import EarlyWitness
 
 
@@ -29,6 +36,11 @@ def read_line(play, name="Ben"):
     c = play.c
     answer = build_ballot_answer(c.shelf, c.council, play.ballot, voter=c.member(name))
     return describe_fate(answer.votes[0].last, answer, Reader(c.world.clock)).words
+
+
+def read_voter(play):
+    c = play.c
+    return build_ballot_answer(c.shelf, c.council, play.ballot, voter=c.member("Ben")).votes[0]
 
 
 def read_notes(play):
@@ -121,6 +133,38 @@ def test_a_confirmed_change_that_the_teller_leaves_out_is_omitted(monkeypatch):
     assert read_line(play) == "Your “No” was received, but not counted. “Yes” counts instead."
 
 
+def test_no_view_says_that_an_omitted_vote_was_late(monkeypatch):
+    play = play_steps("phone vote yes")
+    c = play.c
+    vote = play.diary["Ben", "vote"][0].operation
+    monkeypatch.setattr(VotesInTime, "casts", lambda *_: [])
+    play.count()
+    assert read_voter(play).cast.stands == "not counted: the tellers confirmed it, but left it out"
+    assert "confirmed this, but left it out" in str(build_progress(c.shelf, c.council, vote))
+    assert reason_without_effect(c.shelf, c.council, vote) == "The ballot is over, and this vote was not counted."
+
+
+def test_an_overruled_delegate_is_not_told_that_her_vote_was_late():
+    play = play_steps("phone vote yes; phone instruct no", TwoDevices("delegate"))
+    play.count()
+    voter = read_voter(play)
+    assert voter.cast.stands == "not counted: the council's instruction takes precedence"
+    assert describe_vote_status(voter.cast, voter.last, Language()) == "does not count"
+
+
+def test_leaving_after_the_count_does_not_change_the_reason():
+    play = play_steps("laptop vote yes; laptop lost")
+    c = play.c
+    ben = c.member("Ben")
+    play.count()
+    c.people["Ben"] = Actor(c.people["Ben"].person, play.get_device("Ben"))
+    leave(c, "Ben", b"", 0)
+    c.epoch()
+    assert ben not in c.council.head.members
+    (voter,) = build_ballot_answer(c.shelf, c.council, play.ballot, voter=ben).votes
+    assert voter.last.why == "device"
+
+
 def test_a_note_waits_until_she_has_signed_something_after_her_lost_vote_arrived():
     play = play_steps("phone vote yes; laptop off; laptop vote no")
     c = play.c
@@ -189,3 +233,46 @@ def test_a_proxy_reads_why_her_vote_does_not_count():
     play.do("Dov", "phone", "vote", "no")
     assert "that member voted in person" in read_notes(play)[0]
     assert not is_asked(play)
+
+
+def test_a_proxy_vote_whose_appointment_the_teller_leaves_out_is_omitted(monkeypatch):
+    play = play_steps("phone for yes", TwoDevices("assembly"))
+    monkeypatch.setattr(VotesInTime, "list_proxies", lambda *_: [])
+    play.count()
+    assert follow(play, "for") == ("failed", "omitted")
+    assert read_notes(play)[0].endswith("was received, but not counted.")
+
+
+@pytest.mark.parametrize(("is_withdrawn_first", "fate"), [(True, "void"), (False, "late")])
+def test_only_a_withdrawal_before_the_count_explains_a_lost_proxy_vote(is_withdrawn_first, fate):
+    play = play_steps("phone off; phone for yes", TwoDevices("assembly"))
+    if is_withdrawn_first:
+        play.do("Dov", "phone", "give", "no")
+    play.count()
+    play.do("Dov", "phone", "give", "no")
+    assert follow(play_steps("phone on", play), "for") == ("failed", fate)
+
+
+@pytest.mark.trio
+async def test_only_a_proxy_beyond_the_limit_reads_that_she_holds_too_many(tmp_path):
+    story = [
+        "-21 18:00 Ana calls accounts=ordinary",
+        "-2 10:00 Olga,Gil gives Ben",
+        "0 20:05 Ana opens accounts 30",
+        "0 20:06 Ben votes accounts no for Olga",
+        "0 20:07 Ben votes accounts no for Gil",
+        "0 20:10 Omar joins",
+        "0 20:20 Omar gives Dov",
+        "0 20:20 Eve gives Omar",
+        "0 20:21 Dov votes accounts no for Omar",
+        "0 20:21 Omar votes accounts no for Eve",
+    ]
+    evening = AssemblyEvening(story, proxies=1)
+    service = CouncilService(Store(tmp_path / "store.db"), lambda: evening.now, bytes(32))
+    service.load()
+    await service.submit(evening["street"].log)
+    council = service.get_council(evening.council.id)
+    facts = BallotFacts(service, council, council.box.ballots[evening.votes["accounts"][0]])
+    pairs = [("Gil", "Ben"), ("Olga", "Ben"), ("Omar", "Dov"), ("Eve", "Omar")]
+    answers = [build_proxy_answer(facts, evening.member[owner], evening.member[proxy]) for owner, proxy in pairs]
+    assert [one.why for one in answers] == [None, "proxy", "owner-roll", "roll"]

@@ -11,12 +11,18 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
+from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
+from protocol.council.operations.assemblies import CastProxy
+from protocol.council.operations.ballots import CastBody
+from protocol.council.operations.kinds import parse_body
 from protocol.ids import Membership
-from protocol.log.operation import ATTACHMENT, Operation
+from protocol.log.operation import ATTACHMENT, Envelope
 
 _REDUCED_SPEED: Final = 16 * 1024  # Bytes per second for a member who has reached the limit.
 _CHECK_INTERVAL: Final = 64 * 1024  # A member's limit is checked again after this many new bytes.
+_MAX_CROSSED_VOTES: Final = 4
+"""How many votes with the same revision fit beyond the limit. Each device that is offline can sign one."""
 
 
 class StorageQuota:
@@ -63,17 +69,41 @@ class StorageQuota:
         authors = set(self._council.dag.standing[row : row + len(sizes)])
         return all(self._get_owner_free_bytes(self._get_owner(standing)) >= size for standing in authors)
 
-    def is_exceeded_by(self, operation: Operation) -> bool:
+    def is_exceeded_by(self, envelope: Envelope) -> bool:
         """Return whether the attachments of a new operation would take its author over their storage limit.
 
         A teller's parts always fit. Without them, the council could decide nothing, not even to raise the limit.
+        The encrypted choice of a secret or hidden vote fits too.
         """
+        operation = envelope.operation
         size = sum([reference.size for reference in operation.contents])
         if size == 0 or size <= self.get_guaranteed_bytes() or size <= self.get_author_free_bytes(operation.author):
             return False
         standing = self._council.standings.at(operation.author, self._council.head.number)
-        is_teller = standing is not None and standing.role == "teller"
-        return not is_teller or any(reference.sort == ATTACHMENT for reference in operation.contents)
+        if standing is None or any(reference.sort == ATTACHMENT for reference in operation.contents):
+            return True
+        if standing.role == "teller":
+            return False
+        return standing.membership is None or not self._is_exempt_vote(envelope, standing.membership)
+
+    def _is_exempt_vote(self, envelope: Envelope, voter: Membership) -> bool:
+        """Return whether an operation is a valid vote whose only content is its encrypted choice.
+
+        The rules limit that content's size and a voter's revisions, and tellers limit how many ballots they accept.
+        """
+        operation = envelope.operation
+        if operation.kind not in ("ballot.cast", "proxy.cast") or len(operation.contents) != 1:
+            return False
+        if self._council.foresee(envelope) is not None:
+            return False
+        body = parse_body(operation)
+        assert isinstance(body, CastBody)
+        ballot = self._council.box.ballots[body.ballot]
+        if not ballot.accepted() or not (ballot.secret or ballot.body.hidden):
+            return False
+        if isinstance(body, CastProxy) and isinstance(ballot, ItemBallot):
+            return len(ballot.list_alike_proxy_votes(body, voter)) < _MAX_CROSSED_VOTES
+        return len(ballot.alike(body, voter)) < _MAX_CROSSED_VOTES
 
     def get_guaranteed_bytes(self) -> int:
         """Return how many more bytes can certainly be stored without any author exceeding the storage limit.

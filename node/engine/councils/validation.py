@@ -211,7 +211,7 @@ class OperationValidator:
         if not (operation.signed() if is_signed is None else is_signed):
             return Rejected(operation.id, Refusal("signature", "the operation's signature is not its author's."))
         # Operations from peers are kept, without the attachments that have no room.
-        if source is None and stored.quota.is_exceeded_by(operation):
+        if source is None and stored.quota.is_exceeded_by(envelope):
             return Rejected(operation.id, _build_quota_refusal(stored.council))
         if source is None and _is_unsealed_vote(stored.council, operation):
             return Rejected(operation.id, _UNSEALED_VOTE)
@@ -232,7 +232,7 @@ class OperationValidator:
         stored = self._stored.get(operation.council or operation.id)
         if stored is None:
             return _check_founding(envelope)
-        refusal = _build_quota_refusal(stored.council) if stored.quota.is_exceeded_by(operation) else None
+        refusal = _build_quota_refusal(stored.council) if stored.quota.is_exceeded_by(envelope) else None
         if refusal is None and _is_unsealed_vote(stored.council, operation):
             refusal = _UNSEALED_VOTE
         prediction = stored.council.foresee(envelope)

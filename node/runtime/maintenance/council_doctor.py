@@ -7,6 +7,7 @@ from node.client import Client
 from node.client.federation_margins import fetch_federation_margins
 from node.client.teller_exchange import fetch_teller_exchange, fetch_teller_waits
 from node.engine.tellers.clock import DOUBT_PREFIX
+from node.engine.tellers.restored_teller import RUNNING_COPY_TEXT
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.runtime.maintenance.address_doctor import examine_ways
 from node.runtime.maintenance.doctor_findings import build_note_finding, build_ok_finding, build_problem_finding
@@ -50,6 +51,8 @@ def examine_teller(name: str, teller: TellerAnswer, is_needed: bool, if_gone: st
         yield build_problem_finding(
             "clock", f"{name}: {teller.silent}.", f"Until then, it does not count. {teller.advice or ''}"
         )
+    elif teller.silent and RUNNING_COPY_TEXT in teller.silent:
+        yield build_problem_finding("teller", f"{name}: {teller.silent}.", teller.advice or "")
     elif teller.silent:
         yield build_problem_finding(
             "teller",

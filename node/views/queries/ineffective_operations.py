@@ -5,6 +5,7 @@ from node.engine.p2p.join_requests import check_join_request
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.vote_fate import BallotFacts
 from node.views.queries.ballots.withdrawals import find_shown_refusal
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.queries.motions.redundant_actions import find_no_change_reason, find_redundant_reason
@@ -80,4 +81,6 @@ def _describe_uncounted_vote(service: CouncilSource, council: Council, ballot: B
         return "The ballot ended without a count."
     if ballot.casts[cast].voter in {other.voter for other in counted.values()}:
         return "Another vote by the same member counts in this ballot."
-    return "The ballot is over, and too few of the tellers received this vote on time."
+    if BallotFacts(service, council, ballot).is_received(ballot.casts[cast]):
+        return "The ballot is over, and this vote was not counted."
+    return "The ballot is over, and too few of the tellers confirmed this vote on time."

@@ -553,6 +553,8 @@ class BallotHead(Answer, frozen=True):
     """True if it takes no answers now, but the tellers may still extend it."""
     called_off: bool = False
     """True if it takes no answers because a majority has asked to withdraw it, and the tellers have yet to act."""
+    stuck: bool = False
+    """Whether its result is a day overdue, and one of its tellers was replaced. It can still get a result."""
 
     def __post_init__(self) -> None:
         """Fill in the phase, which a node of an earlier release does not send."""
@@ -730,6 +732,8 @@ class BallotAnswer(BallotHead, frozen=True, kw_only=True):
     """The title of the change for people, such as `Let Ana join`; null without one. Its words may change."""
     effect_rows: list[EffectRow] = msgspec.field(default_factory=list)
     """What the change replaces, and with what. A decided change is compared with the state of its own time."""
+    newcomers: dict[str, LastAnswer] = msgspec.field(default_factory=dict)
+    """The last answers of new members who are not in `votes`, although tellers confirmed their votes, by membership."""
 
 
 class SettledAnswer(Answer, frozen=True):

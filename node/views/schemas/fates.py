@@ -6,7 +6,7 @@ from node.views.schemas.base import Answer
 
 Fate = Literal["sent", "confirmed", "crossed", "void", "instructed", "counted", "late", "omitted", "lapsed"]
 """A browser adds `unsent` for an answer that has not left it."""
-VoidReason = Literal["device", "term", "left", "owner", "proxy"]
+VoidReason = Literal["device", "term", "left", "owner", "proxy", "roll", "owner-roll"]
 
 
 class LastAnswer(Answer, frozen=True):
@@ -19,6 +19,7 @@ class LastAnswer(Answer, frozen=True):
     `crossed`: two answers were signed without knowing of each other, and they differ or are sealed. `void`: see `why`.
     `instructed`: the delegate's council has ruled it out. `late`: it was not confirmed in time, and not counted.
     `omitted`: it was confirmed, but not counted. `lapsed`: the ballot decides nothing.
+    An answer can be `late` although it was signed before the deadline.
     """
     operation: str
     """The answer's id. Of crossed answers, this is one that does not count."""
@@ -38,6 +39,7 @@ class LastAnswer(Answer, frozen=True):
     """Why it is `void`: its `device` was removed, the delegate's `term` ended, or the voter has `left`.
 
     For a proxy's vote also: its `owner` voted in person, or the `proxy` was withdrawn or exceeds the limit.
+    `roll`: the signer is not among the ballot's voters. `owner-roll`: the member for whom a proxy voted is not.
     """
     proxy: str | None = None
     """The name of the proxy who cast `standing` for the voter; otherwise null."""

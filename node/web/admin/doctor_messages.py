@@ -87,6 +87,12 @@ _MESSAGES: Final = {
     ("hall", "bad"): (gettext_noop("Phones cannot find this server."), _ASK_EXPERT),
     ("hall", "note"): (gettext_noop("Phones may not be able to find this server."), gettext_noop("Try it with a phone that is not on this Wi-Fi.")),
 }  # fmt: skip
+_COPY_OR_CLOCK: Final = (
+    gettext_noop("Counting has stopped: a copy of this server is running, or the clock was behind after a restore."),
+    gettext_noop(
+        "If there is a copy, switch it off for good. Make sure that the date and time on this computer are right. Only then type the last command below in a terminal."
+    ),
+)
 
 
 class DoctorMessage(msgspec.Struct, frozen=True):
@@ -107,7 +113,7 @@ class DoctorMessage(msgspec.Struct, frozen=True):
 
 
 def build_doctor_messages(
-    findings: Sequence[Finding], language: Language, clock_ms: int | None = None
+    findings: Sequence[Finding], language: Language, clock_ms: int | None = None, *, has_newer_copy: bool = False
 ) -> list[DoctorMessage]:
     """Return a message for each finding of `moot doctor` that is a problem, or that a person can act on.
 
@@ -115,6 +121,7 @@ def build_doctor_messages(
     backup are left out, since the page asks about them separately (`node.web.admin.restored_backup`).
 
     clock_ms: the current time (ms) if vote counting is paused until a person confirms the clock, otherwise None.
+    has_newer_copy: whether the page already asks about a copy that has split the council.
     """
     messages = dict[str, DoctorMessage]()
     failed_checks = {finding.check for finding in findings if finding.state == "bad"}
@@ -123,9 +130,11 @@ def build_doctor_messages(
         texts = _MESSAGES.get((finding.check, finding.state))
         if finding.state == "ok":
             continue
-        if finding.check == "teller" and any(
-            text in finding.message for text in (LOST_TEXT, RESTORED_TEXT, RUNNING_COPY_TEXT)
-        ):
+        if finding.check == "teller" and RUNNING_COPY_TEXT in finding.message:
+            if has_newer_copy:
+                continue
+            texts = _COPY_OR_CLOCK
+        elif finding.check == "teller" and any(text in finding.message for text in (LOST_TEXT, RESTORED_TEXT)):
             continue
         if finding.state == "note" and (texts is None or finding.check in failed_checks):
             continue

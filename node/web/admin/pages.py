@@ -194,7 +194,10 @@ async def check_node(hall: HallDependency, request: BrowserRequest) -> NodeRepor
     councils = [" ".join(council.charter.name.split()) for council in hall.service.councils.values()]
     reach = build_reach(hall.local)
     doubted_time = now if hall.local.list_doubted_councils() else None
-    lines = build_doctor_messages(msgspec.convert(findings, list[Finding]), language, doubted_time)
+    has_newer_copy = bool(list_newer_copies(hall, request))
+    lines = build_doctor_messages(
+        msgspec.convert(findings, list[Finding]), language, doubted_time, has_newer_copy=has_newer_copy
+    )
     origin = hall.public_address.origin if hall.public_address.secure else ""
     is_indoors = hall.public_address.secure and hall.sign_in_links.indoors
     local_ip = find_local_ip(hall.local.network.list_own_addresses()) if is_indoors else ""

@@ -36,12 +36,15 @@ def list_lost_votes(visit: Visit) -> list[LostVote] | None:
 
 
 def is_asked_again(visit: Visit, ballot: Ballot) -> bool:
-    """Return whether a ballot with the same title and effect was opened after the members replaced the tellers."""
+    """Return whether a ballot with the same title and effect was opened in a later epoch.
+
+    Those from before the members last replaced the tellers do not count.
+    """
     service = visit.service
     council = visit.council
     title = find_ballot_title(service, council, ballot)
     return any(
-        other.epoch >= council.head.replaced
+        other.epoch >= max(council.head.replaced, ballot.epoch + 1)
         and not find_standing(service, council, other).never_opened
         and other.body.effect == ballot.body.effect
         and find_ballot_title(service, council, other) == title

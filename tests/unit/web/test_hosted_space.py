@@ -49,6 +49,7 @@ def test_a_filling_disk_refuses_files_then_comments_but_not_votes(
     assert list_refusals(0.4) == ["host-disk", "host-disk", ""]
     stored = 201_000_000
     assert list_refusals(3) == ["host-space", "host-space", ""]
+    assert [find_refusal(space, kind) for kind in ("proxy.give", "proxy.cast")] == ["", ""]
     assert [find_refusal(HostedSpace(tmp_path, lambda: stored, limit)) for limit in (64, 128)] == ["host-space", ""]
 
 

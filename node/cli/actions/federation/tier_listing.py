@@ -57,7 +57,7 @@ def _list_seat_choices(seat: SeatVote) -> Iterator[tuple[str, str, str]]:
     if seat.told is not None:
         yield "instructed to answer", seat.told, ""
     if seat.later is not None:
-        yield "new instruction", seat.later, ", which came too late" if seat.late else ", which is on its way"
+        yield "new instruction", seat.later, ", which was not counted" if seat.late else ", which is on its way"
     if seat.said is not None:
         yield f"{seat.delegate} answered", seat.said, ", which has no effect" if seat.verdict == "differs" else ""
     for former in seat.former:

@@ -63,6 +63,8 @@ def describe_ballot_status(
         return _describe_open(ballot, reader)
     if ballot.state in ("waiting", "open"):  # The vote that this endorsement's answers lead to has ended.
         return StatusText("needless", reader.language.gettext("This question is closed, so it needs no more answers."))
+    if ballot.stuck:
+        return _add_own_vote(_describe_stuck(reader.language), ballot, reader)
     if ballot.awaited_openers:
         return StatusText("closed-secret-off", describe_awaited_openers(ballot, reader.language), ("whose",))
     if ballot.state == "closed":
@@ -367,6 +369,8 @@ def _find_own_vote(ballot: BallotAnswer, reader: Reader) -> VoterAnswer | None:
 
 def _describe_not_asked(ballot: BallotAnswer, reader: Reader) -> StatusText:
     language = reader.language
+    if (last := ballot.newcomers.get(reader.me or "")) is not None:
+        return StatusText("newcomer", describe_fate(last, ballot, reader).words)
     if reader.me in ballot.voiceless:
         text = language.gettext("You represent a council that asks questions about decisions, and has no vote here.")
         return StatusText("voiceless", text)
@@ -416,7 +420,9 @@ def describe_vote_status(cast: CastAnswer, last: LastAnswer, language: Language)
         return language.gettext("from a lost phone or computer, does not count")
     if last.fate == "omitted":
         return language.gettext("received, but not counted")
-    return language.gettext("not confirmed in time, does not count")
+    if last.fate == "late":
+        return language.gettext("not confirmed in time, does not count")
+    return language.gettext("does not count")
 
 
 def describe_awaited_openers(ballot: BallotAnswer | BallotLine, language: Language) -> str:
@@ -479,6 +485,12 @@ def _describe_closed(ballot: BallotAnswer | BallotLine, reader: Reader, tellers_
     return StatusText("closed", language.gettext("Voting is over. The result will be ready in a minute."))
 
 
+def _describe_stuck(language: Language) -> StatusText:
+    text = language.gettext("The count is stuck, and we have replaced a counting computer since this vote was opened.")
+    advice = language.gettext("This vote can still get a result. If you cannot wait for that, open it again.")
+    return StatusText("stuck", text, ("vote-anew",), (advice,))
+
+
 def _describe_early_stop(ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusText:
     """Describe a ballot that takes no votes although its deadline is ahead, as in its last extension."""
     language = reader.language
@@ -500,7 +512,11 @@ def _describe_early_stop(ballot: BallotAnswer | BallotLine, reader: Reader) -> S
 
 def _add_own_vote(status: StatusText, ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusText:
     """Add the reader's line to the status of a ballot that has ended, unless her last answer was simply counted."""
-    if not isinstance(ballot, BallotAnswer) or (own_vote := _find_own_vote(ballot, reader)) is None:
+    if not isinstance(ballot, BallotAnswer):
+        return status
+    if (last := ballot.newcomers.get(reader.me or "")) is not None:
+        return status._replace(more=(*status.more, describe_fate(last, ballot, reader).words))
+    if (own_vote := _find_own_vote(ballot, reader)) is None:
         return status
     notes = list_seat_results(ballot, own_vote, reader) if ballot.brief else ()
     if own_vote.last is not None and own_vote.last.fate not in ("counted", "lapsed") and ballot.endorsement is None:

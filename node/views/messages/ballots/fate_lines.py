@@ -28,10 +28,12 @@ _SENTENCES: Final = {
 """Each sentence for an open vote, and for a sealed one."""
 _VOID_REASONS: Final = {
     "device": gettext_noop("its device was removed"),
-    "term": gettext_noop("you no longer represent your commune in this vote"),
+    "term": gettext_noop("you are not recorded as your commune’s delegate for this vote"),
     "left": gettext_noop("you left"),
     "owner": gettext_noop("that member voted in person"),
     "proxy": gettext_noop("you do not hold that proxy, or you hold too many"),
+    "roll": gettext_noop("you are not on the list of voters"),
+    "owner-roll": gettext_noop("that member is not on the list of voters"),
 }
 
 
@@ -118,7 +120,7 @@ def list_fate_sentences(last: LastAnswer, setting: FateSetting, reader: Reader) 
                 "The counting computers did not confirm it in time.",
                 setting.tellers,
             )
-        is_hers = last.why not in ("owner", "proxy")
+        is_hers = last.why not in ("owner", "proxy", "roll", "owner-roll")
         if last.proxy and is_hers:
             yield word("proxy", last.standing_choice, name=last.proxy)
             yield language.gettext("That counts instead.")

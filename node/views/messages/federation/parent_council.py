@@ -57,7 +57,7 @@ def describe_seat_vote(
             )
     if answer.later is not None:
         template = (
-            gettext_noop("We answered: %(what)s. That did not reach the vote in time.")
+            gettext_noop("We answered: %(what)s. That was not counted.")
             if answer.late
             else gettext_noop("We have answered: %(what)s. Our answer is on its way there.")
         )

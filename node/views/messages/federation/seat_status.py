@@ -131,7 +131,7 @@ def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) 
         )
     if seat.later is not None:
         text = language.gettext(
-            "%(council)s answered “%(what)s” too late for this vote.",
+            "%(council)s answered “%(what)s”, but that was not counted.",
             council=name,
             what=translate_choice(seat.later, language),
         )

@@ -22,6 +22,7 @@ from node.views.queries.ballots.voting_time import (
     is_called_off,
     is_ending_early,
     is_result_far,
+    is_stuck,
     may_be_extended,
     risks_lapse,
 )
@@ -85,6 +86,7 @@ class Standing(NamedTuple):
     delayed: bool = False
     called_off: bool = False
     never_opened: bool = False
+    stuck: bool = False
 
     @property
     def takes_votes(self) -> bool:
@@ -110,6 +112,7 @@ def find_standing(service: CouncilSource, council: Council, ballot: Ballot) -> S
             may_continue=may_be_extended(ballot),
             delayed=is_result_far(ballot, now),
             called_off=is_called_off(ballot),
+            stuck=is_stuck(council, ballot, now),
         )
     if ballot.endorsing:
         if (limit := find_answer_limit(service, ballot)) is None:

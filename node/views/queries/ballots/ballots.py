@@ -36,7 +36,7 @@ from node.views.queries.ballots.proxies import is_barred
 from node.views.queries.ballots.secret_ballots import build_sealing, list_awaited_openers, list_openers
 from node.views.queries.ballots.strongly_affected import list_affected_by_ballot
 from node.views.queries.ballots.turnout import count_needed_voters, format_needed_turnout
-from node.views.queries.ballots.vote_fate import list_settling_needs
+from node.views.queries.ballots.vote_fate import list_settling_needs, map_newcomer_answers
 from node.views.queries.ballots.vote_obstacles import find_vote_obstacle
 from node.views.queries.ballots.votes import count_voters, list_equivocations, list_teller_equivocations, list_votes
 from node.views.queries.federation.endorsements import build_ballot_endorsement
@@ -103,6 +103,7 @@ def _build_head(service: CouncilSource, council: Council, names: PeopleNames, ba
         missed=next((instance.deadline for instance in ballot.attempts[-2:-1] if instance.deadline <= now), None),
         cut_off=was_cut_off(ballot),
         delayed=standing.delayed,
+        stuck=standing.stuck,
         drawn=ballot.drawn,
         hidden=ballot.body.hidden,
         state=state,
@@ -205,6 +206,7 @@ def build_ballot_answer(
         question=(question := build_question(build_shown_question(names, ballot), people)),
         epoch=ballot.epoch,
         opening_deadline=body.deadline,
+        newcomers={} if voter == NO_VOTER else map_newcomer_answers(service, council, ballot),
         remit=ballot.remit or None,
         quorum=quorum.words(),
         quorum_needed=count_needed_voters(ballot, people) if is_item else quorum.needed(people),

@@ -17,6 +17,7 @@ from node.views.queries.last_answers import MAX_NAMED_ANSWERS, is_clearly_later,
 from node.views.schemas.fates import Fate, LastAnswer, VoidReason
 from protocol.council.assembly.item_ballot import ItemBallot, ProxyVote
 from protocol.council.council import Council
+from protocol.council.membership.roll import Member
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
 from protocol.light_client.instruction import Instruction
@@ -73,6 +74,25 @@ class BallotFacts:
         return SeatVotes(self.service, self.council, self.ballot, self.names)
 
     @cached_property
+    def newcomers(self) -> Mapping[Membership, Member]:
+        """The result of `find_confirmed_newcomers`."""
+        return find_confirmed_newcomers(self.council, self.ballot)
+
+    def find_absence(self, who: Membership) -> VoidReason | None:
+        """Return why the ballot does not ask a person, `left` or `roll`. None if it does."""
+        if who in self.roll or who in self.newcomers:
+            return None
+        comings = self.ballot.comings
+        was_asked = comings is not None and self.ballot.place(who) in comings.roll
+        return "left" if was_asked or who not in self.council.head.members else "roll"
+
+    def find_void_cause(self, vote: CastVote) -> VoidReason:
+        """Return `device` or `left` for a vote that `is_void`. Leaving after the ballot does not change the cause."""
+        removal = self.revoked.get((vote.voter, vote.device))
+        box = self.council.box
+        return "device" if removal in box.revocations or removal in box.rekeyed else "left"
+
+    @cached_property
     def assembly_votes(self) -> Mapping[bytes, CastVote]:
         """Member -> her own or her proxy's vote that counts, as it was signed. Empty if no proxy has voted."""
         ballot = self.ballot
@@ -81,7 +101,8 @@ class BallotFacts:
         if self.counted is not None:
             return {vote.voter: ballot.cast(vote.id) for vote in self.counted.values()}
         valid = {id for id in (*ballot.list_votes(), *ballot.proxies.kept) if not self.is_void(ballot.cast(id))}
-        votes = ballot.choose(valid, {ballot.place(who): member for who, member in self.roll.items()}, None)
+        asked = {**self.roll, **self.newcomers}
+        votes = ballot.choose(valid, {ballot.place(who): member for who, member in asked.items()}, None)
         return {ballot.now(Membership(vote.voter)): ballot.cast(vote.id) for vote in votes}
 
     def select_present(self, voter: Membership, votes: Sequence[CastVote]) -> Sequence[CastVote]:
@@ -107,6 +128,34 @@ class BallotFacts:
         return len(self.ballot.seen.get(vote.id, ())) >= self.needed
 
 
+def find_confirmed_newcomers(council: Council, ballot: Ballot) -> dict[Membership, Member]:
+    """Return the new members who are not on a ballot's roll, although an honest teller has confirmed a vote for them.
+
+    A further acceptance can move the ballot's beginning to before their admission. Tellers stand by their receipts.
+    """
+    members = council.head.members
+    if ballot.comings is None or not (others := members.keys() - ballot.roll.keys()):
+        return {}
+    proxy_votes = ballot.proxy_votes if isinstance(ballot, ItemBallot) else {}
+    owners = {id: Membership(vote.voter) for id, vote in ballot.casts.items()}
+    owners |= {id: vote.owner for id, vote in proxy_votes.items()}
+    confirmed = {
+        ballot.now(owner)
+        for id, owner in owners.items()
+        if owner not in ballot.comings.roll and len(ballot.seen.get(id, ())) > ballot.profile.f
+    }
+    return {who: members[who] for who in sorted(others & confirmed) if ballot.place(who) not in ballot.comings.roll}
+
+
+def map_newcomer_answers(service: CouncilSource, council: Council, ballot: Ballot) -> dict[str, LastAnswer]:
+    """Return `BallotAnswer.newcomers`."""
+    if not (newcomers := find_confirmed_newcomers(council, ballot)):
+        return {}
+    facts = BallotFacts(service, council, ballot)
+    answers = {who: build_last_answer(facts, who, ballot.own(who)) for who in newcomers}
+    return {format_operation_id(who): last for who, last in answers.items() if last is not None}
+
+
 def find_vote_fate(facts: BallotFacts, voter: Membership, votes: Sequence[CastVote]) -> Fate | None:
     """Return only the `fate` of `build_last_answer`, which is faster."""
     verdict = _judge_voter(facts, voter, votes)
@@ -123,7 +172,7 @@ def build_last_answer(facts: BallotFacts, voter: Membership, votes: Sequence[Cas
     member = facts.roll.get(voter)
     replaced = list_replaceable_votes(facts.ballot, voter) if member and member.seat else votes
     has_revision = all(vote.revision + 1 < facts.ballot.share for vote in replaced if vote.voter == voter)
-    return _format_verdict(facts, verdict, voter, has_revision)
+    return _format_verdict(facts, verdict, voter, has_revision and member is not None)
 
 
 def build_proxy_answer(facts: BallotFacts, owner: Membership, proxy: Membership) -> LastAnswer | None:
@@ -135,8 +184,8 @@ def build_proxy_answer(facts: BallotFacts, owner: Membership, proxy: Membership)
     if verdict.fate != "lapsed" and standing not in votes:
         if standing is not None and not isinstance(standing, ProxyVote):
             verdict = _Verdict("void", verdict.answer, standing, why="owner")
-        elif not _is_appointed(facts, owner, proxy) or _is_eligible(facts, votes):
-            verdict = _Verdict("void", verdict.answer, standing, why="proxy")
+        elif (why := _find_proxy_fault(facts, owner, proxy, votes)) is not None:
+            verdict = _Verdict("void", verdict.answer, standing, why=why)
     return _format_verdict(facts, verdict, proxy, all(vote.revision + 1 < facts.ballot.proxy_share for vote in votes))
 
 
@@ -167,14 +216,35 @@ def has_lost_mandate(facts: BallotFacts, vote: CastVote) -> bool:
     return mandate is None or vote.device != mandate.delegates[0][1]
 
 
-def _is_appointed(facts: BallotFacts, owner: Membership, proxy: Membership) -> bool:
+def _find_proxy_fault(
+    facts: BallotFacts, owner: Membership, proxy: Membership, votes: Sequence[CastVote]
+) -> VoidReason | None:
+    """Return what keeps `proxy` from voting for `owner`, or None if the log shows nothing that does."""
     ballot = facts.ballot
     assert isinstance(ballot, ItemBallot)
-    valid = [id for id, appointment in ballot.proxies.kept.items() if not facts.is_void(appointment)]
+    if (absence := facts.find_absence(owner)) is not None:
+        return "proxy" if absence == "left" else "owner-roll"
+    if not _is_appointed(facts, owner, proxy, votes):
+        return "proxy"
+    if not ballot.is_without_shares(ballot.place(proxy)) and (absence := facts.find_absence(proxy)) is not None:
+        return absence
+    signers = [vote.voter for vote in facts.assembly_votes.values() if isinstance(vote, ProxyVote)]
+    used = sum(ballot.now(Membership(signer)) == proxy for signer in signers)
+    limit = 0 if ballot.assembly is None else ballot.assembly.proxies
+    return "proxy" if used >= limit and _is_eligible(facts, votes) else None
+
+
+def _is_appointed(facts: BallotFacts, owner: Membership, proxy: Membership, votes: Sequence[CastVote]) -> bool:
+    ballot = facts.ballot
+    assert isinstance(ballot, ItemBallot)
+    valid = {id for id, appointment in ballot.proxies.kept.items() if not facts.is_void(appointment)}
+    if (listed := ballot.listed()) is not None:
+        # The tellers may have left her appointment out. A change that they did not list explains nothing.
+        dag = facts.council.dag
+        valid &= {dag.ids[dep] for vote in votes for dep in dag.deps(dag.rows[vote.id])}
+        valid |= listed
     appointments = ballot.group_by_owner(valid)[0].get(ballot.place(owner))
-    return (
-        owner in facts.roll and appointments is not None and ballot.find_holder(appointments[0]) == ballot.place(proxy)
-    )
+    return appointments is not None and ballot.find_holder(appointments[0]) == ballot.place(proxy)
 
 
 def _is_eligible(facts: BallotFacts, votes: Sequence[CastVote]) -> bool:
@@ -189,9 +259,9 @@ def _judge_voter(facts: BallotFacts, voter: Membership, votes: Sequence[CastVote
         return None if by_proxy is None else _judge(facts, [by_proxy])
     if facts.has_lapsed:
         return _judge(facts, votes)
-    if (member := facts.roll.get(voter)) is None:
-        return _Verdict("void", choose_casts(votes)[0], why="left")
-    if member.seat is not None:
+    if (absence := facts.find_absence(voter)) is not None:
+        return _Verdict("void", choose_casts(votes)[0], why=absence)
+    if voter in facts.roll and facts.roll[voter].seat is not None:
         return _judge_delegate(facts, voter, votes)
     verdict = _judge(facts, votes)
     return verdict if verdict.standing else verdict._replace(standing=facts.assembly_votes.get(voter))
@@ -238,8 +308,7 @@ def _judge(facts: BallotFacts, votes: Sequence[CastVote], allowed: Sequence[Cast
     )
     rival = next((vote for vote in rivals if vote in valid), None)
     if rival is None:
-        has_left = facts.ballot.now(Membership(rivals[0].voter)) not in council.head.members
-        return _Verdict("void", rivals[0], standing, is_unsettled, "left" if has_left else "device")
+        return _Verdict("void", rivals[0], standing, is_unsettled, facts.find_void_cause(rivals[0]))
     if standing is not None and (counted is None or choose_casts([standing, rival])[0] is standing):
         return _Verdict("crossed", rival, standing, is_unsettled)
     return _Verdict("omitted" if facts.is_received(rival) else "late", rival, standing)

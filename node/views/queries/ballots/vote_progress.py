@@ -24,7 +24,8 @@ from protocol.tellers.ballot_question import check_choice
 
 _COUNTED: Final = ProgressAnswer.done("This was counted.")
 _CONFIRMED: Final = ProgressAnswer.done("Enough tellers have confirmed that they received this on time.")
-_LATE: Final = ProgressAnswer.failed("late", "This was not counted: too few tellers received it on time.")
+_LATE: Final = ProgressAnswer.failed("late", "This was not counted: too few tellers confirmed it on time.")
+_OMITTED: Final = replace(_LATE, words="The tellers confirmed this, but left it out.")
 _REPLACED: Final = ProgressAnswer.failed("replaced", "Another vote by the same voter has replaced this one.")
 
 
@@ -81,7 +82,7 @@ def _follow_vote(facts: BallotFacts, id: bytes) -> ProgressAnswer:
     if (failure := _find_vote_failure(facts, cast)) is not None:
         return failure
     if counted is not None:
-        return _LATE
+        return _OMITTED if facts.is_received(cast) else _LATE
     if has_lost_mandate(facts, cast):
         return ProgressAnswer.pending("This delegate was recalled or replaced. The ballot has not heard of that yet.")
     if (seen := len(ballot.seen.get(id, ()))) < ballot.profile.q:
@@ -95,12 +96,17 @@ def _find_vote_failure(facts: BallotFacts, cast: CastVote) -> ProgressAnswer | N
     council = facts.council
     ballot = facts.ballot
     voter = ballot.now(Membership(cast.voter))
-    if facts.is_void(cast) or voter not in ballot.roll:
+    absence = facts.find_absence(voter)
+    if absence == "roll":
+        return ProgressAnswer.failed("cancelled", "This member is not on the ballot's list of voters.")
+    if facts.is_void(cast) or absence == "left":
         return ProgressAnswer.failed("cancelled", "The key that signed this vote was removed, or the voter has left.")
     rivals = [one for one in ballot.own(voter) if not facts.is_void(one)]
-    if ballot.roll[voter].seat is not None:
+    if voter in facts.roll and facts.roll[voter].seat is not None:
         if cast.device != find_delegate_key(council, ballot, voter):
-            return ProgressAnswer.failed("cancelled", "The delegate who cast this vote was recalled or replaced.")
+            return ProgressAnswer.failed(
+                "cancelled", "This vote is not from the delegate whom the ballot has recorded."
+            )
         if is_against_instruction(service, council, ballot, voter, cast.choice):
             return ProgressAnswer.failed("overridden", "The council's instruction overrides its delegate's vote.")
         rivals = [one for one in rivals if one.device == cast.device]
@@ -132,7 +138,9 @@ def build_instruction_progress(
     if not _is_same(own, own_instruction(council, parent.id, ballot.id)):
         return ProgressAnswer.failed("overridden", "The council has since given another instruction.")
     if ballot.certified:
-        return _LATE
+        points = map(ballot.standpoints.of, ballot.standpoints.telling(seat, 0))
+        reported = [point for point in points if point is not None and _is_same(own, point.instruction)]
+        return _OMITTED if any(_is_confirmed(ballot, point) for point in reported) else _LATE
     if compliance is not None and has_arrived and _is_confirmed(ballot, compliance.point):
         return _CONFIRMED
     return ProgressAnswer.pending("This is decided, but the common council's tellers have not confirmed it yet.")

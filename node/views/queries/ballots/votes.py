@@ -119,10 +119,10 @@ def _build_vote(
         reason=_find_reason(service, council, cast.id),
         seen=len(ballot.seen.get(cast.id, ())),
         counted=None if counted is None else cast.id in counted,
-        stands=_describe_vote_state(ballot, cast, state, counted, certified, is_revoked=is_revoked),
+        stands=_describe_vote_state(facts, cast, state, certified, last),
         device=format_did_key(cast.device),
         lost=is_revoked and state in ("waiting", "open"),
-        left=is_revoked and cast.voter not in council.head.members,
+        left=is_revoked and facts.find_void_cause(cast) == "left",
         paper=None if helper is None else names.person(helper),
         proxy=names.person(ballot.now(Membership(ballot.cast(cast.id).voter))) if isinstance(cast, ProxyVote) else None,
         fate=None if last is None else last.fate,
@@ -156,33 +156,42 @@ def count_voters(council: Council, ballot: Ballot) -> int:
     return len(voters) + sum(compliance[seat].counted is not None for seat in compliance.keys() & roll)
 
 
+def _describe_uncounted_vote(facts: BallotFacts, cast: CastVote, last: LastAnswer | None) -> str:
+    if facts.is_void(cast):
+        if facts.find_void_cause(cast) == "left":
+            return "not counted: the voter has left"
+        return "not counted: its device was removed before the deadline"
+    if last is not None and last.fate in ("instructed", "counted"):
+        return "not counted: the council's instruction takes precedence"
+    if facts.is_received(cast):
+        return "not counted: the tellers confirmed it, but left it out"
+    return "not counted: too few tellers received it on time"
+
+
 def _describe_vote_state(
-    ballot: Ballot,
-    cast: CastVote,
-    state: State,
-    counted: dict[bytes, CastVote] | None,
-    certified: str | None,
-    *,
-    is_revoked: bool,
+    facts: BallotFacts, cast: CastVote, state: State, certified: str | None, last: LastAnswer | None
 ) -> str:
     """Describe the state of a vote for its voter, such as `received by 3 of 4 tellers on time`.
 
     state: the state of the ballot.
-    counted: the counted votes by id; None until enough tellers have signed the result.
-    certified: the text that describes the tellers' signatures; None until then too.
-    is_revoked: whether the vote is from a device that was removed.
+    certified: the text that describes the tellers' signatures; None until enough of them have signed the result.
     """
+    ballot = facts.ballot
+    counted = facts.counted
+    is_revoked = facts.is_void(cast)
     n = ballot.profile.n
     if counted is not None and certified is not None:
         if cast.id in counted:
             return certified
         if certified.startswith(("certified lapsed", "certified withdrawn")):
             return certified
-        return f"not counted: {'its device was removed before the deadline' if is_revoked else 'too few tellers received it on time'}"
+        return _describe_uncounted_vote(facts, cast, last)
     seen = len(ballot.seen.get(cast.id, ()))
     receipt = f"received by {seen} of {n} tellers on time" if seen else "cast"
     if state == "declined":
         return "without effect: the tellers did not accept the ballot"
+    if is_revoked and facts.find_void_cause(cast) == "left":
+        return "without effect: the voter has left"
     if is_revoked:
         return f"from a device that was removed: {'it does not count' if state == 'closed' else 'vote again'}"
     if state != "closed":
@@ -192,7 +201,7 @@ def _describe_vote_state(
     closed = len({close.teller for close in closes})
     if listed:
         return f"closed, listed by {listed} of {closed} tellers"
-    if closed:
+    if closed and not seen:
         return "closed: no teller received it on time, as far as known"
     return f"closed; {receipt}" if seen else "closed; it is not known yet whether a teller received it on time"
 

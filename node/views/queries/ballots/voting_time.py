@@ -4,9 +4,11 @@ from node.engine.councils.attendance import is_count_delayed
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.endorsement_ballots import list_answer_chain
 from node.views.queries.ballots.revoked_devices import list_revoked_devices
+from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, has_every_answer, may_end_early
 from protocol.council.voting.ballot import Ballot
+from protocol.time_units import DAY_MS
 
 
 def has_stopped(ballot: Ballot) -> bool:
@@ -68,6 +70,17 @@ def is_result_far(ballot: Ballot, now: int) -> bool:
     # The remaining tellers may only close at the deadline.
     lacks_closes = now < ballot.current.deadline and len({close.teller for close in closes}) < ballot.profile.q
     return lacks_closes or is_count_delayed(ballot, now)
+
+
+def is_stuck(council: Council, ballot: Ballot, now: int) -> bool:
+    """Return whether a closed ballot's result is a day overdue, and the same question would now get other tellers.
+
+    False for endorsements, lots and an assembly's items, which members cannot simply open again.
+    """
+    if ballot.endorsing or ballot.drawn or isinstance(ballot, ItemBallot) or is_called_off(ballot):
+        return False
+    present = {teller.key for teller in council.head.tellers}
+    return now >= ballot.get_end(ballot.current, now) + DAY_MS and not present.issuperset(ballot.counting)
 
 
 def find_answer_limit(service: CouncilSource, ballot: Ballot) -> int | None:

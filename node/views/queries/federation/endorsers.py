@@ -167,7 +167,7 @@ def _describe_uncounted_instruction(instruction: Instruction, *, is_over: bool) 
         return "answered without asking its own member councils, which does not count"
     if len(instruction.split) != 1 or instruction.split[0][0] != 1:
         return "gave no clear answer, which does not count"
-    return f"answered {instruction.split[0][1]}, {'but this arrived too late' if is_over else 'but this has not arrived yet'}"
+    return f"answered {instruction.split[0][1]}, {'but this was not counted' if is_over else 'but this has not arrived yet'}"
 
 
 def find_child_ballot(child: Council, parent: bytes, ballot: bytes) -> Ballot | None:

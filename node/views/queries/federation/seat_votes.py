@@ -424,7 +424,7 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
         if not vote.late:
             fate = "which has not arrived there yet"
         elif missed:
-            fate = "which the tellers did not count because it was late"
+            fate = "which the tellers did not count"
         else:
             fate = "which did not arrive there before the vote ended"
         clauses.append(f"instructed to vote {vote.later}, {fate}")

@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 from node.engine.context import NodeContext
 from node.engine.tellers.clock import DOUBT_PREFIX
 from node.support.name_matching import normalized_name
+from node.support.system.shell import SET_CLOCK
 from node.views.messages.people import PeopleNames
 from node.views.messages.tellers.lost_epochs import describe_lost_decisions
 from protocol.council.council import Council
@@ -53,6 +54,14 @@ def list_parent_gaps(local: NodeContext, council: Council) -> list[ParentGap]:
 
 def describe_resuming(local: NodeContext, council: Council) -> str:
     """Return sentences that say when a council's paused teller may go on, followed by the command."""
+    condition = _describe_condition(local, council)
+    if not local.teller.has_running_copy(council.id):
+        return condition
+    # Resuming confirms the clock, and one that is behind would let late votes count.
+    return f"First make sure that no copy is running, and that the clock is right ('{SET_CLOCK}' sets it). {condition}"
+
+
+def _describe_condition(local: NodeContext, council: Council) -> str:
     gaps = list_parent_gaps(local, council)
     command = "moot node resume"
     if len(local.service.councils) > 1:

@@ -26,6 +26,7 @@ _PATIENCE_MS: Final = 600_000
 _OPENING: Final = gettext_noop("A new vote is waiting for: %(computers)s.")
 _EXTENDED: Final = gettext_noop("A vote was extended. Off or cut off at its deadline: %(computers)s.")
 _RESULT: Final = gettext_noop("The result of a vote is waiting for: %(computers)s.")
+_STUCK: Final = gettext_noop("The count of a vote is stuck. It is waiting for: %(computers)s.")
 _DECISION: Final = gettext_noop("A decision is overdue. It is waiting for: %(computers)s.")
 _RECEIPTS: Final = gettext_noop("Answers to a vote are not confirmed yet. They are waiting for: %(computers)s.")
 _AGREED: Final = gettext_noop("A decision has enough agreement. It is waiting for: %(computers)s.")
@@ -59,7 +60,7 @@ def _describe_waits(local: NodeContext, service: CouncilSource, council: Council
     for delay in filter(None, [_find_epoch_delay(council, service.earliest_clock(), lost), *ballots]):
         everyone = frozenset(teller.node for teller in delay.tellers)
         missing = frozenset(teller.node for teller in delay.tellers if teller.key not in delay.done)
-        if delay.text in (_RESULT, _DECISION, _AGREED):  # Tellers that have begun still have to agree.
+        if delay.text in (_RESULT, _STUCK, _DECISION, _AGREED):  # Tellers that have begun still have to agree.
             missing |= everyone - connected
         key = (delay.text, missing or everyone)
         waits[key] = delay.is_overdue or waits.get(key, False)
@@ -91,6 +92,8 @@ def _describe_waits(local: NodeContext, service: CouncilSource, council: Council
                     "A computer that is on may be paused, for example after a restore. Ask its administrator to check it."
                 )
             )
+        if text == _STUCK:
+            advice.append(language.gettext("If that does not help, open the vote again."))
         message = language.gettext(text, computers=language.format_list(sorted(map(names.computer, nodes))))
         yield TellerWait(
             format_operation_id(council.id), names.council(council.id), message, " ".join(advice), is_overdue
@@ -101,7 +104,8 @@ def _find_ballot_delay(
     local: NodeContext, council: Council, ballot: Ballot, connected: Set[bytes], lost: Set[bytes]
 ) -> _Delay | None:
     """Return what a ballot waits for. lost: the result of `list_lost_tellers`. Those get no time to work."""
-    tellers = [one for one in council.branch.links[ballot.epoch].tellers if one.key in ballot.counting]
+    serving = ballot.serving() & set(ballot.counting)
+    tellers = [one for one in council.branch.links[ballot.epoch].tellers if one.key in serving]
     is_cut_off = all(one.node in lost for one in tellers)
     now = local.service.earliest_clock()
     attempt = ballot.current
@@ -125,12 +129,12 @@ def _find_ballot_delay(
             for close in missed.closes.values()
             if is_punctual(missed, close) or was_online(ballot, missed, close)
         }
-        if done >= set(ballot.counting):
+        if done >= serving:
             done = {close.teller for close in missed.closes.values() if close.attended}
     elif phase == "counting" and not is_running and (is_cut_off or is_count_delayed(ballot, now)):
         if now < compute_duplicate_wait(council, ballot):
             return None
-        text = _RESULT
+        text = _STUCK if standing.stuck else _RESULT
         is_overdue = now >= ballot.body.deadline + DAY_MS
         done = {close.teller for close in attempt.closes.values()}
     elif phase == "open" and is_cut_off and any(not ballot.seen.get(id) for id in ballot.casts):
@@ -140,8 +144,8 @@ def _find_ballot_delay(
     else:
         return None
     reached = {one.key for one in tellers if one.node in connected}
-    if text == _RESULT and len(reached) < ballot.profile.q:  # These may rightly wait for the others before they close.
-        done |= reached
+    if text in (_RESULT, _STUCK) and len(reached) < ballot.profile.q:
+        done |= reached  # These may rightly wait for the others before they close.
     return _Delay(text, tellers, done, is_overdue)
 
 

@@ -18,7 +18,7 @@ UNANSWERED = {
     ("fields", "words"),
     [
         ({}, "We have not decided on a binding answer."),
-        ({"later": "no", "late": True}, "We answered: No. That did not reach the vote in time."),
+        ({"later": "no", "late": True}, "We answered: No. That was not counted."),
         ({"said": "yes", "verdict": "free"}, "We have not decided on a binding answer. Dan voted: Yes."),
         ({"told": "yes", "said": "yes", "verdict": "as told"}, "We answered: Yes. Dan voted: Yes."),
         (

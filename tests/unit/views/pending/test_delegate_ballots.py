@@ -105,7 +105,7 @@ def test_a_delegate_is_not_asked_for_a_vote_that_her_council_decided(tmp_path: P
     )
     sitting.answers()
     state = describe_vote(tmp_path, sitting)[1]
-    assert "Mill Lane decided “No”. That counts instead. Mill Lane answered “Yes” too late for this vote." in state
+    assert "Mill Lane decided “No”. That counts instead. Mill Lane answered “Yes”, but that was not counted." in state
 
 
 @pytest.mark.slow

@@ -177,7 +177,7 @@ async def test_late_vote_has_a_reason_why_it_does_not_count(stage: Staged) -> No
     await hall.give()
     assert why(late) == "The ballot is over. This vote only counts if a teller received it before the deadline."
     await hall.end(ballot)
-    assert why(late) == "The ballot is over, and too few of the tellers received this vote on time."
+    assert why(late) == "The ballot is over, and too few of the tellers confirmed this vote on time."
     assert why(first) == "Another vote by the same member counts in this ballot."
     assert [why(cast) for cast in (counts, second)] == [None, None]
 

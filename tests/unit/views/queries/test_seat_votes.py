@@ -85,7 +85,7 @@ def test_instruction_that_a_teller_received_late_is_shown_as_not_counted(tmp_pat
         with run_node_with_logs(tmp_path, sitting, child=child) as service:
             shown = get_seat_vote(service, sitting)
             assert (shown.late, shown.later, shown.vote) == (True, "yes", None)
-            assert shown.words[-1] == "instructed to vote yes, which the tellers did not count because it was late"
+            assert shown.words[-1] == "instructed to vote yes, which the tellers did not count"
 
 
 def test_a_delegates_vote_that_came_too_late_is_shown_as_not_counted(tmp_path: Path) -> None:

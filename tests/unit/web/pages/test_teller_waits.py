@@ -23,7 +23,7 @@ from tests.support.councils.four_tellers import DAY, HALLS, HOUR
 from tests.support.councils.small_councils import Teller, wire
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.pages.page_client import open_pages
-from tests.vectors.council_histories import PunctualWitness, run_tellers
+from tests.vectors.council_histories import PunctualWitness, decide, run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
@@ -111,6 +111,56 @@ async def test_tellers_that_wait_for_a_quorum_are_not_named(tmp_path, monkeypatc
         assert (await read_wait(pages))[1] == [2, 3]
         nodes.add(world.tellers[2].node)
         assert (await read_wait(pages))[1] == [0, 1, 2, 3]
+
+
+def open_bell_vote(world):
+    body = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
+    id = world.say(world.founder, "ballot.open", {**body, "deadline": world.clock + HOUR}, texts=("A bell?",))
+    return world.council.box.ballots[id]
+
+
+def stall_ballot():
+    """Return a council and a ballot. One teller was exchanged before accepting it, and the third has broken down."""
+    world, people = found_with_members(halls=HALLS, durations={"notice": 0})
+    ballot = open_bell_vote(world)
+    run_tellers(world, start_tellers(world)[:3], 1)
+    successors = (*HALLS[:3], Teller("successor"))
+    keys = [one.keys(world.council.id) for one in successors]
+    replaces = world.council.head.tellers_digest()
+    decide(world, people, {"kind": "tellers", "profile": "4", "tellers": keys, "replaces": replaces})
+    run_tellers(world, start_tellers(world)[:3], 600)
+    world.tellers = successors
+    run_tellers(world, start_tellers(world)[:2], 7200)
+    return world, ballot
+
+
+async def test_a_stuck_ballot_names_only_serving_tellers_and_can_be_opened_again(tmp_path, monkeypatch):
+    world, ballot = stall_ballot()
+    async with open_pages(tmp_path, world) as pages:
+        connect_all(pages, monkeypatch)
+        service = pages.node.service
+        council = service.get_council(world.council.id)
+        broken = PeopleNames(service, council).computer(HALLS[2].node)
+        wait, _ = await read_wait(pages)
+        assert wait.message == f"The result of a vote is waiting for: {broken}."
+
+        world.clock += DAY
+        wait, _ = await read_wait(pages)
+        assert wait.message == f"The count of a vote is stuck. It is waiting for: {broken}."
+        assert wait.advice.endswith("open the vote again.")
+        assert build_ballot_answer(service, council, council.box.ballots[ballot.id]).phase == "counting"
+        page = await pages.page(world.founder, f"/b/{format_operation_id(ballot.id)}")
+        assert "can still get a result" in page
+        assert 'data-act="reopen"' in page
+        _, draft = await pages.press(world.founder, f"/b/{format_operation_id(ballot.id)}/anew", {})
+        assert draft["texts"] == ["A bell?"]
+
+    repeated = open_bell_vote(world)
+    working = start_tellers(world)
+    del working[2]
+    run_tellers(world, working, 7200)
+    assert repeated.certified
+    assert not ballot.certified
 
 
 async def test_tellers_are_not_blamed_for_ballots_beyond_a_members_quota(tmp_path):
