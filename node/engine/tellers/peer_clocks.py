@@ -1,7 +1,7 @@
 """Compare this computer's clock with those of the nodes to which it is connected."""
 
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 from node.engine.tellers.clock import Clock
 from node.formats.parsing.durations import format_duration
@@ -13,16 +13,18 @@ class PeerClocks:
     """The differences between this computer's clock and those of its peers.
 
     clock: this computer's own, which a time server may keep right.
+    run_clock: as in `Teller`.
     """
 
-    def __init__(self, clock: Clock | None) -> None:
+    def __init__(self, clock: Clock | None, run_clock: Callable[[], float] | None = None) -> None:
         self._clock = clock
+        self._run_clock = run_clock or time.monotonic
         # Peer -> by how many ms its clock is ahead, and when that was measured.
         self._offsets: dict[bytes, tuple[int, float]] = {}
 
     def note_offset(self, peer: bytes, offset_ms: int) -> None:
         """Record that a peer's clock is ahead of this one by at least `offset_ms`. Negative if it is behind."""
-        self._offsets[peer] = (offset_ms, time.monotonic())
+        self._offsets[peer] = (offset_ms, self._run_clock())
 
     def find_offset(self, nodes: Iterable[bytes] | None = None) -> int | None:
         """Return how far peers' clocks are ahead of ours, in ms, if most of them differ from it by more than a minute.
@@ -32,7 +34,7 @@ class PeerClocks:
 
         nodes: the peers to compare with, or None for all.
         """
-        since = time.monotonic() - RECENT_MS / 1000
+        since = self._run_clock() - RECENT_MS / 1000
         samples = [self._offsets[node] for node in (self._offsets if nodes is None else nodes) if node in self._offsets]
         offsets = sorted(offset for offset, at in samples if at >= since)
         # One node that lies, or whose own clock is wrong, is no reason to stop.

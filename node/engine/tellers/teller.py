@@ -6,6 +6,7 @@ own log, and after a start it first asks the others what it signed last (see `no
 """
 
 import logging
+import time
 from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from typing import Final
@@ -60,6 +61,7 @@ class Teller(OperationObserver):
     cut_off: whether the database may be that old, because the node was not stopped normally.
     clock: None to trust the service's clock.
     ballot_keys: the keys for secret ballots. If None, no secret ballot is counted.
+    run_clock: a clock, in seconds, that cannot be set, and stands still during sleep. None for the system's.
     asks_parents: as in `TellerRecovery`.
     rests: whether the node exits when idle, so that its start is not that of its computer.
     """
@@ -76,6 +78,7 @@ class Teller(OperationObserver):
         ballot_keys: BallotKeyFile | None = None,
         patience: RecoveryTimeouts = RecoveryTimeouts(),  # noqa: B008  # The default is immutable.
         faults: FaultCounter | None = None,
+        run_clock: Callable[[], float] | None = None,
         asks_parents: bool = True,
         rests: bool = False,
     ) -> None:
@@ -87,15 +90,18 @@ class Teller(OperationObserver):
         self._seed = seed
         self._clock = clock
         self._ballot_keys = ballot_keys
-        self.recovery = TellerRecovery(service, store, patience, asks_parents=asks_parents)
+        self._run_clock = run_clock
+        self.recovery = TellerRecovery(service, store, patience, run_clock or time.monotonic, asks_parents=asks_parents)
         self.check_connection: Callable[[Council, int], bool | None] = lambda council, deadline: True
         """Returns whether this node is not cut off at a ballot's deadline (see `TellerTasks`), or None until `wake`."""
         self._contacts = Contacts(service, self._request_sync, self.wake)
         self._tellerships: dict[bytes, TellerTasks] = {}
-        self.clocks = PeerClocks(clock)
+        self.clocks = PeerClocks(clock, run_clock)
         self._clock_problems: set[bytes] = set()  # Councils whose clock problem has been logged.
         # Councils whose log came from elsewhere, and that this teller has not served since.
         self._incoming_councils: set[bytes] = set()
+        # Councils in which this teller's own signatures from the future are being saved, until `handle_saved`.
+        self._contradicted_councils: set[bytes] = set()
         self._feed: Subscription | None = None
         self._is_working = True
         self._started_at = service.clock()
@@ -347,11 +353,20 @@ class Teller(OperationObserver):
             return []
         if self._clock is not None:
             self._clock.save_time()
-        if not self._is_clock_trusted(loaded):
+        if self._has_own_future_signature(loaded, operations):
+            self._contradicted_councils.add(council)
+        if council in self._contradicted_councils or not self._is_clock_trusted(loaded):
             self._arrivals.postpone(council, operations)
             return []
         now = self._service.clock()
         return [(operation, now) for operation in operations]
+
+    def _has_own_future_signature(self, council: Council, operations: Sequence[bytes]) -> bool:
+        """Return whether this teller signed one of these operations at a time that its clock has not reached yet."""
+        dag = council.dag
+        limit = self._service.clock() + MAX_OFFSET_MS
+        rows = [row for row in map(dag.rows.get, operations) if row is not None and dag.time[row] > limit]
+        return any(council.standings.all[dag.standing[row]].key == self.key for row in rows)
 
     def _is_clock_trusted(self, council: Council) -> bool:
         if self._is_astray(council) or (self._clock is not None and self._clock.find_doubt() is not None):
@@ -373,6 +388,7 @@ class Teller(OperationObserver):
         nodes have sent what it signed there before.
         """
         for arrival in arrivals:
+            self._contradicted_councils.discard(arrival.council)
             is_local_founding = arrival.id == arrival.council and arrival.source is None
             if (
                 is_local_founding
@@ -501,7 +517,7 @@ class Teller(OperationObserver):
                 check_connection=partial(self.check_connection, loaded),
                 check_relay=partial(check_relay, self._service),
                 has_synced=partial(self._contacts.has_synced, council),
-                stopwatch=lambda: round(trio.current_time() * 1000),
+                stopwatch=self._read_stopwatch,
             )
             self._arrivals.note_gap(council)
         tasks.astray = is_astray
@@ -523,6 +539,10 @@ class Teller(OperationObserver):
             # If this node stopped after recording an operation and before submitting it, submit that one now.
             return self._store.save_signed_epoch(council, loaded.head.number + 1, envelope)
         return envelope
+
+    def _read_stopwatch(self) -> int:
+        read_seconds = self._run_clock or trio.current_time
+        return round(read_seconds() * 1000)
 
     def _is_concerned(self, council: Council) -> bool:
         """Return whether this teller has any work in a council.
