@@ -5,6 +5,7 @@ on only when people are there.
 """
 
 import argparse
+import logging
 import sys
 from collections import Counter
 from importlib.util import module_from_spec, spec_from_file_location
@@ -65,4 +66,5 @@ def main(arguments: list[str] | None = None) -> int:
 
 
 if __name__ == "__main__":
+    logging.disable()  # The tellers would warn about every outage.
     sys.exit(main())

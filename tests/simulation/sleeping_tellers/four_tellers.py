@@ -4,6 +4,7 @@ The exit code is 1 if a result leaves out what it must not.
 """
 
 import argparse
+import logging
 import sys
 from collections import Counter
 from collections.abc import Callable, Iterable
@@ -20,6 +21,8 @@ from tests.support.councils.honest_voters import try_vote
 from tests.support.councils.sleeping_councils import Liar, ValleyVote, Vote
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.harness.libsodium_cache import cache_libsodium
+
+from .nodes.network import NodeNetwork
 
 HOUR, DAY = 3_600_000, 86_400_000
 FAILED = ("lapsed", "stuck", "declined")
@@ -47,6 +50,14 @@ HABITS: dict[str, tuple[float | None, Callable[[Random, int], Spans]]] = {
 
 In `carried`, no two tellers are ever on together, and a member's computer that stays on passes the messages.
 """
+
+
+class _NodeVote(Vote, NodeNetwork):
+    """A commune's vote among the node's own tellers."""
+
+
+class _NodeValleyVote(ValleyVote, NodeNetwork):
+    """A federation's vote among the node's own tellers."""
 
 
 class Result(NamedTuple):
@@ -132,51 +143,51 @@ def hold_vote(habit: str, seed: int, tellers: int = 4, days: int = 60, *, lies: 
     """
     random, halls = Random(f"{habit} {seed}"), tuple(Teller(f"hall {n}") for n in range(tellers))
     world, people = found_with_members("Ben", "Cyd", "Dov", "Eve", halls=halls)
-    net = Vote(world, *["carrier"] * (habit == "carried"), **more)
-    if lies:
-        Liar(net["t0"], attended=seed % 2 == 0)
-    start = net.now + HOUR
-    net.id = net.ask("t0", people[0], round((73 + (HABITS[habit][0] or random.uniform(0, 24))) * 3600) + seed % 59)
-    net.run(5)
-    votes = [net.cast("t0", who, net.id, "yes") for who in people[:3]]
-    net.run(60)
+    with _NodeVote(world, *["carrier"] * (habit == "carried"), **more) as net:
+        if lies:
+            Liar(net.take_over("t0"), attended=seed % 2 == 0)
+        start = net.now + HOUR
+        net.id = net.ask("t0", people[0], round((73 + (HABITS[habit][0] or random.uniform(0, 24))) * 3600) + seed % 59)
+        net.run(5)
+        votes = [net.cast("t0", who, net.id, "yes") for who in people[:3]]
+        net.run(60)
 
-    def vote(who, names):
-        votes.extend(_vote_anywhere(net, who, names))
+        def vote(who, names):
+            votes.extend(_vote_anywhere(net, who, names))
 
-    deadline, switches = net.ballot.body.deadline, _plan_hours(net, habit, random, start, days)
-    ends = [(at, name) for at, name, is_on in switches if not is_on and at < deadline]
-    ends += [(deadline, name) for name in net.all if net[name].on]
-    acts = [(at - 30_000, partial(vote, people[3], [name])) for at, name in sorted(ends)[-1:]]
-    acts.append((deadline + random.uniform(0, 2) * DAY, partial(vote, people[4], net.all)))
-    _play(net, switches, acts, lambda: net.ballot.final is not None)
-    return _check_votes(net, votes)
+        deadline, switches = net.ballot.body.deadline, _plan_hours(net, habit, random, start, days)
+        ends = [(at, name) for at, name, is_on in switches if not is_on and at < deadline]
+        ends += [(deadline, name) for name in net.all if net[name].on]
+        acts = [(at - 30_000, partial(vote, people[3], [name])) for at, name in sorted(ends)[-1:]]
+        acts.append((deadline + random.uniform(0, 2) * DAY, partial(vote, people[4], net.all)))
+        _play(net, switches, acts, lambda: net.ballot.final is not None)
+        return _check_votes(net, votes)
 
 
 def hold_vote_with_latecomers(habit: str, seed: int, tellers: int = 4, *, lies: bool = False) -> Result:
     """Six of eleven vote while all tellers are on. After the deadline, one more tries to vote on each evening."""
     random, halls = Random(f"{habit} {seed}"), tuple(Teller(f"hall {n}") for n in range(tellers))
     world, people = found_with_members(*(f"Member {n}" for n in range(10)), halls=halls)
-    net = Vote(world, *["carrier"] * (habit == "carried"))
-    if lies:
-        Liar(net["t0"], attended=seed % 2 == 0)
-    start = net.now + HOUR
-    net.id = net.ask("t0", people[0], round((73 + (HABITS[habit][0] or 20)) * 3600))
-    net.run(5)
-    votes = [net.cast("t0", who, net.id, "yes") for who in people[:6]]
-    net.run(60)
-    refusals = []
+    with _NodeVote(world, *["carrier"] * (habit == "carried")) as net:
+        if lies:
+            Liar(net.take_over("t0"), attended=seed % 2 == 0)
+        start = net.now + HOUR
+        net.id = net.ask("t0", people[0], round((73 + (HABITS[habit][0] or 20)) * 3600))
+        net.run(5)
+        votes = [net.cast("t0", who, net.id, "yes") for who in people[:6]]
+        net.run(60)
+        refusals = []
 
-    def vote():
-        if len(votes) == len(people):
-            return
-        cast = _vote_anywhere(net, people[len(votes)], net.all)
-        votes.extend(cast)
-        refusals.append(not cast and any(risks_lapse(net.copies[name]) for name in _list_in_time(net)))
+        def vote():
+            if len(votes) == len(people):
+                return
+            cast = _vote_anywhere(net, people[len(votes)], net.all)
+            votes.extend(cast)
+            refusals.append(not cast and any(risks_lapse(net.copies[name]) for name in _list_in_time(net)))
 
-    evenings = [(start + day * DAY + random.uniform(18, 22) * HOUR, vote) for day in range(4, 40)]
-    _play(net, _plan_hours(net, habit, random, start, 40), evenings, lambda: net.ballot.final is not None)
-    return _check_votes(net, votes)._replace(late=len(votes) - 6, refused=sum(refusals))
+        evenings = [(start + day * DAY + random.uniform(18, 22) * HOUR, vote) for day in range(4, 40)]
+        _play(net, _plan_hours(net, habit, random, start, 40), evenings, lambda: net.ballot.final is not None)
+        return _check_votes(net, votes)._replace(late=len(votes) - 6, refused=sum(refusals))
 
 
 def hold_federal_vote(
@@ -186,37 +197,41 @@ def hold_federal_vote(
 
     margin: by how many seconds the ballot exceeds the notice period.
     """
-    random, net = Random(f"{habit} {seed}"), ValleyVote(tellers, **more)
-    if habit == "carried":
-        net.add("carrier")
-    switches = _plan_hours(net, habit, random, net.now, 60)
-    opening = net.now + (HABITS[habit][0] or random.uniform(8, 22)) * HOUR
-    while not (awake := [name for name in net.all if net[name].on]) or net.now < opening:
-        due = [one for one in switches if net.now < one[0] <= net.now + HOUR // 4]
-        _play(net, due, [(net.now + HOUR // 4, lambda: None)], lambda: False)
-    opening = net.now
-    net.ask_delegates(random.choice(awake), margin)
-    if lies:
-        Liar(net["t0"], casts=list(net.ballot.casts))
-    carried = []
+    random = Random(f"{habit} {seed}")
+    with _NodeValleyVote(tellers, **more) as net:
+        if habit == "carried":
+            net.add("carrier")
+        switches = _plan_hours(net, habit, random, net.now, 60)
+        opening = net.now + (HABITS[habit][0] or random.uniform(8, 22)) * HOUR
+        while not (awake := [name for name in net.all if net[name].on]) or net.now < opening:
+            due = [one for one in switches if net.now < one[0] <= net.now + HOUR // 4]
+            _play(net, due, [(net.now + HOUR // 4, lambda: None)], lambda: False)
+        opening = net.now
+        net.ask_delegates(random.choice(awake), margin)
+        if lies:
+            Liar(net.take_over("t0"), casts=list(net.ballot.casts))
+        carried = []
 
-    def overrule():
-        if not carried and (names := _list_in_time(net)) and net.now < net.ballot.current.deadline - 120_000:
-            carried.append(net.decide(2, random.choice(["recall", "no"]), random.choice(names)))
+        def overrule():
+            if not carried and (names := _list_in_time(net)) and net.now < net.ballot.current.deadline - 120_000:
+                carried.append(net.decide(2, random.choice(["recall", "no"]), random.choice(names)))
 
-    def is_over():
-        return any(
-            copy.declined() or copy.certificates.keys() & net[name].council.settled.keys()
-            for name, copy in net.copies.items()
+        def is_over():
+            return any(
+                copy.declined() or copy.certificates.keys() & net[name].council.settled.keys()
+                for name, copy in net.copies.items()
+            )
+
+        first = net.ballot.body.deadline + random.uniform(-0.5, 1.5) * DAY
+        _play(
+            net,
+            [one for one in switches if one[0] > opening],
+            [(first + n * HOUR, overrule) for n in range(48)],
+            is_over,
         )
-
-    first = net.ballot.body.deadline + random.uniform(-0.5, 1.5) * DAY
-    _play(
-        net, [one for one in switches if one[0] > opening], [(first + n * HOUR, overrule) for n in range(48)], is_over
-    )
-    missing, end = carried if net.outcome == "adopted" else [], net.ballot.current.deadline - 60_000
-    witnesses = sum(net[f"t{n}"].times.get(id, end) < end for id in missing for n in range(lies, tellers))
-    return _build_result(net, int(witnesses >= min(2, tellers)), len(missing))
+        missing, end = carried if net.outcome == "adopted" else [], net.ballot.current.deadline - 60_000
+        witnesses = sum(net[f"t{n}"].times.get(id, end) < end for id in missing for n in range(lies, tellers))
+        return _build_result(net, int(witnesses >= min(2, tellers)), len(missing))
 
 
 def summarize(results: list[Result]) -> str:
@@ -251,5 +266,6 @@ def main() -> int:
 
 
 if __name__ == "__main__":
+    logging.disable()  # The tellers would warn about every outage.
     with cache_libsodium():
         sys.exit(main())

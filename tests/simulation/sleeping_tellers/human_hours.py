@@ -16,10 +16,11 @@ from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
 from tests.simulation.simulation import InvariantViolation
-from tests.support.councils.council_replicas import Computers
 from tests.support.councils.honest_voters import try_vote
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.harness.libsodium_cache import cache_libsodium
+
+from .nodes.network import NodeNetwork
 
 __all__ = ["simulate_weeks"]
 
@@ -50,7 +51,7 @@ class WeekSimulation:
         self.world, self.people = found_with_members(
             "Ben", "Cyd", "Dov", halls=halls, rules=[self.rules], durations=durations
         )
-        self.net = Computers(self.world)
+        self.net = NodeNetwork(self.world)
         self.names = [f"t{number}" for number in range(len(halls))]
         for name in self.names:
             self.net[name].on = False
@@ -91,11 +92,13 @@ class WeekSimulation:
             computer = self.net[name]
             if event == "on":
                 computer.ahead = self.chance.choice(WRONG) if self.chance.random() < 0.1 else 0
+                computer.has_time_server = not computer.ahead
                 self.net.wake(name)
             elif event == "off":
                 computer.on = False
             elif event == "right":
                 computer.ahead = 0
+                computer.has_time_server = True
             elif computer.on:
                 self._use_computer(name, asks=self.net.now < last_opening)
         for name in self.names:
@@ -147,4 +150,6 @@ def simulate_weeks(seed: int, **more: Any) -> Counter[str]:
     more: other fields of `WeekSimulation`.
     """
     with cache_libsodium():
-        return WeekSimulation(seed, **more).run()
+        weeks = WeekSimulation(seed, **more)
+        with weeks.net:
+            return weeks.run()

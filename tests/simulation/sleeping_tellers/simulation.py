@@ -16,10 +16,12 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import found_with_members
 from tests.simulation.simulation import InvariantViolation
-from tests.support.councils.council_replicas import Computers, Program
+from tests.support.councils.council_replicas import Program
 from tests.support.councils.honest_voters import try_vote
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.harness.libsodium_cache import cache_libsodium
+
+from .nodes.network import NodeNetwork
 
 __all__ = ["NightSimulation", "simulate_night"]
 
@@ -51,8 +53,9 @@ class NightSimulation:
         terms = {"rules": [f"folkmoot/{chance.choice(versions)}"], "durations": durations, **charter}
         self.world, people = found_with_members(*NAMES, halls=tuple(self.halls), **terms)
         old = {f"t{n}": older for n in range(len(self.halls)) if older is not None and chance.random() < 0.5}
-        self.net = Computers(self.world, "a", "b", lag=chance.choice((5, 50, 400)), older=old)
-        self.net.notices_cuts = True
+        self.net = NodeNetwork(self.world, "a", "b", lag=chance.choice((5, 50, 400)), older=old)
+        self.net["a"].node = people[0].node
+        self.net["b"].node = people[1].node
         for computer in self.net.all.values():
             computer.ahead = chance.choice((0, 0, 0, -20_000, 20_000))
         self.ids = dict(self.world.council.head.persons())
@@ -245,4 +248,6 @@ def simulate_night(seed: int, **more: Any) -> Counter[str]:
     more: other arguments of `NightSimulation`.
     """
     with cache_libsodium():
-        return NightSimulation(seed, **more).run()
+        night = NightSimulation(seed, **more)
+        with night.net:
+            return night.run()

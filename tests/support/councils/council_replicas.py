@@ -107,6 +107,10 @@ class Computer(PunctualWitness):
                 return
             waiting = remaining
 
+    def write(self, operation: tuple[bytes, bytes], now: int) -> None:
+        """Insert an operation that was submitted at this computer, as (id, encoded envelope)."""
+        self.take([operation], now)
+
     def start(self) -> None:
         """Restart the program that counts votes on this computer.
         It keeps only the log and what it had saved to disk.
@@ -156,6 +160,13 @@ class Computers:
         teller: the teller whose keys it gets, if any.
         program: the version of the program that it runs, by default this one.
         """
+        computer = self._create_computer(name, teller, program)
+        computer.take(self._known(like) if like else self._initial_operations, self.now)
+        computer.start()
+        self.all[name] = computer
+        return computer
+
+    def _create_computer(self, name: str, teller: Teller | None, program: Program | None) -> Computer:
         keys = MemoryKeys(random.Random(name).randrange) if self.secret and teller is not None else None
         computer = Computer(name, None if teller is None else teller.seed, program or Program(), keys)
         computer.met = lambda: sum(
@@ -164,9 +175,6 @@ class Computers:
         computer.is_connected = lambda: self._is_connected(name)
         computer.node = None if teller is None else teller.node
         computer.has_synced = lambda nodes: any(self._reaches(name, node) for node in nodes)
-        computer.take(self._known(like) if like else self._initial_operations, self.now)
-        computer.start()
-        self.all[name] = computer
         return computer
 
     def _is_connected(self, name: str) -> bool:
@@ -208,7 +216,7 @@ class Computers:
     def enter(self, name: str, envelope: Envelope) -> bytes:
         """Store an operation at the computer `name`, send it to the others, and return its id."""
         entry = (envelope.operation.id, envelope.encode())
-        self[name].take([entry], self.now)
+        self[name].write(entry, self.now)
         assert entry[0] in self[name].times, (name, envelope.operation.kind)
         self._flying += [(self.now + self.lag, name, other, entry) for other in self.all if other != name]
         return entry[0]

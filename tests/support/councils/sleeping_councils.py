@@ -163,15 +163,17 @@ class ValleyVote(Vote):
         self.cast(at, self.world.founder, self.id, "abstain")  # The quorum then survives a recall.
         self.run(60)
 
-    def decide(self, place, answer, at="t0"):
+    def decide(self, place, answer, at="t0", ballot=None):
         """Let a commune answer, or `recall` its delegate. Return the operation that brings this to a computer."""
-        commune = self.valley.below[place].world
-        commune.clock = self.now
-        effect = {"kind": "instruct", "ballot": self.id, "split": [[1, 1, answer]]}
-        if answer == "recall":
-            effect = {"kind": "recall", "person": commune.founder.key}
-        self.valley.below[place].decide({"parent": self.valley.id, **effect})
+        commune = self.valley.below[place]
+        commune.world.clock = self.now
+        commune.decide(self.build_decision(place, answer, ballot or self.id))
         return self.carry(place, at)
+
+    def build_decision(self, place, answer, ballot):
+        if answer == "recall":
+            return {"parent": self.valley.id, "kind": "recall", "person": self.valley.below[place].world.founder.key}
+        return {"parent": self.valley.id, "kind": "instruct", "ballot": ballot, "split": [[1, 1, answer]]}
 
     def carry(self, place, at):
         commune, seat = self.valley.below[place].world, self.valley.seats[place]

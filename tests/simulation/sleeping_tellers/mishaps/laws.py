@@ -1,0 +1,98 @@
+"""The laws that a disturbed run has to keep, apart from the exceptions in `limits`.
+
+ends: the ballot has a result, or members are told that it has lapsed.
+late: no vote counts that was cast after the last deadline, beyond the allowed difference between clocks.
+confirmed: a confirmed vote that counts in the calm run also counts here.
+same: the result and the counted votes are those of the calm run.
+told: so are the fate and the reason that each voter is shown.
+
+The calm run has no extension. What members did during one, they do there before the deadline.
+"""
+
+from collections.abc import Collection
+from itertools import combinations
+from typing import NamedTuple
+
+from node.support.clock_limits import MAX_OFFSET_MS
+
+from .limits import CALLED_LATE, find_limit, list_voters_called_late
+from .play import Diary, play
+from .story import MINUTE, SECOND, Act, Story
+
+LAWS = ("ends", "late", "confirmed", "same", "told")
+
+
+class Verdict(NamedTuple):
+    """name: `held`, `excepted`, `lapsed openly`, or the broken law. limits: the exceptions that were needed."""
+
+    name: str
+    diary: Diary
+    limits: frozenset[str] = frozenset()
+    details: str = ""
+
+
+def check(story: Story) -> Verdict:
+    diary = play(story)
+    if diary.has_failed and diary.outcome.result != "declined":
+        return Verdict("lapsed openly", diary)
+    if diary.outcome.result == "open":
+        return Verdict("ends", diary)
+    limits = {act: limit for act in diary.acts if (limit := find_limit(diary, act))}
+    late = [act for act in diary.counted - limits.keys() if diary.acts[act] > diary.deadlines[-1] + MAX_OFFSET_MS]
+    if late:
+        return Verdict("late", diary, details=str(late))
+    verdict = _compare(diary, ())
+    if verdict.name not in LAWS:
+        return verdict
+    # An exception only moves its act to the other side of the deadline. All that follows from that has to agree.
+    for size in range(1, len(limits) + 1):
+        for excepted in combinations(limits, size):
+            if _is_plausible(diary, excepted) and (found := _compare(diary, excepted)).name not in LAWS:
+                return Verdict("excepted", diary, found.limits.union(limits[act] for act in excepted))
+    return verdict._replace(details=f"{verdict.details}; exceptions tried: {limits}")
+
+
+def _is_timely(diary: Diary, act: Act) -> bool:
+    return diary.acts[act] < diary.deadlines[-1] and act.method != "revoke_afterwards"
+
+
+def _is_plausible(diary: Diary, excepted: Collection[Act]) -> bool:
+    """Return False if these exceptions would make a counted vote late, which saves a run."""
+    return not any(act in diary.counted and _is_timely(diary, act) for act in excepted)
+
+
+def _build_calm_story(diary: Diary, excepted: Collection[Act]) -> Story:
+    story = diary.story
+    last_planned = max(time for time, _ in story.acts)
+    acts = []
+    for place, (act, time) in enumerate(diary.acts.items()):
+        if _is_timely(diary, act) == (act in excepted):
+            acts.append((story.length + 5 * MINUTE + place * SECOND, act))
+        else:
+            acts.append((min(time, last_planned + place * SECOND // 2), act))
+    return Story(story.kind, tuple(acts))
+
+
+def _compare(diary: Diary, excepted: Collection[Act]) -> Verdict:
+    calm = play(_build_calm_story(diary, excepted))
+    expected = calm.outcome
+    actual = diary.outcome
+    details = f"{expected.result} became {actual.result}: {sorted(expected.counted ^ actual.counted)}"
+    if (calm.counted & diary.confirmed) - diary.counted:
+        return Verdict("confirmed", diary, details=details)
+    if (expected.result, expected.counted) != (actual.result, actual.counted):
+        return Verdict("same", diary, details=details)
+    differences = {
+        voter: (expected.told.get(voter), actual.told.get(voter))
+        for voter in expected.told.keys() | actual.told.keys()
+        if expected.told.get(voter) != actual.told.get(voter)
+    }
+    # A confirmed vote that an exception leaves out is not late, and its voter has to be told so.
+    omissions = list(differences.values()).count((("late", None), ("omitted", None)))
+    reasons = [differences.get(voter) for voter in list_voters_called_late(diary)]
+    called_late = reasons.count((("void", "device"), ("late", None)))
+    if len(differences) > called_late + min(omissions, len(diary.confirmed.intersection(excepted))):
+        return Verdict("told", diary, details=str(differences))
+    if called_late:
+        return Verdict("excepted", diary, frozenset([CALLED_LATE]))
+    return Verdict("held", diary)

@@ -1,0 +1,138 @@
+"""The named exceptions to the laws. Each lets one timely act be treated as late, or one late act as timely.
+
+They read the story and the simulation's clock, and never the times that tellers have recorded.
+"""
+
+from collections.abc import Callable, Collection
+
+from .play import EARLY_CLOCK, Absence, Diary
+from .scene import ADMINISTRATOR_DELAY
+from .story import ASSEMBLY_START, COMMUNE, MINUTE, SECOND, Act
+from .valley import COMMUNE_PLACE
+from .village import PHONE_RETRY
+
+_TIME_SERVER_WAIT = 5 * MINUTE
+_WAIT_AFTER_CRASH = 10 * MINUTE
+_DELIVERY = 2 * SECOND
+"""The time in which working tellers receive an act, and record it in an epoch if it needs one."""
+
+
+def _get_return(absence: Absence, act: Act) -> int:
+    """Return by when a teller that was absent has an act, and can work on it."""
+    outage = absence.outage
+    delay = outage.sync_delay
+    if act.method == "vote_by_phone":
+        delay += PHONE_RETRY
+    if act.method in ("answer", "finish_removal"):  # These need an epoch.
+        delay = max(delay, 5 * SECOND)
+        if outage.how == "crash":
+            delay = _WAIT_AFTER_CRASH
+        if outage.unset_for and absence.forgets_signatures:
+            delay = outage.unset_for + ADMINISTRATOR_DELAY
+    return absence.end + delay + _DELIVERY
+
+
+def _list_absent(diary: Diary, act: Act, names: Collection[str]) -> list[str]:
+    """Return those of these tellers that were absent from an unconfirmed act until the last deadline."""
+    if act in diary.confirmed or diary.acts[act] >= diary.deadlines[-1]:
+        return []
+    deadline = diary.deadlines[-1] - max([0, *diary.story.skews.values()])
+    absent = []
+    for name in names:
+        reached = diary.acts[act] + _DELIVERY
+        for absence in diary.absences:
+            if absence.outage.name == name and absence.begin <= reached:
+                reached = max(reached, _get_return(absence, act))
+        if reached >= deadline and reached > diary.acts[act] + _DELIVERY:
+            absent.append(name)
+    return absent
+
+
+def _is_within_skew(diary: Diary, act: Act) -> bool:
+    """Return whether the act was on the other side of a deadline by the clock of one of the ballot's tellers."""
+    story = diary.story
+    time = diary.acts[act]
+    deadline = story.length if act.method == "finish_removal" else diary.deadlines[-1]
+    skews = [EARLY_CLOCK] if story.has_liar else [story.skews.get(name, 0) for name in story.counting_team]
+    if time >= deadline:
+        return time + min(skews) < deadline
+    return act not in diary.confirmed and time + _DELIVERY + max(skews) >= deadline
+
+
+def _is_phone_beside_other_tellers(diary: Diary, act: Act) -> bool:
+    """Return whether a phone's vote waited for one of several tellers, while the others could count."""
+    story = diary.story
+    if act.method != "vote_by_phone" or len(story.counting_team) == 1:
+        return False
+    return bool(_list_absent(diary, act, [story.phones_at]))
+
+
+def _is_cancellation_before_late_appointment(diary: Diary, act: Act) -> bool:
+    """Return whether the act cancelled an assembly, and a teller was appointed between its start and its ballot."""
+    story = diary.story
+    return act.method == "cancel" and not set(story.counting_team) <= set(story.get_team(ASSEMBLY_START))
+
+
+def _is_omitted_without_confirmer(diary: Diary, act: Act) -> bool:
+    """Return whether a liar omitted a vote that was late at one honest teller, and a second one went off."""
+    return diary.story.loses_confirmer and 0 < diary.deadlines[-1] - diary.acts[act] <= EARLY_CLOCK
+
+
+def _is_missed_in_only_extension(diary: Diary, act: Act) -> bool:
+    """Return whether most of one or three tellers were absent from the act until the end of the only extension."""
+    story = diary.story
+    team = story.counting_team
+    if len(diary.deadlines) == 1 or len(team) == 4 or story.kind == "endorsement":
+        return False
+    return 2 * len(_list_absent(diary, act, team)) > len(team)
+
+
+def _is_unrecorded_by_successors(diary: Diary, act: Act) -> bool:
+    """Return whether an act needed an epoch of new tellers, which were absent until the end of an extension."""
+    story = diary.story
+    team = story.last_team
+    if act.method not in ("answer", "finish_removal") or team == story.counting_team or len(diary.deadlines) == 1:
+        return False
+    return 2 * len(_list_absent(diary, act, team)) >= len(team)
+
+
+def _is_unsigned_by_commune(diary: Diary, act: Act) -> bool:
+    """Return whether a commune's own teller was absent from its decision until the last deadline."""
+    return act.method == "answer" and act.arguments[0] == COMMUNE_PLACE and bool(_list_absent(diary, act, [COMMUNE]))
+
+
+def _is_late_at_unset_clock(diary: Diary, act: Act) -> bool:
+    """Return whether a late act reached a sole teller without a clock battery, which found no time server in time."""
+    return any(
+        (absence.outage.name,) == diary.story.counting_team
+        and absence.outage.unset_for > _TIME_SERVER_WAIT
+        and not absence.forgets_signatures
+        and absence.begin < diary.deadlines[-1] <= diary.acts[act] < absence.end + absence.outage.unset_for
+        for absence in diary.absences
+    )
+
+
+LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
+    "clocks differ": _is_within_skew,
+    "phone at one of several tellers": _is_phone_beside_other_tellers,
+    "teller appointed after a cancelled assembly's start": _is_cancellation_before_late_appointment,
+    "liar, late teller and lost confirmer": _is_omitted_without_confirmer,
+    "tellers miss the only extension": _is_missed_in_only_extension,
+    "successors miss the extension": _is_unrecorded_by_successors,
+    "commune's teller is absent": _is_unsigned_by_commune,
+    "no clock battery and no time server": _is_late_at_unset_clock,
+}
+
+
+CALLED_LATE = "revoked phone's backdated vote is called late"
+"""The one exception that only concerns a reason. The vote did miss the first deadline, and rightly does not count."""
+
+
+def list_voters_called_late(diary: Diary) -> list[object]:
+    """Return those who backdated a vote after the first deadline, and then revoked that device."""
+    voters = [act.arguments[0] for act in diary.acts if act.method == "vote_backdated"]
+    return [voter for voter in voters if Act("revoke", (voter,)) in diary.acts]
+
+
+def find_limit(diary: Diary, act: Act) -> str | None:
+    return next((name for name, applies in LIMITS.items() if applies(diary, act)), None)

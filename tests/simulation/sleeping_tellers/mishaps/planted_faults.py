@@ -1,0 +1,78 @@
+"""Faults that the laws have to find: former ones, and repairs that looked right but let late votes count."""
+
+import inspect
+import textwrap
+from collections.abc import Callable
+
+import pytest
+
+from node.engine.p2p.steady_peers import SteadyPeers
+from node.engine.tellers.arrival_times import ArrivalTimes
+from node.engine.tellers.teller import Teller
+from node.engine.tellers.unset_clock import UnsetClock
+from node.support.clock_limits import MAX_OFFSET_MS
+from protocol.council.teller_tasks.proposed_closes import CloseStatus
+from protocol.council.teller_tasks.votes_in_time import VotesInTime
+
+Fault = Callable[[pytest.MonkeyPatch], None]
+
+
+def _rewrite(patch: pytest.MonkeyPatch, owner: type, name: str, old: str, new: str) -> None:
+    """Replace a piece of a method's source."""
+    method = getattr(owner, name)
+    source = textwrap.dedent(inspect.getsource(method))
+    assert source.count(old) == 1, f"{name} has changed, so plant this fault in another way"
+    defined: dict[str, object] = {}
+    exec(source.replace(old, new), method.__globals__, defined)
+    patch.setattr(owner, name, defined[name])
+
+
+def ignore_own_future_signatures(patch: pytest.MonkeyPatch) -> None:
+    """Let a restored teller without a time server work on when it finds its own signatures from the future."""
+    is_excused = (
+        "not self._clock.is_synchronised() and self.recovery.is_waiting(arrival.council)"
+        " and operation.time > self._service.clock() + MAX_OFFSET_MS"
+    )
+    new = f"self._clock.correct_time(self._started_at) + MAX_OFFSET_MS and not ({is_excused})"
+    _rewrite(patch, Teller, "handle_saved", "self._started_at + MAX_OFFSET_MS", new)
+    patch.setattr(Teller, "_has_own_future_signature", lambda *_: False)
+
+
+def resume_once_the_clock_is_set(patch: pytest.MonkeyPatch) -> None:
+    """Let such a teller stop, date arrivals by its wrong clock, and resume once that explains the signatures."""
+    find_due = Teller._find_due
+
+    def review_and_find_due(teller: Teller, council: bytes) -> object:
+        if teller.has_running_copy(council) and teller._clock.correct_time(0) > MAX_OFFSET_MS:
+            teller.resume_signing(council)
+        return find_due(teller, council)
+
+    patch.setattr(Teller, "_find_due", review_and_find_due)
+    _rewrite(patch, Teller, "_is_clock_trusted", "!= _COPY_RUNNING", "or True")
+    patch.setattr(Teller, "_has_own_future_signature", lambda *_: False)
+
+
+def trust_the_first_close(patch: pytest.MonkeyPatch) -> None:
+    """Treat all votes in a teller's first close as timely, although a secret ballot's also has backdated ones."""
+    is_listed = "any(cast.id in one.casts for one in ballot.instances[0].closes.values() if one.teller == self.key)"
+    _rewrite(patch, VotesInTime, "_build_vote_check", "at < first", f"at < first or {is_listed}")
+
+
+def leave_earlier_operations_undated(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(ArrivalTimes, "_fill_gaps", lambda *_: None)
+
+
+def forget_times_in_a_restore(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(ArrivalTimes, "_apply_own_times", lambda *_: None)
+
+
+def attend_without_listening(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(SteadyPeers, "_has_missed_phones", lambda *_: False)
+
+
+def trust_an_unset_clock(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(UnsetClock, "is_suspected", lambda *_: False)
+
+
+def accept_contested_closes(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(CloseStatus, "_is_contested", lambda *_: False)

@@ -1,0 +1,163 @@
+"""Play a story, and keep a diary by the simulation's own clock. Times count from the ballot's opening."""
+
+from dataclasses import dataclass, field
+from functools import partial
+from types import SimpleNamespace
+from typing import NamedTuple
+
+from node.views.queries.ballots.vote_fate import BallotFacts
+from tests.life.commune import MemoryService
+from tests.support.assemblies.assembly_evenings import describe_result
+
+from .liar import OmittingLiar
+from .story import COMMUNE, DAY, FEDERAL_KINDS, HOUR, MINUTE, SECOND, Act, Outage, Story
+from .valley import Valley
+from .village import Village
+
+EARLY_CLOCK = 30 * SECOND
+"""How far one honest teller's clock is ahead in a story with a liar."""
+
+
+class Outcome(NamedTuple):
+    """What members see in the end. told: a voter -> the fate of her vote, and the reason."""
+
+    result: str
+    counted: set[object]
+    told: dict[str, tuple[str, str | None]]
+
+
+class Absence(NamedTuple):
+    """An outage as it happened.
+
+    forgets_signatures: whether it ends with a backup that is over a minute older than a signature of that teller.
+    """
+
+    outage: Outage
+    begin: int
+    end: int
+    forgets_signatures: bool
+
+
+@dataclass
+class Diary:
+    """What happened in one run.
+
+    deadlines: the first one, and those of the extensions, as members are shown them.
+    counted, confirmed: the votes and communes' answers that count, and those for which a quorum signed receipts.
+    """
+
+    story: Story
+    acts: dict[Act, int] = field(default_factory=dict)
+    absences: list[Absence] = field(default_factory=list)
+    deadlines: list[int] = field(default_factory=list)
+    counted: set[Act] = field(default_factory=set)
+    confirmed: set[Act] = field(default_factory=set)
+    has_failed: bool = False
+    outcome: Outcome = field(init=False)
+
+
+def play(story: Story) -> Diary:
+    scene = Valley if story.kind in FEDERAL_KINDS else Village
+    with scene(story.kind, story.tellers) as net:
+        return _Run(story, net).play()
+
+
+class _Run:
+    def __init__(self, story: Story, net: Village | Valley) -> None:
+        self._story = story
+        self._net = net
+        self._diary = Diary(story)
+        self._votes: dict[Act, bytes | None] = {}
+
+    @property
+    def _now(self) -> int:
+        return self._net.now - self._net.opens_at
+
+    def _schedule(self, time: int, *call: object) -> None:
+        self._net.schedule(self._net.opens_at + time, partial(*call))
+
+    def play(self) -> Diary:
+        net = self._net
+        for time, act in self._story.acts:
+            self._schedule(time, self._act, act)
+        self._schedule_mishaps()
+        net.open()
+        net.run_until(net.opens_at + max(time for time, _ in self._story.acts))
+        net.run(30 * DAY / SECOND, self._is_over)
+        self._read_outcome()
+        return self._diary
+
+    def _is_over(self) -> bool:
+        ballot = self._net.council.box.ballots[self._net.id]
+        return ballot.final is not None or bool(ballot.refused())
+
+    def _schedule_mishaps(self) -> None:
+        story = self._story
+        net = self._net
+        net.phones_at = story.phones_at
+        net.skew_clocks(story.skews)
+        if story.has_steady_peer:
+            net.add_steady_peer()
+        for time, team in story.changes:
+            self._schedule(time, net.change_tellers, *team)
+        for time in story.backups:
+            self._schedule(time, net.back_up)
+        for outage in story.outages:
+            self._schedule(outage.begin, self._interrupt, outage)
+            if outage.name == COMMUNE:
+                self._schedule(story.settled_at, net.start_commune)
+        if story.wrong_clock is not None:
+            self._schedule(story.settled_at, net.skew_clocks, dict([story.wrong_clock]))
+        if story.has_liar:
+            self._schedule(story.settled_at, self._corrupt)
+
+    def _act(self, act: Act) -> None:
+        self._diary.acts[act] = self._now
+        self._votes[act] = getattr(self._net, act.method)(*act.arguments)
+
+    def _interrupt(self, outage: Outage) -> None:
+        net = self._net
+        deadline = self._story.length if self._now < 0 else net.copies["hall"].current.deadline - net.opens_at
+        end = max(deadline + outage.end, self._now + SECOND)
+        signed = [at for at, name, _ in net.trace if name == outage.name]
+        forgets = outage.how == "restore" and any(at > net[outage.name].backed_up_at + MINUTE for at in signed)
+        self._diary.absences.append(Absence(outage, self._now, end, forgets))
+        net.interrupt(outage.name, outage.how)
+        self._schedule(end, net.resume, outage.name, outage.how, outage.sync_delay, outage.unset_for)
+        for delay, act in outage.acts:
+            if end + delay > self._story.length:
+                self._schedule(end + delay, self._act, act)
+        if outage.then is not None:
+            self._schedule(end + outage.then.begin, self._interrupt, outage.then)
+
+    def _corrupt(self) -> None:
+        net = self._net
+        liar, early, confirmer, _ = net.list_proposers()
+        net.skew_clocks({early: EARLY_CLOCK})
+        computer = net.take_over(liar)
+        computer.duty = OmittingLiar(computer, net.id, net[confirmer].duty.key)
+        if self._story.loses_confirmer:
+            outage = Outage(confirmer, "sleep", self._story.length - 2 * SECOND, 2 * HOUR)
+            self._schedule(outage.begin, self._interrupt, outage)
+
+    def _read_outcome(self) -> None:
+        net = self._net
+        diary = self._diary
+        ballot = net.copies["hall"]
+        if isinstance(net, Village):
+            for vote in net.waiting_votes:
+                net.enter("hall", vote)
+        for name in net.all:
+            net.bring(name, "hall")
+        service = MemoryService(SimpleNamespace(council=net.council, said=[], clock=net.now))
+        facts = BallotFacts(service, net.council, ballot)
+        told = {name: (answer.fate, answer.why) for name, answer in net.build_answers(facts).items() if answer}
+        diary.outcome = Outcome(describe_result(net.council, net.id), net.list_counted(), told)
+        diary.has_failed = facts.has_lapsed
+        diary.deadlines = [attempt.deadline - net.opens_at for attempt in ballot.instances]
+        if isinstance(net, Village):
+            diary.counted = {act for act, id in self._votes.items() if id in (facts.counted or ())}
+            diary.confirmed = {act for act, id in self._votes.items() if len(ballot.seen.get(id, ())) >= facts.needed}
+        else:
+            diary.counted = {Act("answer", one) for one in net.list_counted()} & diary.acts.keys()
+            diary.confirmed = {Act("answer", one) for one in net.list_confirmed()}

@@ -1,0 +1,100 @@
+"""What happens in a story. Times count from the opening of its ballot."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Literal, NamedTuple
+
+SECOND = 1_000
+MINUTE = 60 * SECOND
+HOUR = 60 * MINUTE
+DAY = 24 * HOUR
+BEGINNING = -3 * HOUR
+ASSEMBLY_START = -10 * MINUTE
+FEDERAL_KINDS = ("delegates", "endorsement")
+COMMUNE = "commune"
+"""The name of the third commune's own teller, in an `Outage`."""
+
+
+def get_length(kind: str) -> int:
+    return 4 * DAY if kind in FEDERAL_KINDS else 30 * MINUTE
+
+
+class Act(NamedTuple):
+    """Something that members do: a method of `Village` or `Valley`, and its arguments."""
+
+    method: str
+    arguments: tuple[object, ...] = ()
+
+    def __repr__(self) -> str:
+        return " ".join(map(str, (self.method, *self.arguments)))
+
+
+@dataclass(frozen=True)
+class Outage:
+    """A time in which one teller cannot work. In `clock ahead` and `clock behind`, its computer stays on.
+
+    begin: for an outage in `then`, the time since the end of the previous one.
+    end: the time since the deadline that applies when it begins.
+    sync_delay: how long the first sync takes afterwards.
+    unset_for: if the computer has no clock battery, how long after its start its clock is set.
+    acts: what members do if the first deadline has passed without a result, each with its time since `end`.
+    """
+
+    name: str
+    how: Literal["sleep", "restart", "crash", "restore", "clock ahead", "clock behind"]
+    begin: int
+    end: int
+    sync_delay: int = 0
+    unset_for: int = 0
+    acts: tuple[tuple[int, Act], ...] = ()
+    then: "Outage | None" = None
+
+
+@dataclass(frozen=True)
+class Story:
+    """One ballot. With the default values, it is calm.
+
+    kind: `plain`, `secret`, `assembly`, `secret assembly`, or one of `FEDERAL_KINDS`.
+    tellers: how many there are at first, named `t0`, `t1` and so on.
+    changes: when the members choose other tellers, and their names.
+    skews: a teller -> how far its clock is ahead throughout.
+    wrong_clock: a teller whose clock is ahead by minutes from `settled_at` on, and by how much.
+    phones_at: the teller's computer to which phones send their votes.
+    backups: when all tellers are backed up, other than at their first start.
+    has_liar: whether the first proposer of four leaves out all that it can.
+    loses_confirmer: whether the teller whose close the liar avoids goes off just before the deadline.
+    """
+
+    kind: str
+    acts: tuple[tuple[int, Act], ...]
+    tellers: int = 1
+    changes: tuple[tuple[int, tuple[str, ...]], ...] = ()
+    outages: tuple[Outage, ...] = ()
+    skews: Mapping[str, int] = field(default_factory=dict)
+    wrong_clock: tuple[str, int] | None = None
+    phones_at: str = "hall"
+    has_steady_peer: bool = False
+    backups: tuple[int, ...] = ()
+    has_liar: bool = False
+    loses_confirmer: bool = False
+
+    @property
+    def length(self) -> int:
+        return get_length(self.kind)
+
+    @property
+    def settled_at(self) -> int:
+        """A time after the last change of tellers, and before the outages during the ballot."""
+        return self.length // 4
+
+    @property
+    def counting_team(self) -> tuple[str, ...]:
+        return self.get_team(0)
+
+    @property
+    def last_team(self) -> tuple[str, ...]:
+        return self.get_team(self.length)
+
+    def get_team(self, time: int) -> tuple[str, ...]:
+        chosen = [team for at, team in self.changes if at < time]
+        return chosen[-1] if chosen else tuple(f"t{number}" for number in range(self.tellers))

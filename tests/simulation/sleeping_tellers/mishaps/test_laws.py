@@ -1,0 +1,84 @@
+"""The laws hold in some random stories, find planted faults, and need their exceptions."""
+
+from dataclasses import replace
+
+import pytest
+
+from . import planted_faults as faults
+from .laws import check
+from .limits import CALLED_LATE, LIMITS
+from .random_stories import draw_story
+from .story import COMMUNE, DAY, HOUR, MINUTE, SECOND, Act, Outage, Story
+
+pytestmark = pytest.mark.long
+
+END = 30 * MINUTE
+VOTES = tuple((2 * MINUTE, Act("vote", (name, "yes"))) for name in ("Ben", "Cyd", "Dov", "Eve", "Fay"))
+PROXY = ((-2 * HOUR, Act("appoint", ("Gil", "Ada"))), (3 * MINUTE, Act("vote_for", ("Gil", "no"))))
+LAST_VOTE = (END - 20 * SECOND, Act("vote_by_phone", ("Ada", "no")))
+LATE_VOTE = Act("vote", ("Hal", "no"))
+BACKDATED = ((-20 * MINUTE, Act("vote_backdated", ("Hal", "no"))), (-10 * MINUTE, Act("revoke", ("Hal",))))
+RECALL = ((3 * DAY, Act("answer", (2, "recall"))),)
+SLEEP = Outage("t0", "sleep", END - MINUTE, HOUR)
+LIAR = Story("plain", (*VOTES, LAST_VOTE), 4, has_liar=True)
+
+
+def miss_both_ends(how, unset_for=0, vote_at=-MINUTE):
+    """Return a story whose teller is back five hours after the extension. vote_at: when Hal votes, from then."""
+    second = Outage("t0", how, 2 * MINUTE, 5 * HOUR, unset_for=unset_for, acts=((vote_at, LATE_VOTE),))
+    return Story("assembly", (*VOTES, *PROXY), outages=(replace(SLEEP, then=second),))
+
+
+FAULTS = [
+    (faults.ignore_own_future_signatures, miss_both_ends("restore", 6 * HOUR), "late"),
+    (faults.resume_once_the_clock_is_set, miss_both_ends("restore", 20 * SECOND), "late"),
+    (faults.trust_the_first_close, Story("secret", VOTES, outages=(replace(SLEEP, acts=BACKDATED),)), "same"),
+    (faults.trust_an_unset_clock, miss_both_ends("restart", 20 * SECOND), "late"),
+    (faults.forget_times_in_a_restore, miss_both_ends("restore"), "confirmed"),
+    (
+        faults.leave_earlier_operations_undated,
+        Story("assembly", (*VOTES, *PROXY), changes=((-HOUR, ("t0", "t1", "t2", "t3")),)),
+        "confirmed",
+    ),
+    (
+        faults.attend_without_listening,
+        Story("plain", (*VOTES, LAST_VOTE), outages=(replace(SLEEP, end=-15 * SECOND),), phones_at="t0"),
+        "same",
+    ),
+    (faults.accept_contested_closes, LIAR, "confirmed"),
+]
+EXCEPTIONS = {
+    "clocks differ": Story("plain", (*VOTES, LAST_VOTE), skews={"t0": 25 * SECOND}),
+    "phone at one of several tellers": Story("plain", (*VOTES, LAST_VOTE), 4, outages=(SLEEP,), phones_at="t0"),
+    "teller appointed after a cancelled assembly's start": Story(
+        "assembly", ((-HOUR, Act("cancel")), *VOTES), changes=((-MINUTE, ("t1",)),)
+    ),
+    "liar, late teller and lost confirmer": replace(LIAR, loses_confirmer=True),
+    "tellers miss the only extension": miss_both_ends("sleep", vote_at=-5 * HOUR - MINUTE),
+    "successors miss the extension": Story(
+        "delegates", RECALL, changes=((HOUR, ("t1",)),), outages=(Outage("t1", "sleep", 2 * DAY, 2 * DAY),)
+    ),
+    "commune's teller is absent": Story("delegates", RECALL, outages=(Outage(COMMUNE, "restart", 2 * DAY, HOUR),)),
+    "no clock battery and no time server": miss_both_ends("restart", HOUR),
+}
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_a_random_story_keeps_the_laws(seed):
+    verdict = check(draw_story(seed))
+    assert verdict.name in ("held", "excepted"), verdict.details
+
+
+@pytest.mark.parametrize(("plant", "story", "law"), FAULTS, ids=[plant.__name__ for plant, _, _ in FAULTS])
+def test_a_law_finds_a_planted_fault(plant, story, law, monkeypatch):
+    verdict = check(story)
+    assert verdict.name in ("held", "excepted"), verdict.details
+    assert verdict.limits <= {CALLED_LATE}
+    plant(monkeypatch)
+    assert check(story).name == law
+
+
+@pytest.mark.parametrize("name", LIMITS)
+def test_each_exception_is_still_needed(name):
+    verdict = check(EXCEPTIONS[name])
+    assert (verdict.name, verdict.limits) == ("excepted", {name}), verdict.details

@@ -1,0 +1,1 @@
+"""Run the node's own `Teller`, `Clock`, `SteadyPeers` and `Store` on simulated computers. Times are in ms."""

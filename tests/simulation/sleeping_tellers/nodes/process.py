@@ -1,0 +1,166 @@
+"""One run of a teller's node, wired as in `node/runtime/startup/`."""
+
+import math
+from collections.abc import Callable, Mapping, Sequence, Set
+
+import trio
+
+from node.engine.councils.operation_observers import StoredOperation
+from node.engine.p2p.retry_interval import RetryIntervals
+from node.engine.p2p.steady_peers import SteadyPeers
+from node.engine.storage.store import Store, StoreBatch
+from node.engine.tellers.clock import Clock
+from node.engine.tellers.restored_teller import RecoveryTimeouts
+from node.engine.tellers.teller import Teller
+from node.support.clock_limits import RECENT_MS
+
+from .stand_ins import Host, KeyFile, Nursery, Service, StrictFaults
+
+_IDLE_SECONDS = 20
+_IDLE_CHECKS = (20_000, 300_000, 600_000)
+"""An idle teller looks for work every `_IDLE_SECONDS`. To save time, it only does so this long after a change."""
+_SYNC_INTERVAL = RECENT_MS // 2
+
+
+class Process:
+    """A running node.
+
+    read_time: returns the simulation's time.
+    last_stop: `restored` or `cut_off`, as in `Teller`.
+    """
+
+    def __init__(
+        self,
+        service: Service,
+        store: Store,
+        clock: Clock,
+        seed: bytes,
+        keys: KeyFile | None,
+        read_time: Callable[[], int],
+        **last_stop: bool,
+    ) -> None:
+        (self._council,) = service.councils
+        self._service = service
+        self._store = store
+        self._clock = clock
+        self._read_time = read_time
+        self._slept = 0
+        self._asleep_since: int | None = None
+        self._offsets: Mapping[bytes, int] = {}
+        self._next_sync = 0
+        self._timeout_at: int | None = None
+        self._idle_checks: list[int] = []
+        self._results_at: list[int] = []
+        self.teller = Teller(
+            service,
+            store,
+            seed,
+            clock=clock,
+            ballot_keys=keys,
+            patience=RecoveryTimeouts(RetryIntervals().recall, RetryIntervals().recall_most),
+            faults=StrictFaults(),
+            run_clock=lambda: self._read_run_clock() / 1000,
+            asks_parents=False,
+            **last_stop,
+        )
+        self.key = self.teller.key
+        self._host = Host()
+        self._steady_peers = SteadyPeers(
+            self._host,
+            service,
+            store,
+            self._read_run_clock,
+            lambda peer: False,
+            self.teller.received,
+            self._schedule_result,
+            StrictFaults(),
+        )
+        self._nursery = Nursery()
+        self._steady_peers.start(self._nursery)
+        self._nursery.tasks.clear()  # These loops watch for changes, which `connect` reports instead.
+        self.teller.check_connection = self._steady_peers.check_connection
+        self.teller.recovery.request_sync = self._request_sync
+        self._main_loop = self.teller.run()
+
+    def _read_run_clock(self) -> int:
+        return self._read_time() - self._slept
+
+    def _schedule_result(self) -> None:
+        self._results_at.append(self._read_time() + round(1000 * trio.current_time()))
+
+    def _request_sync(self, council: bytes, peer: bytes | None) -> None:
+        if peer is None or peer in self._offsets:
+            self._next_sync = 0
+
+    @property
+    def wake(self) -> int | None:
+        """When `work` is due, by the computer's own clock."""
+        alarm = self._find_alarm()
+        return None if alarm is None else alarm + self._clock() - self._read_time()
+
+    def _find_alarm(self) -> int | None:
+        return min(filter(None, (self._timeout_at, *self._idle_checks, *self._results_at)), default=None)
+
+    def connect(self, peers: Set[bytes], offsets: Mapping[bytes, int]) -> None:
+        """Wake up if necessary, and report the present connections.
+
+        offsets: the peers with which it can sync -> how far their clocks are ahead.
+        """
+        now = self._read_time()
+        if self._asleep_since is not None:
+            self._slept += now - self._asleep_since
+            self._asleep_since = None
+        self._host.peers = peers
+        self._offsets = offsets
+        self._steady_peers.save()
+        self._next_sync = 0
+        self._idle_checks = [now + delay for delay in _IDLE_CHECKS]
+        self.teller.wake()
+
+    def suspend(self) -> None:
+        if self._asleep_since is None:
+            self._host.peers = frozenset()
+            self._steady_peers.save()
+            self._clock.save_time()
+            self._asleep_since = self._read_time()
+
+    def stop(self) -> None:
+        self._main_loop.close()
+
+    def handle_stored(self, operations: Sequence[tuple[bytes, bytes]], source: bytes | None) -> None:
+        """Report one batch of new operations, as (id, envelope). source: None if they were written here."""
+        if source is not None and self._next_sync:
+            self._report_syncs()  # Those of the idle time. A first sync is only reported after its operations.
+        receipts = self._service.receipt_timer(self._council, [id for id, _ in operations])
+        if receipts:
+            self._store.save(StoreBatch(receipts=receipts))
+        self.teller.handle_saved([StoredOperation(self._council, id, data, source) for id, data in operations])
+        self.teller.wake()
+
+    def _report_syncs(self) -> None:
+        if self._read_time() < self._next_sync:
+            return
+        self._next_sync = self._read_time() + _SYNC_INTERVAL
+        for peer, offset in self._offsets.items():
+            self.teller.handle_clock_offset(peer, offset)
+            self._steady_peers.handle_synced(self._council, peer)
+            self.teller.handle_synced(self._council, peer)
+
+    def work(self) -> bool:
+        """Run the teller's main loop until it waits again. Return False if nothing was due."""
+        now = self._read_time()
+        feed = self._service.feed
+        if not feed.has_news and now < (self._find_alarm() or math.inf):
+            return False
+        self._idle_checks = [at for at in self._idle_checks if at > now]
+        self._results_at = [at for at in self._results_at if at > now]
+        self._report_syncs()
+        timeout = self._main_loop.send(None)
+        feed.has_news = False
+        self._timeout_at = now + max(1, round(1000 * timeout))
+        if timeout >= _IDLE_SECONDS:
+            due = self.teller.next_wake
+            self._timeout_at = None if due is None else max(self._timeout_at, now + due - self._clock())
+        self._nursery.run_tasks()
+        self._report_syncs()
+        return True
