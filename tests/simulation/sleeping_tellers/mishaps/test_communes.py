@@ -84,17 +84,14 @@ def test_a_member_who_was_removed_before_the_deadline_has_no_vote(sleepers):
 
 @pytest.mark.parametrize(("revoked_at", "result"), [(-120, "rejected 2:2"), (1, "adopted 3:2")])
 def test_one_of_three_tellers_that_slept_through_a_revocation_changes_no_result(revoked_at, result):
-    """The later revocation is backdated. The sleeper's close is needed, since another teller fails."""
+    """The later revocation is backdated. The sleeper's close is needed, since another teller doubts its clock."""
     with open_vote("yes yes no no yes abstain", 3) as net:
         net.interrupt("t0", "sleep")
+        net.interrupt("t1", "clock behind")
+        net.schedule(net.ballot.body.deadline - 5 * SECOND, lambda: net.resume("t0", "sleep", 25 * SECOND))
         net.run_to_end(revoked_at)
         net["hall"].ahead = -MINUTE
         net.revoke("Eve")
-        net.run_to_end(2)
-        net.switch_off("t1")
-        net.run(600)
-        assert net.outcome == "open"
-        net.resume("t0", "sleep")
         assert await_result(net) == result
         assert len(net.ballot.instances) == 1
 
