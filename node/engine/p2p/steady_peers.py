@@ -282,6 +282,8 @@ class SteadyPeers:
         back = self._awake_since + self._clock_offset
         if back <= deadline - _LISTENING_MS or not all(can_be_extended(one, one.current) for one in ballots):
             return False
+        if any(one.profile.f and one.current.number for one in ballots):
+            return False  # Catching up would delay this teller's close for longer than the others wait.
         return any(council.time_of(accept) < back for ballot in ballots for accept in ballot.accepts)
 
     def _list_tested_ballots(self, council: Council, deadline: int) -> list[Ballot]:
@@ -293,8 +295,10 @@ class SteadyPeers:
     def _start_test(self, council: Council, deadline: int) -> _ConnectionTest:
         self._record()
         end = deadline - self._clock_offset  # The deadline by `run_clock`.
-        test = _ConnectionTest(self._service.clock(), was_off=self._awake_since > end - _LISTENING_MS)
         ballots = self._list_tested_ballots(council, deadline)
+        # Where one may lie, the others need the close of a teller that has confirmed votes, and wait only briefly.
+        margin = 0 if any(ballot.profile.f for ballot in ballots) else _LISTENING_MS
+        test = _ConnectionTest(self._service.clock(), was_off=self._awake_since > end - margin)
         if self._has_missed_phones(council, ballots, deadline):
             requirements = [_Requirement([], 1)]  # Phones cannot be asked.
         else:

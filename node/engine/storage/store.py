@@ -455,6 +455,13 @@ class Store(NodeMetadata):
         rows = self._fetch_all("select at from receipts where operation = ?", (operation,))
         return as_int(rows[0][0]) if rows else None
 
+    def replace_receipts(self, times: Mapping[bytes, int]) -> None:
+        """Change the arrival times (ms since 1970) of those of these operations that have one."""
+        with self._transaction():
+            self._db.executemany(
+                "update receipts set at = ? where operation = ?", [(at, id) for id, at in times.items()]
+            )
+
     def find_latest_receipt(self) -> int:
         """Return the latest recorded arrival time (ms since 1970), or 0."""
         with self._translate_errors():

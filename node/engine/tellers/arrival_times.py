@@ -3,35 +3,34 @@
 The database has the time of each operation that arrived while this node was a teller and trusted its clock. A time is
 missing if it was not, and too late if a restored node has fetched the operation again. Two bounds make up for that:
 an operation arrived no later than now, and no later than this teller's first receipt or close that builds on it.
-Neither is earlier than the true time, so neither lets a late vote count.
+If its clock is right, neither is earlier than the true time, so neither lets a late vote count.
 """
 
-from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Mapping
 from typing import Final
 
 from node.engine.storage.store import Store, StoreBatch
 from node.support.clock_limits import MAX_OFFSET_MS
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
+from protocol.time_units import DAY_MS
 
 _DATED_FACT_PREFIX: Final = "teller-dated:"
 """Stores the id of the operation up to which a council's log was searched for missing times."""
+_SAVING_MS: Final = 1_000
+"""How much later than its own time an operation can arrive that was signed on this node."""
+_LONGEST_OVERLAP_MS: Final = 31 * DAY_MS
+"""How far back ended ballots are read at a start. A ballot that is stuck would otherwise add years of them."""
 
 
 class ArrivalTimes:
-    """The arrival times of the teller with the public key `key`.
+    """The arrival times of the teller with the public key `key`."""
 
-    uptime: a clock, in ms, that cannot be set.
-    """
-
-    def __init__(self, store: Store, key: bytes, uptime: Callable[[], int]) -> None:
+    def __init__(self, store: Store, key: bytes) -> None:
         self._store = store
         self._key = key
-        self._uptime = uptime
         self._times: dict[bytes, int] = {}  # Those that were read from the database, or corrected.
         self._latest = store.find_latest_receipt()  # The latest time that the clock has shown.
-        self._uptimes: dict[bytes, dict[bytes, int]] = defaultdict(dict)  # Council -> undated operation -> uptime.
         self._read_changes: dict[bytes, int] = {}  # Council without a gap -> how much of `box.changed` was read.
 
     def find(self, operation: bytes) -> int | None:
@@ -44,10 +43,12 @@ class ArrivalTimes:
         """Record that some operations of a council may have no time."""
         self._read_changes.pop(council, None)
 
-    def postpone(self, council: bytes, operations: Sequence[bytes]) -> None:
-        """Record operations that arrive while the clock is in doubt. `complete` dates them by how long ago that was."""
-        self.note_gap(council)
-        self._uptimes[council].update(dict.fromkeys(operations, self._uptime()))
+    def correct(self, times: Mapping[bytes, int]) -> None:
+        """Replace the recorded times of these operations."""
+        self._store.replace_receipts(times)
+        for operation in times:
+            self._times.pop(operation, None)
+        self._read_changes.clear()  # Receipts that were signed meanwhile still bound them.
 
     def forget_order(self, council: bytes) -> None:
         """Search a council's whole log again, since it was replaced."""
@@ -73,7 +74,7 @@ class ArrivalTimes:
         else:
             self._fill_gaps(council, now)
             # A ballot that ended before the open ones began says nothing about their deadlines.
-            since = min(map(council.time_of, box.running), default=now)
+            since = max(now - _LONGEST_OVERLAP_MS, min(map(council.time_of, box.running), default=now))
             ballots = [one for one in box.ballots.values() if one.id in box.running or one.current.deadline >= since]
         self._read_changes[council.id] = len(box.changed)
         self._apply_own_times(council, ballots)
@@ -83,8 +84,6 @@ class ArrivalTimes:
         dag = council.dag
         fact = _DATED_FACT_PREFIX + council.id.hex()
         rows = range(dag.rows.get(self._store.load_fact(fact) or b"", -1) + 1, len(dag.ids))
-        uptimes = self._uptimes.pop(council.id, {})
-        uptime = self._uptime()
         bounds: dict[int, int] = {}  # Row -> the earliest arrival of an operation that builds on it.
         receipts: list[tuple[bytes, int]] = []
         for row in reversed(rows):
@@ -92,8 +91,7 @@ class ArrivalTimes:
             bound = bounds.pop(row, now)
             at = self._store.find_receipt(id)
             if at is None:
-                age = uptime - uptimes.get(id, uptime)
-                at = min(bound, now - age)
+                at = bound
                 if id not in council.talk.proposal_of:
                     receipts.append((id, at))
             for dep in dag.deps(row):
@@ -111,7 +109,7 @@ class ArrivalTimes:
         for ballot in ballots:
             own += ballot.list_receipts(self._key)
             own += [id for one in ballot.instances for id, close in one.closes.items() if close.teller == self._key]
-        late = [(at, id) for id in own if (at := council.time_of(id)) < (self.find(id) or 0)]
+        late = [(at, id) for id in own if (at := council.time_of(id)) + _SAVING_MS < (self.find(id) or 0)]
         for at, id in sorted(late):
             self._bound_past(council, id, at)
 

@@ -105,7 +105,7 @@ class Teller(OperationObserver):
         self._feed: Subscription | None = None
         self._is_working = True
         self._started_at = service.clock()
-        self._arrivals = ArrivalTimes(store, self.key, (lambda: 0) if clock is None else clock.read_uptime)
+        self._arrivals = ArrivalTimes(store, self.key)
         self._unset_clock: UnsetClock | None = None
         if clock is not None and not rests:
             self._unset_clock = UnsetClock(clock, self.clocks, service.councils.values())
@@ -142,8 +142,8 @@ class Teller(OperationObserver):
             return reason
         if self.has_running_copy(council):
             return (
-                f"{RUNNING_COPY_TEXT} and signs with its keys, or did so before this one was restored from a copy. This splits the council, so this "
-                "node's teller has stopped. Stop the copy for good, and then join the sides again: moot council branch --rejoin"
+                f"{RUNNING_COPY_TEXT} and signs with its keys, or this one was restored from a copy, perhaps with a clock that was behind. "
+                "So this node's teller has stopped. Stop any copy for good. If the council has split, join the sides again: moot council branch --rejoin"
             )
         if council in self._failed_councils:
             return "this program had an error there, so its teller has stopped, and tries again from time to time. The node's log has the details"
@@ -216,7 +216,8 @@ class Teller(OperationObserver):
         """
         if self._clock is not None:
             self._clock.accept_time()
-        self._unset_clock = None
+        if self._unset_clock is not None:
+            self._unset_clock.end_wait()
         if self.find_possible_sources(council) is not None:
             self._store.save_fact(NO_NEWER_COPY + council.hex(), b"")
         self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), b"%d" % self._count_foreign_epochs(council))
@@ -238,7 +239,8 @@ class Teller(OperationObserver):
         if self.find_possible_sources(council) is not None:
             self._store.save_fact(NO_NEWER_COPY + council.hex(), b"")
             # Foreign epochs that the restored database already has do not show that a copy is running.
-            self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), b"%d" % self._count_foreign_epochs(council))
+            if self._store.load_fact(_COPY_FACT_PREFIX + council.hex()) != _COPY_RUNNING:
+                self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), b"%d" % self._count_foreign_epochs(council))
             self.recovery.mark_complete(council)
             self._resume()
 
@@ -356,8 +358,10 @@ class Teller(OperationObserver):
         if self._has_own_future_signature(loaded, operations):
             self._contradicted_councils.add(council)
         if council in self._contradicted_councils or not self._is_clock_trusted(loaded):
-            self._arrivals.postpone(council, operations)
+            self._arrivals.note_gap(council)
             return []
+        if self._unset_clock is not None:
+            self._unset_clock.note_arrivals(loaded, operations)
         now = self._service.clock()
         return [(operation, now) for operation in operations]
 
@@ -376,8 +380,6 @@ class Teller(OperationObserver):
 
     def _is_astray(self, council: Council) -> bool:
         """Return whether other clocks contradict this one, so that nothing may be signed that depends on the time."""
-        if self._unset_clock is not None and self._unset_clock.is_suspected(council):
-            return True
         return self._find_clock_offset(council) is not None
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
@@ -522,6 +524,10 @@ class Teller(OperationObserver):
             self._arrivals.note_gap(council)
         tasks.astray = is_astray
         tasks.certain = None if self._clock is None else self._clock.get_certain_time()
+        if not is_astray and self._unset_clock is not None:
+            tasks.holds_receipts = self._unset_clock.is_suspected(council)
+            if corrections := self._unset_clock.take_corrections(council):
+                self._arrivals.correct(corrections)
         if not is_astray:
             self._arrivals.complete(loaded, self._service.clock())
         try:

@@ -1,11 +1,12 @@
 """Notice a computer without a clock battery, which starts with the time at which it was switched off.
 
-Its clock has not gone back, so `Clock` trusts it. Its teller would confirm votes that were cast after their deadline.
-Only other clocks show this, and any of them may lie. So they can make a teller wait for a time server, but only for
-some minutes after its start, and not across a deadline. Votes that arrive meanwhile keep their time (`ArrivalTimes`).
+Its clock has not gone back, so `Clock` trusts it, and votes that were cast after their deadline seem timely. Only other
+clocks show this, and any of them may lie. So all that they can cause is a delay of receipts, for some minutes after the
+start. If the clock is set forward meanwhile, the arrival times move with it.
 """
 
-from collections.abc import Iterable
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
 from typing import Final
 
 from node.engine.tellers.clock import Clock
@@ -18,26 +19,54 @@ TIME_SERVER_WAIT_MS: Final = 300_000
 
 
 class UnsetClock:
-    """Watches the ballots that are open in `councils` at a node's start."""
+    """Watches the ballots that are open in `councils` at a node's start, unless a time server has set the clock."""
 
     def __init__(self, clock: Clock, peers: PeerClocks, councils: Iterable[Council]) -> None:
         self._clock = clock
         self._peers = peers
-        self._started_at = clock()
         self._until = clock.read_uptime() + TIME_SERVER_WAIT_MS
-        self._ballots = {council.id: set(council.box.running) for council in councils}
+        self._deadlines: dict[bytes, int] = {}  # Council -> its first deadline after the start.
+        self._suspected: set[bytes] = set()
+        self._arrivals: dict[bytes, dict[bytes, int]] = defaultdict(dict)  # Council -> operation -> uptime.
+        now = clock()
+        for council in () if clock.is_synchronised() else councils:
+            deadlines = [ballot.current.deadline for ballot in council.box.running.values() if ballot.accepted()]
+            if coming := [deadline for deadline in deadlines if deadline > now]:
+                self._deadlines[council.id] = min(coming)
 
-    def is_suspected(self, council: Council) -> bool:
-        """Return whether to wait, because an operation or most peers say that such a ballot is over already."""
-        watched = self._ballots.get(council.id)
-        if not watched or self._clock.read_uptime() >= self._until or self._clock.is_synchronised():
-            return False
+    def note_arrivals(self, council: Council, operations: Sequence[bytes]) -> None:
+        """Record new operations, and whether they or most peers say that a watched deadline has passed."""
+        if council.id not in self._deadlines or not self._is_waiting():
+            return
+        self._arrivals[council.id].update(dict.fromkeys(operations, self._clock.read_uptime()))
         now = self._clock()
-        ends = {id: one.current.deadline for id, one in council.box.running.items() if one.accepted()}
-        ends = {id: end for id, end in ends.items() if end > self._started_at}
-        watched = watched & ends.keys()
-        if not watched or min(ends.values()) <= now + MAX_OFFSET_MS:
-            return False
-        dag = council.dag
-        latest_signed = max(dag.time[min(dag.rows[id] for id in watched) :])
-        return max(latest_signed, now + (self._peers.find_offset() or 0)) >= min(ends[id] for id in watched)
+        claimed = max([now + (self._peers.find_offset() or 0), *map(council.time_of, operations)])
+        if claimed > max(self._deadlines[council.id], now + MAX_OFFSET_MS):
+            self._suspected.add(council.id)
+
+    def is_suspected(self, council: bytes) -> bool:
+        """Return whether the teller should confirm no vote yet."""
+        return council in self._suspected and self._is_waiting()
+
+    def end_wait(self) -> None:
+        """Wait no longer, because a person has confirmed the time."""
+        self._until = self._clock.read_uptime()
+
+    def take_corrections(self, council: bytes) -> dict[bytes, int]:
+        """Return the true arrival times once a suspected clock has been set forward, and none otherwise.
+
+        Call this only while the clock is trusted.
+        """
+        if council not in self._arrivals or self._is_waiting():
+            return {}
+        uptimes = self._arrivals.pop(council)
+        if council not in self._suspected or not self._was_set():
+            return {}
+        offset = self._clock() - self._clock.read_uptime()
+        return {operation: uptime + offset for operation, uptime in uptimes.items()}
+
+    def _is_waiting(self) -> bool:
+        return self._clock.read_uptime() < self._until and not self._was_set() and not self._clock.is_synchronised()
+
+    def _was_set(self) -> bool:
+        return self._clock.correct_time(0) > MAX_OFFSET_MS

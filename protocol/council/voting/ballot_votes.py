@@ -49,7 +49,7 @@ class BallotVotes(BallotRoll):
         self.standpoints = Standpoints(self.council, self.id, self.body.deadline, endorsing=self.endorsing)
         """How the councils on the roll instructed their seats to vote, and who their delegates are."""
         self._answers: set[str] = set()  # choices of a question that were already found valid
-        self._receipts: dict[bytes, tuple[bytes, list[bytes]]] = {}  # operation -> (teller, votes that it confirms)
+        self._receipts: dict[bytes, dict[bytes, list[bytes]]] = {}  # teller -> operation -> votes that it confirms
         self._revisions: dict[tuple[bytes, int], set[bytes]] = {}  # kept votes, by voter and revision
         # This includes votes that the log no longer keeps, because a close that lists one refers to it permanently.
         self._all_casts: dict[bytes, CastVote] = {}
@@ -163,7 +163,7 @@ class BallotVotes(BallotRoll):
         operation: the id of the teller's receipt.
         casts: the ids of the votes.
         """
-        self._receipts[operation] = (teller, casts)
+        self._receipts.setdefault(teller, {})[operation] = casts
         self._mark_seen(teller, casts)
 
     def _mark_seen(self, teller: bytes, casts: list[bytes]) -> None:
@@ -178,10 +178,12 @@ class BallotVotes(BallotRoll):
             self._revisions[cast.voter, cast.revision].discard(operation)
         self.boxes.pop(operation, None)
         self.standpoints.told.pop(operation, None)
-        if self._receipts.pop(operation, None) is not None:
+        if any(operation in receipts for receipts in self._receipts.values()):
             self.seen.clear()
-            for teller, casts in self._receipts.values():
-                self._mark_seen(teller, casts)
+            for teller, receipts in self._receipts.items():
+                receipts.pop(operation, None)
+                for casts in receipts.values():
+                    self._mark_seen(teller, casts)
         if self.votes is not None:
             self.votes.discard(operation)
 
@@ -189,7 +191,7 @@ class BallotVotes(BallotRoll):
 
     def list_receipts(self, teller: bytes) -> list[bytes]:
         """Return the ids of the operations in which a teller has confirmed votes."""
-        return [id for id, (author, _) in self._receipts.items() if author == teller]
+        return list(self._receipts.get(teller, ()))
 
     def list_votes(self) -> Set[bytes]:
         """Return the ids of all votes, including member councils' decisions on how to vote (instructions)."""

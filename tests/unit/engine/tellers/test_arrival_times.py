@@ -25,9 +25,7 @@ async def test_a_gap_that_an_earlier_program_left_gets_the_time_of_what_builds_o
 
 
 @pytest.mark.parametrize(
-    ("start", "rests", "wait"),
-    [(MINUTE, False, TIME_SERVER_WAIT_MS), (58 * MINUTE, False, MINUTE), (MINUTE, True, 0)],
-    ids=["early", "near the deadline", "hosted"],
+    ("start", "rests", "wait"), [(MINUTE, False, TIME_SERVER_WAIT_MS), (MINUTE, True, 0)], ids=["early", "hosted"]
 )
 async def test_a_false_time_only_delays_receipts_for_some_minutes_after_a_start(tmp_path, start, rests, wait):
     mill = CouncilWithBallot(HALL)
