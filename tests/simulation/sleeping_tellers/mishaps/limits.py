@@ -27,8 +27,8 @@ def _get_return(absence: Absence, act: Act) -> int:
         delay = max(delay, 5 * SECOND)
         if outage.how == "crash":
             delay = _WAIT_AFTER_CRASH
-        if outage.unset_for and absence.forgets_signatures:
-            delay = outage.unset_for + ADMINISTRATOR_DELAY
+    if outage.unset_for and absence.forgets_signatures:  # It stops, and records no times.
+        delay = outage.unset_for + ADMINISTRATOR_DELAY
     return absence.end + delay + _DELIVERY
 
 
