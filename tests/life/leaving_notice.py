@@ -37,6 +37,9 @@ def find_omitted_requests(c: Commune, name: str) -> list[str]:
             and not (_ACCOUNTING_MODULES & announced and "book.entry" in feature.undo_operations)
         ):
             unannounced |= feature.item_kinds.keys()
+    duties = (duty for feature in load_features().values() for duty in feature.list_responsibilities(snapshot))
+    if any(duty.who == me and duty.page.startswith("committee?") for duty in duties):
+        unannounced.discard("assess")  # A service's assessors are a committee, and the page names her seat there.
     return sorted(unannounced & dry_run(partial(_list_requests_after_leaving, c, name))) if unannounced else []
 
 

@@ -176,9 +176,19 @@ class _PageReader:
             version = parse_operation_id(match[2]) if match[2] else find_text(c, proposal).id
             if version not in adopted:
                 self.problems.append("Decided leads to a version that was not adopted")
-            self._compare("Decided", version, link, None if row.select(".diff") else row.select(".said") or None)
+            if link.closest(".rest"):
+                self._compare_excerpt(version, row.select(".said")[0])
+                continue
+            is_partial = row.select(".diff") or row.select(".rest")
+            self._compare("Decided", version, link, None if is_partial else row.select(".said") or None)
             if row.select(".diff"):
                 self._compare_change("Decided", version, row)
+
+    def _compare_excerpt(self, version: bytes, excerpt: Element) -> None:
+        """A long text is shown by its first whole words, and a last line that leads to the rest."""
+        shown = " ".join(excerpt.read()[:-1]).split()
+        if shown != (read_words(self._c, version).text or "").split()[: len(shown)]:
+            self.problems.append("Decided shows another beginning than that of the version")
 
     async def read_ballots(self) -> None:
         """Read the pages of the votes that would adopt a text. They must show that version and no other."""

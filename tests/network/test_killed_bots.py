@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from random import Random
 
@@ -150,11 +151,15 @@ class Author:
     def count_answers(self, bots: list[Bot], last: str) -> Counter[tuple[str, str]]:
         """Wait until all bots have answered the proposal `last`, and count the answers by bot and proposal."""
 
-        def count() -> Counter[tuple[str, str]] | None:
+        def count(known: int) -> Counter[tuple[str, str]] | None:
             answers = Counter((comment.device, comment.fields["on"]) for comment in self.list_comments())
-            return answers if all((bot.device, last) in answers for bot in bots) else None
+            return answers if answers.total() > known else None
 
-        return self.client.wait(self._hall.council, count, PATIENCE)
+        # After many kills, the bots are hundreds of proposals behind. So the limit applies to each further answer.
+        answers = Counter[tuple[str, str]]()
+        while not all((bot.device, last) in answers for bot in bots):
+            answers = self.client.wait(self._hall.council, partial(count, answers.total()), PATIENCE)
+        return answers
 
 
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; one of the bots is for it")
