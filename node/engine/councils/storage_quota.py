@@ -99,7 +99,8 @@ class StorageQuota:
         body = parse_body(operation)
         assert isinstance(body, CastBody)
         ballot = self._council.box.ballots[body.ballot]
-        if not ballot.accepted() or not (ballot.secret or ballot.body.hidden):
+        is_running = ballot.id in self._council.box.running and ballot.accepted()
+        if not is_running or not (ballot.secret or ballot.body.hidden):
             return False
         if isinstance(body, CastProxy) and isinstance(ballot, ItemBallot):
             return len(ballot.list_alike_proxy_votes(body, voter)) < _MAX_CROSSED_VOTES

@@ -104,7 +104,7 @@ class ArrivalTimes:
             self._store.save_facts({fact: dag.ids[last]}, wait_for_disk=False)
 
     def _apply_own_times(self, council: Council, ballots: Iterable[Ballot]) -> None:
-        """Bound the times by this teller's receipts and closes. Only these are signed with a trusted clock."""
+        """Bound the times by this teller's receipts and closes. It signs other kinds even while it is astray."""
         own: list[bytes] = []
         for ballot in ballots:
             own += ballot.list_receipts(self._key)

@@ -376,7 +376,14 @@ class Teller(OperationObserver):
         if self._is_astray(council) or (self._clock is not None and self._clock.find_doubt() is not None):
             return False
         # The supposed copy may be this teller before a restore, whose clock is now behind.
-        return self._store.load_fact(_COPY_FACT_PREFIX + council.id.hex()) != _COPY_RUNNING
+        if self._store.load_fact(_COPY_FACT_PREFIX + council.id.hex()) != _COPY_RUNNING:
+            return True
+        return self._clock is not None and self._clock.is_synchronised()
+
+    def _complete_times(self, council: Council) -> None:
+        if self._unset_clock is not None and (corrections := self._unset_clock.take_corrections(council.id)):
+            self._arrivals.correct(corrections)
+        self._arrivals.complete(council, self._service.clock())
 
     def _is_astray(self, council: Council) -> bool:
         """Return whether other clocks contradict this one, so that nothing may be signed that depends on the time."""
@@ -502,6 +509,8 @@ class Teller(OperationObserver):
             # A machine that was restored from a snapshot, including its memory, can only tell by the clock's jump.
             self.recovery.begin_all(self.list_councils())
         if self.recovery.is_waiting(council) or self.find_silence_reason(council) is not None:
+            if self.has_running_copy(council) and self._is_clock_trusted(loaded):
+                self._complete_times(loaded)  # The administrator may only come after a deadline.
             return None
         is_astray = self._is_astray(loaded)
         if not is_astray and self._arrivals.follow_clock(self._service.clock()):
@@ -524,12 +533,9 @@ class Teller(OperationObserver):
             self._arrivals.note_gap(council)
         tasks.astray = is_astray
         tasks.certain = None if self._clock is None else self._clock.get_certain_time()
-        if not is_astray and self._unset_clock is not None:
-            tasks.holds_receipts = self._unset_clock.is_suspected(council)
-            if corrections := self._unset_clock.take_corrections(council):
-                self._arrivals.correct(corrections)
+        tasks.holds_receipts = self._unset_clock is not None and self._unset_clock.is_suspected(council)
         if not is_astray:
-            self._arrivals.complete(loaded, self._service.clock())
+            self._complete_times(loaded)
         try:
             action = tasks.look(self._service.clock())
         except UnknownRules as error:

@@ -106,6 +106,8 @@ def _find_ballot_delay(
     """Return what a ballot waits for. lost: the result of `list_lost_tellers`. Those get no time to work."""
     serving = ballot.serving() & set(ballot.counting)
     tellers = [one for one in council.branch.links[ballot.epoch].tellers if one.key in serving]
+    if not tellers:
+        return None
     is_cut_off = all(one.node in lost for one in tellers)
     now = local.service.earliest_clock()
     attempt = ballot.current

@@ -23,12 +23,13 @@ def _get_return(absence: Absence, act: Act) -> int:
     delay = outage.sync_delay
     if act.method == "vote_by_phone":
         delay += PHONE_RETRY
-    if act.method in ("answer", "finish_removal"):  # These need an epoch.
+    needs_epoch = act.method in ("answer", "finish_removal")
+    if needs_epoch:
         delay = max(delay, 5 * SECOND)
         if outage.how == "crash":
             delay = _WAIT_AFTER_CRASH
-    if outage.unset_for and absence.forgets_signatures:  # It stops, and records no times.
-        delay = outage.unset_for + ADMINISTRATOR_DELAY
+    if outage.unset_for and absence.forgets_signatures:  # It records no times until its clock is set.
+        delay = outage.unset_for + (ADMINISTRATOR_DELAY if needs_epoch else delay)
     return absence.end + delay + _DELIVERY
 
 

@@ -118,3 +118,24 @@ def test_saying_that_no_newer_copy_exists_does_not_vouch_for_the_clock(tmp_path)
         return hall.teller.find_silence_reason(room.id)
 
     assert "a clock that was behind" in play(tmp_path, story)
+
+
+def test_a_stopped_teller_records_times_once_a_time_server_has_set_its_clock(tmp_path):
+    async def story(room):
+        hall = await room.add_computer(HALL)
+        hall.back_up()
+        await room.run(9 * HOUR, 9 * HOUR)
+        await room.call_assembly()
+        await hall.stop()
+        hall.has_time_server = False
+        hall.skew = -9000 * HOUR
+        await hall.restore()
+        hall.has_time_server = True
+        hall.skew = 0
+        room.world.say(room.people[0], "ballot.withdraw", {"ballot": room.call}, (room.call,))
+        await room.run_until(room.begins, HOUR)
+        assert hall.teller.has_running_copy(room.id)
+        hall.teller.resume_signing(room.id)
+        return room.result(await room.open_item(120))
+
+    assert play(tmp_path, story) == "declined"
