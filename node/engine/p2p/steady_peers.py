@@ -297,7 +297,8 @@ class SteadyPeers:
         end = deadline - self._clock_offset  # The deadline by `run_clock`.
         ballots = self._list_tested_ballots(council, deadline)
         # Where one may lie, the others need the close of a teller that has confirmed votes, and wait only briefly.
-        margin = 0 if any(ballot.profile.f for ballot in ballots) else _LISTENING_MS
+        # In a secret ballot one list is enough, so it matters more that this teller has heard of revocations.
+        margin = 0 if any(ballot.profile.f and not ballot.secret for ballot in ballots) else _LISTENING_MS
         test = _ConnectionTest(self._service.clock(), was_off=self._awake_since > end - margin)
         if self._has_missed_phones(council, ballots, deadline):
             requirements = [_Requirement([], 1)]  # Phones cannot be asked.

@@ -82,3 +82,10 @@ def test_a_law_finds_a_planted_fault(plant, story, law, monkeypatch):
 def test_each_exception_is_still_needed(name):
     verdict = check(EXCEPTIONS[name])
     assert (verdict.name, verdict.limits) == ("excepted", {name}), verdict.details
+
+
+def test_a_teller_that_wakes_just_before_the_end_brings_back_no_revoked_secret_vote():
+    nap = replace(SLEEP, end=-5 * SECOND, sync_delay=25 * SECOND)
+    revocation = (END - 20 * SECOND, Act("revoke", ("Dov",)))
+    verdict = check(Story("secret", (*VOTES, revocation), 4, outages=(nap,)))
+    assert verdict.name == "held", verdict.details
