@@ -84,10 +84,11 @@ def test_a_member_who_was_removed_before_the_deadline_has_no_vote(sleepers):
 
 @pytest.mark.parametrize(("revoked_at", "result"), [(-120, "rejected 2:2"), (1, "adopted 3:2")])
 def test_one_of_three_tellers_that_slept_through_a_revocation_changes_no_result(revoked_at, result):
-    """The later revocation is backdated. The sleeper's close is needed, since another teller doubts its clock."""
+    """The later revocation is backdated. The sleeper's close is needed, since another teller can no longer sync."""
     with open_vote("yes yes no no yes abstain", 3) as net:
         net.interrupt("t0", "sleep")
-        net.interrupt("t1", "clock behind")
+        net.schedule(net.ballot.body.deadline - 10 * SECOND, lambda: net.delay_sync("t1", DAY))
+        net.schedule(net.ballot.body.deadline - 3 * MINUTE, lambda: net.vote("Gil", "abstain"))  # A recent contact.
         net.schedule(net.ballot.body.deadline - 5 * SECOND, lambda: net.resume("t0", "sleep", 25 * SECOND))
         net.run_to_end(revoked_at)
         net["hall"].ahead = -MINUTE
