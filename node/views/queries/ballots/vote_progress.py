@@ -105,7 +105,8 @@ def _find_vote_failure(facts: BallotFacts, cast: CastVote) -> ProgressAnswer | N
     if voter in facts.roll and facts.roll[voter].seat is not None:
         if cast.device != find_delegate_key(council, ballot, voter):
             return ProgressAnswer.failed(
-                "cancelled", "This vote is not from the delegate whom the ballot has recorded."
+                "cancelled",
+                "The delegate who cast this vote was recalled or replaced, or the ballot has not recorded the mandate.",
             )
         if is_against_instruction(service, council, ballot, voter, cast.choice):
             return ProgressAnswer.failed("overridden", "The council's instruction overrides its delegate's vote.")
