@@ -25,7 +25,7 @@ from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from protocol.council.council import Council
 from protocol.council.epoch.record import list_carriers
 from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD
-from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, can_be_extended
+from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, can_be_extended, can_get_first_extension
 from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed
 from protocol.ids import format_node_key
@@ -321,7 +321,7 @@ class SteadyPeers:
         no one can extend a ballot by switching off many nodes.
         """
         head = council.head
-        is_first = all(one.current.number == 0 and one.charter.durations.extensions for one in ballots)
+        is_first = all(can_get_first_extension(one, one.current) for one in ballots)
         if all(ballot.profile.n == 1 for ballot in ballots):
             is_just_back = self._awake_since + self._clock_offset > deadline - _SLOWEST_SYNC_MS
             if not any(is_just_back or ballot.current.number == 0 for ballot in ballots):
