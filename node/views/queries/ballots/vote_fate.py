@@ -120,6 +120,8 @@ class BallotFacts:
         first = self.ballot.instances[0]
         if removal not in self.council.box.revocations or self.council.time_of(removal) < first.deadline:
             return True
+        if self.ballot.secret and (listed := self.ballot.listed()) is not None:
+            return vote.id not in listed  # The first closes of a secret ballot also list backdated votes.
         # A revocation during an extension spares the votes that were there at the first deadline.
         return len({close.teller for close in first.closes.values() if vote.id in close.casts}) < self.needed
 

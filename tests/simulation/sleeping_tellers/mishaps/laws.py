@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from node.support.clock_limits import MAX_OFFSET_MS
 
-from .limits import CALLED_LATE, find_limit, list_voters_called_late
+from .limits import find_limit
 from .play import Diary, play
 from .story import MINUTE, SECOND, Act, Story
 
@@ -47,8 +47,8 @@ def check(story: Story) -> Verdict:
     # An exception only moves its act to the other side of the deadline. All that follows from that has to agree.
     for size in range(1, len(limits) + 1):
         for excepted in combinations(limits, size):
-            if _is_plausible(diary, excepted) and (found := _compare(diary, excepted)).name not in LAWS:
-                return Verdict("excepted", diary, found.limits.union(limits[act] for act in excepted))
+            if _is_plausible(diary, excepted) and _compare(diary, excepted).name not in LAWS:
+                return Verdict("excepted", diary, frozenset(limits[act] for act in excepted))
     return verdict._replace(details=f"{verdict.details}; exceptions tried: {limits}")
 
 
@@ -57,7 +57,11 @@ def _is_timely(diary: Diary, act: Act) -> bool:
 
 
 def _is_plausible(diary: Diary, excepted: Collection[Act]) -> bool:
-    """Return False if these exceptions would make a counted vote late, which saves a run."""
+    """Return False if these exceptions would make a counted vote late, or let a device vote after its revocation."""
+    timely = {act for act in diary.acts if _is_timely(diary, act) != (act in excepted)}
+    late_voters = [act.arguments[0] for act in diary.acts.keys() - timely if act.method == "vote_backdated"]
+    if any(Act("revoke", (voter,)) in timely for voter in late_voters):
+        return False
     return not any(act in diary.counted and _is_timely(diary, act) for act in excepted)
 
 
@@ -87,12 +91,12 @@ def _compare(diary: Diary, excepted: Collection[Act]) -> Verdict:
         for voter in expected.told.keys() | actual.told.keys()
         if expected.told.get(voter) != actual.told.get(voter)
     }
+    # Readers cannot know that a teller took a late revocation for timely. They only see that it left the vote out.
+    for act in excepted:
+        if act.method.startswith("revoke") and actual.told.get(act.arguments[0]) == ("omitted", None):
+            differences.pop(act.arguments[0], None)
     # A confirmed vote that an exception leaves out is not late, and its voter has to be told so.
     omissions = list(differences.values()).count((("late", None), ("omitted", None)))
-    reasons = [differences.get(voter) for voter in list_voters_called_late(diary)]
-    called_late = reasons.count((("void", "device"), ("late", None)))
-    if len(differences) > called_late + min(omissions, len(diary.confirmed.intersection(excepted))):
+    if len(differences) > min(omissions, len(diary.confirmed.intersection(excepted))):
         return Verdict("told", diary, details=str(differences))
-    if called_late:
-        return Verdict("excepted", diary, frozenset([CALLED_LATE]))
     return Verdict("held", diary)

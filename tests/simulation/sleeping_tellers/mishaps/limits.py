@@ -13,6 +13,7 @@ from .village import PHONE_RETRY
 
 _TIME_SERVER_WAIT = 5 * MINUTE
 _WAIT_AFTER_CRASH = 10 * MINUTE
+_CLOCK_CHECK = 20 * SECOND
 _DELIVERY = 2 * SECOND
 """The time in which working tellers receive an act, and record it in an epoch if it needs one."""
 
@@ -23,6 +24,8 @@ def _get_return(absence: Absence, act: Act) -> int:
     delay = outage.sync_delay
     if act.method == "vote_by_phone":
         delay += PHONE_RETRY
+    if outage.how.startswith("clock"):
+        delay += _CLOCK_CHECK
     needs_epoch = act.method in ("answer", "finish_removal")
     if needs_epoch:
         delay = max(delay, 5 * SECOND)
@@ -33,20 +36,38 @@ def _get_return(absence: Absence, act: Act) -> int:
     return absence.end + delay + _DELIVERY
 
 
-def _list_absent(diary: Diary, act: Act, names: Collection[str]) -> list[str]:
-    """Return those of these tellers that were absent from an unconfirmed act until the last deadline."""
+def _get_arrival(diary: Diary, act: Act, name: str, sent: int) -> int:
+    """Return by when a teller can work on an act that was ready for it at the time `sent`."""
+    reached = sent + _DELIVERY
+    for absence in diary.absences:
+        if absence.outage.name == name and absence.begin <= reached:
+            reached = max(reached, _get_return(absence, act))
+    return reached
+
+
+def _get_signing_time(diary: Diary, act: Act) -> int:
+    """Return when an act can be passed on. A commune's answer first needs the commune's own teller."""
+    if act.method == "answer" and act.arguments[0] == COMMUNE_PLACE:
+        return _get_arrival(diary, act, COMMUNE, diary.acts[act])
+    return diary.acts[act]
+
+
+def _get_recording_time(diary: Diary, act: Act) -> int:
+    """Return when a ballot's tellers can use an act. It may first need an epoch of their successors."""
+    story = diary.story
+    signed = _get_signing_time(diary, act)
+    if act.method != "answer" or story.last_team == story.counting_team:
+        return signed
+    arrivals = sorted(_get_arrival(diary, act, name, signed) for name in story.last_team)
+    return arrivals[len(arrivals) // 2]
+
+
+def _list_absent(diary: Diary, act: Act, names: Collection[str], sent: int) -> list[str]:
+    """Return those of these tellers that were absent from `sent` until the last deadline, if the act is unconfirmed."""
     if act in diary.confirmed or diary.acts[act] >= diary.deadlines[-1]:
         return []
     deadline = diary.deadlines[-1] - max([0, *diary.story.skews.values()])
-    absent = []
-    for name in names:
-        reached = diary.acts[act] + _DELIVERY
-        for absence in diary.absences:
-            if absence.outage.name == name and absence.begin <= reached:
-                reached = max(reached, _get_return(absence, act))
-        if reached >= deadline and reached > diary.acts[act] + _DELIVERY:
-            absent.append(name)
-    return absent
+    return [name for name in names if _get_arrival(diary, act, name, sent) >= max(deadline, sent + _DELIVERY + 1)]
 
 
 def _is_within_skew(diary: Diary, act: Act) -> bool:
@@ -65,7 +86,7 @@ def _is_phone_beside_other_tellers(diary: Diary, act: Act) -> bool:
     story = diary.story
     if act.method != "vote_by_phone" or len(story.counting_team) == 1:
         return False
-    return bool(_list_absent(diary, act, [story.phones_at]))
+    return bool(_list_absent(diary, act, [story.phones_at], diary.acts[act]))
 
 
 def _is_cancellation_before_late_appointment(diary: Diary, act: Act) -> bool:
@@ -85,7 +106,7 @@ def _is_missed_in_only_extension(diary: Diary, act: Act) -> bool:
     team = story.counting_team
     if len(diary.deadlines) == 1 or len(team) == 4 or story.kind == "endorsement":
         return False
-    return 2 * len(_list_absent(diary, act, team)) > len(team)
+    return 2 * len(_list_absent(diary, act, team, _get_recording_time(diary, act))) > len(team)
 
 
 def _is_unrecorded_by_successors(diary: Diary, act: Act) -> bool:
@@ -94,12 +115,13 @@ def _is_unrecorded_by_successors(diary: Diary, act: Act) -> bool:
     team = story.last_team
     if act.method not in ("answer", "finish_removal") or team == story.counting_team or len(diary.deadlines) == 1:
         return False
-    return 2 * len(_list_absent(diary, act, team)) >= len(team)
+    return 2 * len(_list_absent(diary, act, team, _get_signing_time(diary, act))) >= len(team)
 
 
 def _is_unsigned_by_commune(diary: Diary, act: Act) -> bool:
     """Return whether a commune's own teller was absent from its decision until the last deadline."""
-    return act.method == "answer" and act.arguments[0] == COMMUNE_PLACE and bool(_list_absent(diary, act, [COMMUNE]))
+    is_its_answer = act.method == "answer" and act.arguments[0] == COMMUNE_PLACE
+    return is_its_answer and bool(_list_absent(diary, act, [COMMUNE], diary.acts[act]))
 
 
 def _is_late_at_unset_clock(diary: Diary, act: Act) -> bool:
@@ -113,6 +135,14 @@ def _is_late_at_unset_clock(diary: Diary, act: Act) -> bool:
     )
 
 
+def _is_backdated_secret_vote(diary: Diary, act: Act) -> bool:
+    """Return whether a secret vote was backdated after the last deadline, while one of the ballot's tellers was off."""
+    return act.method == "vote_backdated" and any(
+        absence.outage.name in diary.story.counting_team and diary.deadlines[-1] <= diary.acts[act] < absence.end
+        for absence in diary.absences
+    )
+
+
 LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "clocks differ": _is_within_skew,
     "phone at one of several tellers": _is_phone_beside_other_tellers,
@@ -122,17 +152,8 @@ LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "successors miss the extension": _is_unrecorded_by_successors,
     "commune's teller is absent": _is_unsigned_by_commune,
     "no clock battery and no time server": _is_late_at_unset_clock,
+    "backdated secret vote": _is_backdated_secret_vote,
 }
-
-
-CALLED_LATE = "revoked phone's backdated vote is called late"
-"""The one exception that only concerns a reason. The vote did miss the first deadline, and rightly does not count."""
-
-
-def list_voters_called_late(diary: Diary) -> list[object]:
-    """Return those who backdated a vote after the first deadline, and then revoked that device."""
-    voters = [act.arguments[0] for act in diary.acts if act.method == "vote_backdated"]
-    return [voter for voter in voters if Act("revoke", (voter,)) in diary.acts]
 
 
 def find_limit(diary: Diary, act: Act) -> str | None:

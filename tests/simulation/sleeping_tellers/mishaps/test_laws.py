@@ -6,7 +6,7 @@ import pytest
 
 from . import planted_faults as faults
 from .laws import check
-from .limits import CALLED_LATE, LIMITS
+from .limits import LIMITS
 from .random_stories import draw_story
 from .story import COMMUNE, DAY, HOUR, MINUTE, SECOND, Act, Outage, Story
 
@@ -60,6 +60,9 @@ EXCEPTIONS = {
     ),
     "commune's teller is absent": Story("delegates", RECALL, outages=(Outage(COMMUNE, "restart", 2 * DAY, HOUR),)),
     "no clock battery and no time server": miss_both_ends("restart", HOUR),
+    "backdated secret vote": Story(
+        "secret", VOTES, outages=(replace(SLEEP, then=Outage("t0", "sleep", 2 * MINUTE, HOUR, acts=BACKDATED[:1])),)
+    ),
 }
 
 
@@ -72,8 +75,7 @@ def test_a_random_story_keeps_the_laws(seed):
 @pytest.mark.parametrize(("plant", "story", "law"), FAULTS, ids=[plant.__name__ for plant, _, _ in FAULTS])
 def test_a_law_finds_a_planted_fault(plant, story, law, monkeypatch):
     verdict = check(story)
-    assert verdict.name in ("held", "excepted"), verdict.details
-    assert verdict.limits <= {CALLED_LATE}
+    assert verdict.name == "held", verdict.details
     plant(monkeypatch)
     assert check(story).name == law
 
@@ -88,4 +90,18 @@ def test_a_teller_that_wakes_just_before_the_end_brings_back_no_revoked_secret_v
     nap = replace(SLEEP, end=-5 * SECOND, sync_delay=25 * SECOND)
     revocation = (END - 20 * SECOND, Act("revoke", ("Dov",)))
     verdict = check(Story("secret", (*VOTES, revocation), 4, outages=(nap,)))
+    assert verdict.name == "held", verdict.details
+
+
+def test_a_recall_counts_although_a_teller_without_a_battery_starts_just_before_the_end_by_its_clock():
+    outage = Outage("t0", "restart", 4 * DAY - 72 * SECOND, 2 * HOUR, unset_for=2 * MINUTE)
+    recall = (4 * DAY - MINUTE, Act("answer", (3, "recall")))
+    verdict = check(Story("delegates", (recall,), outages=(outage,)))
+    assert verdict.name == "held", verdict.details
+
+
+def test_one_of_three_tellers_does_not_count_a_member_whose_removal_the_others_cannot_sign():
+    removal = ((-HOUR, Act("move_removal", ("Eve",))), (END - 20 * SECOND, Act("finish_removal")))
+    outages = (SLEEP, replace(SLEEP, name="t1", how="clock ahead"))
+    verdict = check(Story("plain", (*VOTES, *removal), 3, outages=outages))
     assert verdict.name == "held", verdict.details
