@@ -1,8 +1,8 @@
 """Notice a computer without a clock battery, which starts with the time at which it was switched off.
 
 Its clock has not gone back, so `Clock` trusts it, and votes that were cast after their deadline seem timely. Only other
-clocks show this, and any of them may lie. So all that they can cause is a delay of receipts and closes, for some minutes
-after the start, and with it an extension. If the clock is set forward meanwhile, the arrival times move with it.
+clocks show this, and any of them may lie. So they can only delay receipts and closes for some minutes after the start,
+and so cause an extension. If the clock is set forward meanwhile, the arrival times move with it.
 """
 
 from collections import defaultdict
