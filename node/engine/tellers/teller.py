@@ -3,6 +3,24 @@
 It decides nothing: the contents of an epoch and the result of a ballot follow from the log, and every node checks them.
 It must never sign two epochs with one number. So what it signed is on disk before anyone gets it, including this node's
 own log, and after a start it first asks the others what it signed last (see `node.engine.tellers.restored_teller`).
+
+In each council, the teller is:
+
+    recovering  It has just started or woken, or its database may be outdated. It signs nothing until it has asked.
+    stopped     A copy of it seems to run, its clock has leapt, or it had an error. `find_silence_reason` says which.
+    astray      Most other tellers' clocks contradict its own. It signs nothing that depends on the time.
+    working     It records when operations arrive (`ArrivalTimes`), and signs whatever `TellerTasks` finds due.
+
+A vote becomes part of a certificate through these operations, of which each teller signs its own:
+
+    teller.accept    It promises to count the ballot.
+    teller.seen      It confirms votes that have arrived in time.
+    teller.close     After the deadline it lists those votes, and says whether it *attended*: whether votes could reach
+                     it until the end (`SteadyPeers`).
+    teller.propose   With prevotes and precommits, as in Tendermint, the tellers agree on which closes to use. If too
+                     few of those attended, the ballot is extended while the rules allow that.
+    teller.certify   It counts the votes that enough of those closes list, and signs the result. The signatures of a
+                     quorum are the certificate.
 """
 
 import logging
@@ -54,7 +72,7 @@ _LONG_DOWNTIME_MS: Final = DAY_MS  # A teller that is off for longer may have be
 
 
 class Teller(OperationObserver):
-    """This node's teller: it signs the states (epochs) of the councils that name its key, and counts their ballots.
+    """This node's teller: it signs the epochs of the councils that name its key, and counts their ballots.
 
     seed: the teller's private key.
     restored: whether the database is older than what this node has already sent.
@@ -169,7 +187,7 @@ class Teller(OperationObserver):
         return fact == _COPY_RUNNING or self._count_foreign_epochs(council) > int(fact or b"0")
 
     def _count_foreign_epochs(self, council: bytes) -> int:
-        """Count the signed states (epochs) of a council that suggest that another copy of this node is running.
+        """Count the epochs of a council that suggest that another copy of this node is running.
 
         These are epochs in conflicting histories (branches) that were signed with this teller's key, but not on this
         node. If a person has confirmed that there is no newer copy, epochs signed with other keys are included too,
@@ -432,7 +450,7 @@ class Teller(OperationObserver):
         return restored_at is None or decode_envelope(founding_operation.envelope).operation.time >= int(restored_at)
 
     async def run(self) -> None:
-        """Do the teller's work in all councils until cancelled: sign their new states (epochs), and count ballots.
+        """Do the teller's work in all councils until cancelled: sign their new epochs, and count ballots.
 
         It wakes when a council changes or a deadline passes. Raise `StoreFailed` if the disk fails.
         """
@@ -479,7 +497,7 @@ class Teller(OperationObserver):
     async def sign_due_operations(self, council: bytes) -> None:
         """Sign and submit everything that a council's log and the current time require of this teller.
 
-        Examples are the next signed state (epoch) after a decision, and the list of votes after a ballot's deadline.
+        Examples are the next epoch after a decision, and the list of votes after a ballot's deadline.
         """
         self._failed_councils.discard(council)
         with self._faults.isolate("teller", f"the council {format_operation_id(council)}") as result:
@@ -583,7 +601,7 @@ class Teller(OperationObserver):
     def _sign_action(self, council: bytes, action: TellerAction) -> bytes:
         """Sign an action of this teller as an operation, and return its encoded envelope.
 
-        An operation with a new signed state (epoch) only builds on the operations from which that state follows. Other
+        An operation with a new epoch only builds on the operations from which that state follows. Other
         operations build on everything that is here.
         """
         dag = self._service.get_council(council).dag
