@@ -20,7 +20,7 @@ __all__ = ["read_founding_link"]
 class _Founding(msgspec.Struct, frozen=True):
     """The fields of a council's founding operation that outsiders read, such as its charter, founder and first tellers.
 
-    With them, they can verify the council's later signed states (epochs).
+    With them, they can verify the council's later epochs.
     """
 
     nonce: Bytes32
@@ -33,8 +33,7 @@ class _Founding(msgspec.Struct, frozen=True):
 
 
 def read_founding_link(envelope: Envelope) -> EpochLink | Refusal:
-    """Return epoch 0 (the first signed state) of the council that this operation founds, or why the operation is
-    refused.
+    """Return epoch 0 of the council that this operation founds, or why the operation is refused.
 
     Of the charter, only the profile of the tellers, which says how many must agree, is checked. The council's own nodes
     check the rest.

@@ -1,4 +1,4 @@
-"""Track which subjects (matters) a council lets its parents decide, from its signed states alone, without its log."""
+"""Track which subjects (matters) a council lets its parents decide, from its epochs alone, without its log."""
 
 from typing import Any, Final
 

@@ -49,7 +49,7 @@ class SurveyStatements(NamedTuple):
 class SumProof(NamedTuple):
     """The attachments of a `survey.sum`, which prove how the members of a council answered a survey.
 
-    founding, epochs: that council's founding operation and signed states, which show who its tellers are.
+    founding, epochs: that council's founding operation and epochs, which show who its tellers are.
     record, signatures: the result of its ballot, and the tellers' signatures of it.
     opening: the operation that opened the ballot, which shows the question.
     """

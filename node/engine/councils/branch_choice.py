@@ -134,7 +134,7 @@ def _map_owners(council: Council) -> dict[bytes, bytes]:
 
 
 def load_choices(store: Store, council: bytes) -> dict[int, bytes]:
-    """Return the signed states (epochs) that identify which of a council's conflicting histories the user chose.
+    """Return the epochs that identify which of a council's conflicting histories the user chose.
 
     The result maps number -> digest. It is empty if there was no choice.
     """

@@ -1,4 +1,4 @@
-"""Decide which conflicting signed states (epochs) to store as evidence that a council's history has split.
+"""Decide which conflicting epochs to store as evidence that a council's history has split.
 
 Anyone who may sign epochs could sign any number of rival epochs, and every member could send the same one in any number
 of operations. One copy of each epoch is enough to know a branch, and to choose it.
@@ -17,12 +17,12 @@ MAX_RIVALS: Final = 64
 """The highest number of epochs of other branches that a node stores for each council.
 
 It applies separately to epochs signed by tellers and to those signed by members. A branch is one of several conflicting
-histories of a council. An epoch is a numbered, signed state of a council.
+histories of a council.
 """
 
 
 class BranchEvidence:
-    """The evidence that a council's history has split: signed states (epochs) that conflict with those on this node.
+    """The evidence that a council's history has split: epochs that conflict with those on this node.
 
     stored_envelopes: the envelopes of such epochs that are stored already.
     """
@@ -39,8 +39,8 @@ class BranchEvidence:
     def add(self, envelope: Envelope, *, is_local: bool = False) -> bool:
         """Return whether an envelope is new evidence of a split history that should be stored, and count it if so.
 
-        It is evidence if it has a conflicting signed state (epoch) that is not stored yet. Epochs signed by tellers and
-        by members have separate limits, so that dishonest tellers cannot displace a branch of the members.
+        It is evidence if it has a conflicting epoch that is not stored yet. Epochs signed by tellers and by members
+        have separate limits, so that dishonest tellers cannot displace a branch of the members.
 
         is_local: whether a local user submitted it. Such an epoch is stored even above the limits, because the user
             needs it to choose that branch.

@@ -63,8 +63,8 @@ class CouncilReader:
     def get_heads(self, council: bytes, needs: Sequence[bytes] = ()) -> Heads:
         """Return the position of a new operation in a council's log: its dependencies, its depth and its epoch.
 
-        The depth is 1 more than the highest among these operations. The epoch is the latest signed state on which it
-        builds. Raises `Refused` if the council or one of `needs` is missing on this node.
+        The depth is 1 more than the highest among these operations. The epoch is the latest one on which it builds.
+        Raises `Refused` if the council or one of `needs` is missing on this node.
 
         needs: the ids of operations that the new one has to build on.
         """

@@ -3,10 +3,10 @@
     bytes -> operation (canonical?) -> signature -> council (deps, depth, standing, epoch)
           -> store -> events -> push, API, page, command
 
-An operation names those on which it builds (`deps`), and the latest signed state of the council that its author knew
-(`epoch`). `standing` is the author's right to write. The checks and their order are the same for everyone. What is
-reported as accepted is on disk, and nothing is shown to a peer or a reader before it is saved. If the disk fails, the
-service accepts nothing more, and the node stops with a sentence that says why.
+An operation names those on which it builds (`deps`), and the latest epoch that its author knew (`epoch`). `standing` is
+the author's right to write. The checks and their order are the same for everyone. What is reported as accepted is on
+disk, and nothing is shown to a peer or a reader before it is saved. If the disk fails, the service accepts nothing
+more, and the node stops with a sentence that says why.
 """
 
 from collections.abc import Callable, Container, Iterable, Sequence, Set
@@ -33,7 +33,7 @@ from node.engine.councils.signature_pool import JOB_SIZE, SignaturePool
 from node.engine.councils.submission_result import AlreadyStored, Outcome, Rejected
 from node.engine.councils.unlisted_keys import UnlistedKeys
 from node.engine.councils.validation import OperationValidator, ReceiptTimer, UnsavedChange
-from node.engine.storage.metadata import PendingJoin
+from node.engine.storage.metadata import JoinState, PendingJoin
 from node.engine.storage.store import Store, StoreBatch
 from node.errors import Refused, StoreFailed
 from node.support.gc_pause import paused_gc
@@ -179,7 +179,7 @@ class CouncilService(CouncilReader):
         self._validator.unknown_rules[council] = self._stored[council].council.head.number, rules
 
     def choose_branch(self, council: bytes, digest: bytes) -> int:
-        """Choose the history (branch) that contains the signed state (epoch) `digest`, effective at the next start.
+        """Choose the branch that contains the epoch `digest`, effective at the next start.
 
         Returns the epoch's number. Raises `Refused` if this node has not seen such an epoch.
         """
@@ -187,7 +187,7 @@ class CouncilService(CouncilReader):
         return branch_choice.save_choice(self._store, council, self.list_rivals(council), digest)
 
     def switch_branch(self, council: bytes, digest: bytes) -> None:
-        """Switch at once to the history (branch) of a council that contains the signed state (epoch) with this digest.
+        """Switch at once to the branch that contains the epoch `digest`.
 
         Raises `Refused` if this node has not seen such an epoch. No other task runs during the change. All subscribers
         are notified to read the whole state again.
@@ -581,10 +581,9 @@ class CouncilService(CouncilReader):
         """Return the councils to fetch as soon as a node provides them: council id -> request with the nodes to ask."""
         return self._join_requests.list_councils_to_fetch()
 
-    def settle_join(self, request: bytes, state: str, message: str = "", *, for_good: bool = False) -> None:
+    def settle_join(self, request: bytes, state: JoinState, message: str = "", *, for_good: bool = False) -> None:
         """Save the new state of a request to join, given the request's id.
 
-        state: "waiting", "delivered", "refused" or "admitted".
         message: explains the state to the user.
         for_good: whether to stop asking the nodes that its ticket names.
         """

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import chain
 from typing import Any, Final
 
-from node.engine.storage.metadata import PendingJoin
+from node.engine.storage.metadata import JoinState, PendingJoin
 from node.engine.storage.store import Store
 from node.errors import Refused
 from protocol.council.council import Council
@@ -109,10 +109,9 @@ class JoinRequests:
         self._save(pending_join)
         return pending_join
 
-    def settle(self, request: bytes, state: str, message: str, *, for_good: bool = False) -> None:
+    def settle(self, request: bytes, state: JoinState, message: str, *, for_good: bool = False) -> None:
         """Save the new state of a request to join, given the request's id.
 
-        state: "waiting", "delivered", "refused" or "admitted".
         message: explains the state to the user.
         for_good: whether to stop asking the nodes that its ticket names, even if they might give another answer later.
         """

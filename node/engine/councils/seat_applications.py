@@ -1,6 +1,6 @@
 """Keep other councils' applications for a seat in this node's councils, until a member enters them in the log.
 
-A seat is a council's place in another council.
+A seat is a council's place in another council, its parent.
 """
 
 from collections.abc import Callable
@@ -12,10 +12,7 @@ from protocol.council.operations.kinds import TellerKeys
 from protocol.light_client.epoch_link import EpochLink
 
 _MAX_APPLICATIONS: Final = 32
-"""The highest number of applications for a seat in one council that are kept. The oldest ones are dropped.
-
-A seat is a council's place in another council.
-"""
+"""The highest number of applications for a seat in one council that are kept. The oldest ones are dropped."""
 
 
 class ReceivedApplication(NamedTuple):
@@ -113,7 +110,7 @@ class SeatApplications:
     def add(self, parent: bytes, application: ReceivedApplication, *, is_rescue: bool = False) -> None:
         """Keep the application `application`, by which another council asks to become a member of the council `parent`.
 
-        Of several applications by the same council, only the one with its latest signed state is kept.
+        Of several applications by the same council, only the one with its latest epoch is kept.
         """
         by_child = self._applications.setdefault(parent, {})
         previous = by_child.pop(application.link.council, None)
@@ -133,16 +130,13 @@ class SeatApplications:
     def list_all(self) -> list[tuple[bytes, ReceivedApplication]]:
         """Return all applications for seats in this node's councils, as (id of the parent council, application).
 
-        The latest comes first. A seat is a council's place in another council, its parent.
+        The latest comes first.
         """
         pairs = [(parent, item) for parent, by_child in self._applications.items() for item in by_child.values()]
         return sorted(pairs, key=lambda pair: -pair[1].time)
 
     def list_waiting(self, parent: Council) -> list[ReceivedApplication]:
-        """Return the applications for a seat in `parent` that no member has entered in its log, the oldest first.
-
-        A seat is a council's place in another council.
-        """
+        """Return the applications for a seat in `parent` that no member has entered in its log, the oldest first."""
         by_child = self._applications.get(parent.id)
         if not by_child:
             return []

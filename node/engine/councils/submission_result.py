@@ -17,7 +17,7 @@ from protocol.ids import OperationId
 class Accepted(msgspec.Struct, frozen=True, gc=False):
     """The outcome for a submitted operation that is new and valid, and has been saved.
 
-    epoch: the number of the council's latest signed state on which the operation builds.
+    epoch: the number of the latest epoch on which the operation builds.
     """
 
     id: OperationId

@@ -4,8 +4,8 @@ The checks and their order are the same for everyone:
 
     signature -> council (deps, depth, standing, epoch) -> changes to save
 
-`deps` are the operations on which it builds, `standing` is the author's right to write, and `epoch` is the latest
-signed state of the council that the author knew.
+`deps` are the operations on which it builds, `standing` is the author's right to write, and `epoch` is the latest epoch
+that the author knew.
 
 Most operations in a log are comments and accounting entries, which need few checks (see
 `protocol.council.batch_insert`). Consecutive ones are inserted and saved together.
@@ -308,9 +308,7 @@ class OperationValidator:
                 return OnOtherBranch(operation.id, council.id, Refusal("rival", message))
 
     def _get_evidence(self, stored: StoredCouncil) -> BranchEvidence:
-        """Return the stored evidence that a council's history has split: signed states that conflict
-        with this node's.
-        """
+        """Return the stored evidence that a council's history has split: epochs that conflict with this node's."""
         evidence = self._evidence.get(stored.council.id)
         if evidence is None:
             rivals = self._store.list_rivals(stored.number)

@@ -59,7 +59,7 @@ class _Errand:
 
     seat: the id of that council's application to the parent.
     ballot: the id of the parent's ballot to which that council's decision has to be reported. None means that its new
-        signed states (epochs) have to be copied instead.
+        epochs have to be copied instead.
     """
 
     parent: bytes
@@ -68,7 +68,7 @@ class _Errand:
 
 
 class EpochCarrier:
-    """Copies the new signed states (epochs) and decisions of this node's councils into their parent councils' logs.
+    """Copies the new epochs and decisions of this node's councils into their parent councils' logs.
 
     host_seed, teller_seed: the node's own keys, with which it signs.
     patience: seconds to wait for each other node that could make the same copy, so that usually only one does.
@@ -122,7 +122,7 @@ class EpochCarrier:
         await self._run_due_errands()
 
     async def run(self) -> None:
-        """Copy councils' new signed states (epochs) and decisions into their parent councils' logs, until cancelled.
+        """Copy councils' new epochs and decisions into their parent councils' logs, until cancelled.
 
         Raises `StoreFailed` if the disk fails.
         """
@@ -155,7 +155,7 @@ class EpochCarrier:
         return (is_teller or parent.id in self._synced_councils) and self._find_keys(parent) is not None
 
     def _update_errands(self, changed_councils: set[bytes]) -> None:
-        """Schedule the copying of member councils' new signed states (epochs) and decisions into their parents' logs.
+        """Schedule the copying of member councils' new epochs and decisions into their parents' logs.
 
         changed_councils: the ids of the councils whose logs have changed.
         """
@@ -215,8 +215,8 @@ class EpochCarrier:
     def _compute_delay(self, parent: Council, link: EpochLink, errand_key: bytes) -> float:
         """Return how many seconds to wait before writing into a parent's log, since another node may write the same.
 
-        link: a signed state of the member council concerned. One of its tellers does not wait at all, and its other
-            nodes wait less than those of other councils.
+        link: an epoch of the member council concerned. One of its tellers does not wait at all, and its other nodes
+            wait less than those of other councils.
         errand_key: identifies what is to be written, so that it is not always the same node that writes first.
         """
         tellers = {node for _, node in link.tellers}
@@ -242,7 +242,7 @@ class EpochCarrier:
         return None if parent.standings.at(self._teller[0], number) is None else self._teller
 
     async def _run_due_errands(self) -> None:
-        """Write all signed states (epochs) and decisions that are due now into the logs of parent councils."""
+        """Write all epochs and decisions that are due now into the logs of parent councils."""
         now = trio.current_time()
         for errand in [errand for errand, due in self._due_times.items() if due <= now]:
             if self._due_times.pop(errand, None) is None:
@@ -256,7 +256,7 @@ class EpochCarrier:
                     await self._submit(parent, "seat.tell", Tell(errand.ballot, errand.seat), errand.ballot)
 
     async def _copy_epochs(self, parent: Council, seat: bytes) -> None:
-        """Copy a member council's new signed states (epochs) into its parent's log, unless other nodes have done so.
+        """Copy a member council's new epochs into its parent's log, unless other nodes have done so.
 
         Several are copied in each operation.
 

@@ -193,7 +193,7 @@ class SeatApplicationExchange:
         """Send the applications of this node's councils to the parent councils that they want to join, until cancelled.
 
         A council applies once it has decided to join and has chosen a delegate. Until it is admitted, the application
-        is sent again when the council's signed state changes, or after ten minutes.
+        is sent again with each new epoch of that council, or after ten minutes.
         """
         self._restore()
         self._offers.restore()

@@ -36,8 +36,8 @@ def add_dependencies(
 ) -> list[bytes]:
     """Return the ids of `operations`, plus as many of their dependencies as fit into a bundle file of `max_bytes`.
 
-    Operations by the same authors are added first, then the latest ones by others that no signed state (epoch) of the
-    council contains yet, since other nodes may lack them. The result is in the log's `(depth, id)` order.
+    Operations by the same authors are added first, then the latest ones by others that no epoch contains yet, since
+    other nodes may lack them. The result is in the log's `(depth, id)` order.
     """
     dag = council.dag
     rows = {dag.rows[id] for id in operations if id in council}

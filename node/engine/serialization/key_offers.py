@@ -171,7 +171,7 @@ class DevicePass:
     """The data that a member's newly enrolled computer needs to add its node to the council and fetch the log.
 
     name: the council's name.
-    operation: the id of an operation with a signed state (epoch) of the council that lists the device.
+    operation: the id of an operation with an epoch that lists the device.
     depth: the depth of this operation in the log.
     nodes: `(node key, addresses)` of nodes that have the log.
     """

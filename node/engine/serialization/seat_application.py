@@ -32,7 +32,7 @@ MAX_APPLICATION_BYTES: Final = 64 * 1024 * 1024
 def pack_application(application: ApplicationParts, offers: Mapping[bytes, TellerKeys | None] | None = None) -> bytes:
     """Encode a council's application to become a member of another council as the contents of a file.
 
-    application: the applying council's founding operation and signed states (epochs).
+    application: the applying council's founding operation and epochs.
     offers: the id of a parent council -> the offer to count its votes, if there is one.
     """
     fields = {"version": 1, "sort": _FORMAT, "founding": application.founding, "epochs": list(application.epochs)}

@@ -443,7 +443,7 @@ def _copy_with_log(path: Path, target: Path) -> Path:
 
 
 def read_previous_digest(raw: object) -> bytes:
-    """Return the digest by which a signed state of a council (epoch) refers to the epoch before it.
+    """Return the digest by which an epoch refers to the one before it.
 
     Return empty bytes if it cannot be read.
 

@@ -5,11 +5,14 @@ Nodes and people are given by their public keys.
 
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
-from typing import Final, NamedTuple
+from typing import Final, Literal, NamedTuple, cast
 
 import msgspec
 
 from node.engine.storage.database import Database, as_bytes, as_int
+
+JoinState = Literal["waiting", "delivered", "refused", "admitted"]
+"""The state of a request to join. It is "waiting" until a node that the invitation names has received it."""
 
 
 class SavedPeer(NamedTuple):
@@ -32,7 +35,6 @@ class PendingJoin(NamedTuple):
     request: the id of the request.
     raw: its encoded envelope; empty if no request is needed.
     nodes: the nodes that the invitation names, as `(node key, addresses)`; empty after a final refusal.
-    state: "waiting" (none of these nodes has received it yet), "delivered", "refused" or "admitted".
     message: explains the state to the user.
     """
 
@@ -40,7 +42,7 @@ class PendingJoin(NamedTuple):
     council: bytes
     raw: bytes
     nodes: tuple[tuple[bytes, tuple[str, ...]], ...]
-    state: str
+    state: JoinState
     message: str
 
 
@@ -158,7 +160,7 @@ class NodeMetadata(Database):
                 as_bytes(council),
                 as_bytes(raw),
                 msgspec.msgpack.decode(as_bytes(nodes), type=_Nodes),
-                str(state),
+                cast("JoinState", str(state)),
                 str(message),
             )
             for request, council, raw, nodes, state, message in self._fetch_all(query)

@@ -21,7 +21,7 @@ MAX_LAPSES: Final = 200
 def conclude_epoch(
     previous: EpochState, basis: Iterable[bytes], state: EpochState, effects: list[EpochEntry], old: list[bytes]
 ) -> ComposedEpoch:
-    """Finish the council's next signed state (epoch) after its decisions were applied, and return its record.
+    """Finish the next epoch after its decisions were applied, and return its record.
 
     previous: the state of the latest epoch.
     basis: the ids of the operations on which the new epoch builds.

@@ -182,7 +182,7 @@ class DecisionSequence:
         return self._motions.ended(motion, assent)
 
     def state(self) -> EpochState:
-        """Return the council's last signed state (epoch), updated with the decisions that were made since.
+        """Return the council's last epoch, updated with the decisions that were made since.
 
         The result lacks the open motions, and the number and digest that it gets when it is signed as an epoch.
         """
@@ -243,8 +243,8 @@ class DecisionSequence:
     def _list_postponed(self, facts: list[GoverningOperation]) -> list[GoverningOperation]:
         """Return copies of the operations (`facts`) that did not fit into this epoch, for use in the next epoch.
 
-        An epoch is a numbered, signed state of the council. The operations take effect after everything that this epoch
-        decides, so if their `epoch` field names the previous epoch, it is changed to this one.
+        The operations take effect after everything that this epoch decides, so if their `epoch` field names the
+        previous epoch, it is changed to this one.
         """
         previous = self._draft.previous.number
         return [replace(fact, epoch=self._draft.number) if fact.epoch == previous else fact for fact in facts]

@@ -45,7 +45,7 @@ def find_former_owner(links: Sequence[BranchEpoch], node: bytes) -> FormerOwner 
 
     Returns None if the node still has an owner or never had one, such as a computer that only counts votes.
 
-    links: the council's signed states (epochs), the latest one last.
+    links: the council's epochs, the latest one last.
     node: the node's key.
     """
     if any(node in member.nodes for member in links[-1].members.values()):
@@ -65,7 +65,7 @@ def is_only_counting(head: EpochState, links: Sequence[BranchEpoch], node: bytes
     A member who left voluntarily may have left the computer to the others, so that does not count.
 
     head: the council's latest state.
-    links: all its signed states (epochs), the latest one last.
+    links: all its epochs, the latest one last.
     node: the node's key.
     """
     if head.charter.visibility == "public" or (head.charter.visibility == "seats" and node in head.carriers()):

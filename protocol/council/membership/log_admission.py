@@ -35,7 +35,7 @@ class LogAdmission:
         """Return where an operation attaches to the log, or that it is already known, has to wait, or is refused.
 
         The position is `(indexes in the log of the operations on which it directly builds, epoch number)`. The epoch is
-        the latest signed state of the council on which it builds.
+        the latest one on which it builds.
 
         verified: True to skip the check of its signature.
         """
@@ -70,7 +70,7 @@ class LogAdmission:
 
         For example, the author can be a member's device, a teller, or an invitation.
 
-        epoch: the number of the council's signed state in which the author must have that right.
+        epoch: the number of the epoch in which the author must have that right.
         """
         if operation.kind in REQUEST_KINDS:
             return self.uninvited(operation) or self._standings.invitation(operation.author, epoch)

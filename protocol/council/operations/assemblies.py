@@ -29,7 +29,7 @@ _Members = Annotated[list[Bytes32], msgspec.Meta(min_length=1, max_length=100)]
 class CallAssembly(Body, frozen=True):
     """`assembly.call`: the invitation to a general assembly (a formal meeting with votes), with its agenda.
 
-    epoch: the digest of the council's latest signed state on which this operation builds.
+    epoch: the digest of the latest epoch on which this operation builds.
     chairs: the only members who can open votes on the agenda items.
     titles: for each agenda item, the index of the attachment with its title.
     items: for each item, a tuple of its majority or counting rule, the version of a text that it would adopt, the

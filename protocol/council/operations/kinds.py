@@ -261,9 +261,7 @@ def is_node_proven(context: bytes, node: bytes | None, possession: bytes | None)
 
 
 class EpochBody(Body, frozen=True):
-    """`council.epoch`: an epoch's number, and the indices of two attachments: the record and its signatures. An epoch
-    is a numbered, signed state of a council.
-    """
+    """`council.epoch`: an epoch's number, and the indices of two attachments: the record and its signatures."""
 
     number: Annotated[int, msgspec.Meta(ge=1, le=0xFFFFFFF0)]
     record: Index
@@ -444,8 +442,8 @@ class Merge(Body, frozen=True):
 class ReplacementOffer(Body, frozen=True):
     """`replacement.offer`: asks the members to replace the council's tellers without the tellers' help.
 
-    record: the index of the attachment with the proposed epoch (the council's next signed state), which changes only
-        the tellers. Members sign it with `replacement.sign`.
+    record: the index of the attachment with the proposed next epoch, which changes only the tellers. Members sign it
+        with `replacement.sign`.
     """
 
     record: Index
@@ -453,7 +451,7 @@ class ReplacementOffer(Body, frozen=True):
 
 class ReplacementSign(Body, frozen=True):
     """`replacement.sign`: a member's signature of an epoch's record that replaces the tellers, as offered by a
-    `replacement.offer`. An epoch is a numbered, signed state of a council.
+    `replacement.offer`.
     """
 
     offer: Bytes32

@@ -45,7 +45,7 @@ class SurveySum(Body, frozen=True):
     The fields from `founding` on are indices into the operation's contents.
 
     ask, seat: the id of the survey, and that council's membership in this one.
-    founding, epochs: that council's founding operation and signed states, which show who its tellers are.
+    founding, epochs: that council's founding operation and epochs, which show who its tellers are.
     record, signatures: the result of the ballot in which its members answered, and the tellers' signatures of it.
     opening: the operation that opened that ballot.
     """

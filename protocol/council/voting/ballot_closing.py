@@ -117,7 +117,7 @@ class BallotClosing(BallotCount):
         """Return whether the council's history confirms a teller's report of who joined or left during the ballot.
 
         people: the reported memberships.
-        link: the council's signed state (epoch) on which the report builds.
+        link: the epoch on which the report builds.
         """
         return self.comings is not None and self.comings.fits(map(Membership, people), link)
 

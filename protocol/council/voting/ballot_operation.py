@@ -29,7 +29,7 @@ ApplyOperation = Callable[[], IntakeResult]
 class BallotOperation:
     """An operation about a ballot, such as a vote or a teller's list of votes, as `BallotBox` checks it.
 
-    epoch: the number of the council's latest signed state on which it builds.
+    epoch: the number of the latest epoch on which it builds.
     author: the key that signed it.
     membership: the member to whom that key belonged in that state, if any.
     parts: the contents of its attachments, by index.
@@ -53,7 +53,7 @@ class CouncilLookup:
 
     `deps` are the ids of the operations on which an operation directly builds.
 
-    link: returns the council's signed state (epoch) with a given number.
+    link: returns the epoch with a given number.
     charter: returns the charter of the epoch with a given number.
     version_of: returns the proposal to which a version of a text belongs, or None.
     past_holds: `(deps, ids)` -> whether all ids are among the deps or their ancestors.
