@@ -23,6 +23,7 @@ from node.views.queries.tellers.teller_silence import find_silence_start
 from node.web.components.tellers.teller_offers import list_shown_offers
 from node.web.components.tellers.tellers import (
     can_become_teller,
+    count_fewest_signers,
     describe_change,
     describe_replacement,
     identify_change,
@@ -31,7 +32,6 @@ from node.web.components.tellers.tellers import (
 from node.web.rendering import get_reader, render_page
 from node.web.stays_on import can_offer_computer, is_at_added_computer
 from node.web.visits import Visit, VisitDependency
-from protocol.council.council import Council
 from protocol.council.operations.kinds import TellersChange
 from protocol.ids import format_operation_id
 
@@ -88,7 +88,7 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         if_reappointed=describe_replacement(visit, len(tellers)),
         since=since,
         has_moved=has_lost_its_server(local.service, council),
-        needed=_count_needed_signatures(council) if since else preview_assent_count(council, sole).needed,
+        needed=count_fewest_signers(council) if since else preview_assent_count(council, sole).needed,
         of=len(council.head.members) if since else count_voters(council),
         replacements=list_shown_offers(visit),
         can_reappoint=find_reappointment(local, council) is not None,
@@ -111,11 +111,6 @@ def _list_offered_computers(visit: Visit) -> list[tuple[str, bool]]:
     counting = {teller.node for teller in visit.council.head.tellers}
     nodes = [keys.node for keys in list_member_offers(visit.service, visit.council) if keys.node not in counting]
     return [(visit.names.computer(node), node in reached) for node in nodes]
-
-
-def _count_needed_signatures(council: Council) -> int:
-    """Return how many members have to sign if the old tellers are replaced without waiting for them: two thirds."""
-    return -(-2 * len(council.head.members) // 3)
 
 
 ROUTES = [show_tellers]

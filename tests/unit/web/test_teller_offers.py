@@ -279,6 +279,17 @@ async def test_agreeing_to_a_motion_signs_no_offer_with_another_key_for_its_comp
         assert change.tellers[0].key.hex() in step["record"]
 
 
+async def test_pages_give_the_signatures_for_a_replacement_as_a_minimum(tmp_path):
+    async with open_dispute(tmp_path, visibility="public") as dispute:
+        hand_over(dispute)
+        ben = dispute.others[1]
+        dispute.world.clock += 2 * DAY
+        motion = dispute.world.move(ben, new_tellers(dispute.council, Teller("mill")).data())
+        await dispute.pages.hears()
+        for path in "/computers", f"/m/{format_operation_id(motion)}":
+            assert "once at least 5 of 7 agree" in await dispute.pages.page(ben, path)
+
+
 async def test_choosing_this_computer_agrees_to_no_motion_that_also_names_others(tmp_path):
     async with open_dispute(tmp_path, visibility="public") as dispute:
         ben, council = dispute.others[0], dispute.council
