@@ -682,6 +682,13 @@ def test_a_ticket_is_withdrawn(hall: Hall) -> None:
     assert (done.code, "This invitation was withdrawn" in done.err) == (1, True)
 
 
+def test_an_invitation_says_that_phones_need_a_web_address(hall: Hall) -> None:
+    done = hall.sign("ana", "invite")
+    assert re.fullmatch(r"moot1\w+\n", done.out)
+    assert "Phones need a web address" in done.err
+    assert "Phones" not in hall.sign("ana", "invite", "--json").err
+
+
 def test_a_ticket_is_saved_as_a_qr_code(hall: Hall, tmp_path_factory: pytest.TempPathFactory) -> None:
     folder = tmp_path_factory.mktemp("pictures")
     done = hall.sign("ana", "invite", "--qr", str(folder / "ticket.svg"))

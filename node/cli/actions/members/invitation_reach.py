@@ -1,4 +1,4 @@
-"""Tell the user whether computers in other networks can connect, and offer to ask the router for a port."""
+"""Tell the user whether phones and computers in other networks can connect, and offer to ask the router for a port."""
 
 import sys
 from collections.abc import Iterable, Mapping, Sequence
@@ -11,8 +11,10 @@ from node.cli.terminal.formatting import print_lines, print_notes
 from node.cli.terminal.prompts import ask_yes_no
 from node.client import Client
 from node.client.invitations import list_contact_nodes
+from node.errors import Refused
 from node.support.peer_addresses import is_local_only, is_public_address
 from node.views.schemas import NodeAnswer
+from node.views.schemas.hall import HallAnswer
 from node.views.schemas.nodes import PortAsked, ReachAnswer
 
 
@@ -91,6 +93,16 @@ def warn_if_unreachable(client: Client, nodes: Mapping[str, Sequence[str]]) -> N
     if own.reach is not None and has_failed_check(own.reach) and is_local_only(others):
         lines = ["This invitation may only work in your own network.", *describe_reach_with_advice(own.reach)]
         print_notes(" ".join(lines))
+
+
+def warn_if_no_web_address(client: Client) -> None:
+    """Print to stderr how to get a web address, if this node serves pages that phones cannot open."""
+    try:
+        hall = client.get("/v1/hall", HallAnswer)
+    except Refused:
+        return  # The node serves no pages, so an address would not help.
+    if not hall.url.startswith("https:"):
+        print_notes("Phones need a web address, and this computer has none. To get one: moot help gate use")
 
 
 def show_peer_command(client: Client, *, err: bool) -> None:
