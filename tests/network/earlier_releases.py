@@ -26,6 +26,7 @@ __all__ = [
     "SECOND",
     "WAIT",
     "WITHOUT_DOOR",
+    "WITHOUT_PASSES",
     "WITHOUT_SUGGESTIONS",
     "Installation",
     "Releases",
@@ -50,6 +51,8 @@ WITHOUT_OUTBOX = "5c5c4252"
 """The commit of a program whose pages queue an operation only after a request has failed."""
 WITHOUT_VOTE_RETRIES = "389b21de"
 """The commit of a program whose pages send queued votes only when they load or reconnect."""
+WITHOUT_PASSES = WITHOUT_VOTE_RETRIES
+"""The same program, which also lacks reading passes."""
 
 
 def extract_release(commit: str, folder: Path, *more: str) -> Path:
