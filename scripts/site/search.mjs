@@ -8,7 +8,7 @@ import { isCompound, listTerms, normalize, splitWords } from "./search_terms.mjs
 /** The weight of a page is that of the first pattern that its address matches. */
 const PAGE_WEIGHTS = [
   [/#(where-to-go-next|next-steps|learn-more)$/, 0.5],
-  [/\/(CHANGELOG|tests|older-\w+|protections)\b/, 0.35],
+  [/\/(CHANGELOG|upgrade-notes|tests|older-\w+|protections)\b/, 0.35],
   [/\/reference\/(json|errors)\b/, 0.2],
   [/\/reference\/(moot|library|api\/)/, 0.3],
   [/\/(spec|protocol)\b/, 0.35],

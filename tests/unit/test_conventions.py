@@ -583,7 +583,8 @@ def test_the_oldest_allowed_trio_suits_anyio() -> None:
 
 def test_the_changelog_begins_with_the_version_of_the_packages() -> None:
     version = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["version"]
-    assert re.findall(r"(?m)^## (?!Unreleased$)(.*)", (ROOT / "CHANGELOG.md").read_text())[0] == version
+    headings = re.findall(r"(?m)^## (?!Unreleased$)(.*)", (ROOT / "CHANGELOG.md").read_text())
+    assert re.fullmatch(rf"{re.escape(version)} \(\d{{4}}-\d\d-\d\d\)", headings[0])
 
 
 def test_a_benchmark_reports_the_median_of_several_runs() -> None:
