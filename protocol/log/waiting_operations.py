@@ -19,7 +19,7 @@ class WaitingQueue:
     key) can have at most `count` envelopes and `size` bytes here, and all together at most `all_count` and `all_size`.
 
     If a source exceeds its limit, its own oldest envelope is dropped, so that it cannot crowd out others. If all
-    together exceed theirs, the oldest envelope of the source with the most bytes is dropped.
+    together exceed theirs, the oldest envelope of the source that uses most of that limit is dropped.
     """
 
     def __init__(
@@ -73,7 +73,10 @@ class WaitingQueue:
             self._remove(oldest)
             dropped.append(oldest)
         while len(self._waiters) > self._max_total_count or self._total_bytes > self._max_total_bytes:
-            largest_source = max(self._bytes, key=lambda peer: self._bytes[peer])
+            if self._total_bytes > self._max_total_bytes:
+                largest_source = max(self._bytes, key=lambda peer: self._bytes[peer])
+            else:
+                largest_source = max(self._sources, key=lambda peer: len(self._sources[peer]))
             oldest = next(iter(self._sources[largest_source]))
             self._remove(oldest)
             dropped.append(oldest)

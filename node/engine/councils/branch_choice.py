@@ -78,6 +78,13 @@ class PeerBranches:
         """
         return self._branches.get(council, {})
 
+    def forget_peer(self, peer: bytes) -> None:
+        """Forget all about a peer, since a public council can have any number of readers."""
+        for branches in self._branches.values():
+            branches.pop(peer, None)
+        for peers in self._refusing_peers.values():
+            peers.discard(peer)
+
     def forget(self, council: bytes) -> None:
         """Forget which branches of a council the peers follow, because this node now follows another one.
 
@@ -252,6 +259,8 @@ def restore_from_rivals(stored: StoredCouncil, store: Store) -> None:
         store.save(batch)
     for name in restored_facts:
         store.save_fact(name, None)
+    # An erasure would miss a second copy. Earlier versions left such copies behind.
+    store.delete_rivals(stored.number, [rival.operation.id for rival in rivals if rival.operation.id in stored.council])
 
 
 def decode_rival(raw: bytes) -> Envelope:

@@ -1,12 +1,12 @@
 """Read the councils of a node: their state in memory, and their logs on disk."""
 
 from bisect import bisect_right
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 
 from node.engine.councils import branch_choice, state_cache, verified_votes
 from node.engine.councils.replay import ReportProgress, replay
-from node.engine.councils.stored_council import MissingAttachment, StoredCouncil
+from node.engine.councils.stored_council import AttachmentCursor, MissingAttachment, StoredCouncil
 from node.engine.storage.attachment_reader import AttachmentReader
 from node.engine.storage.metadata import SavedPeer
 from node.engine.storage.store import Store
@@ -155,12 +155,21 @@ class CouncilReader:
         quota = self._stored[council].quota
         return max(quota.get_guaranteed_bytes(), quota.get_author_free_bytes(author))
 
-    def list_missing_attachments(self, council: bytes, limit: int = 256) -> list[MissingAttachment]:
+    def list_missing_attachments(
+        self, council: bytes, limit: int = 256, *, cursor: AttachmentCursor | None = None
+    ) -> list[MissingAttachment]:
         """Return up to `limit` attachments of a council that this node should still fetch, the newest first.
 
         Erased attachments are left out, and so are those of members who have used up their storage.
+
+        cursor: if given, the second half of the list continues there, and moves it on. Attachments that no node has
+            then hide no older ones.
         """
-        return self._stored[council].list_missing_attachments(limit)
+        return self._stored[council].list_missing_attachments(limit, cursor)
+
+    def select_incomplete(self, council: bytes, operations: Iterable[bytes]) -> set[bytes]:
+        """Return those of these operations that are here, and have an attachment that this node should still fetch."""
+        return self._stored[council].select_incomplete(operations)
 
     def list_absent_attachments(
         self, council: bytes, before: int, limit: int

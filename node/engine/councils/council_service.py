@@ -38,7 +38,7 @@ from node.engine.storage.store import Store, StoreBatch
 from node.errors import Refused, StoreFailed
 from node.support.gc_pause import paused_gc
 from node.support.isolated_tasks import FaultCounter
-from protocol.council.council import Council
+from protocol.council.council import MAX_LIMBO, Council
 from protocol.council.operations.kinds import Found, parse_body
 from protocol.errors import Malformed, Refusal
 from protocol.ids import OperationId, format_operation_id
@@ -88,6 +88,7 @@ class CouncilService(CouncilReader):
         clocks, sets it.
         """
         self._validator = OperationValidator(store, self._stored, self._add_council, self._is_expected)
+        self._full_limbos: set[bytes] = set()
         self._feed = EventFeed()
         self._observers: list[OperationObserver] = []
         self._join_requests = JoinRequests(store, self.signal_change)
@@ -473,6 +474,29 @@ class CouncilService(CouncilReader):
         if batch.contents:
             self._feed.publish([(council, [AttachmentsArrived(operation, frozenset({index}))])])
         return None
+
+    def trim_limbo(self, council: bytes) -> None:
+        """Delete the operations that a council does not keep, if there were too many at the previous call too.
+
+        The delay lets an import reach the operations that keep them.
+        """
+        self.disk.check()
+        stored = self._stored[council]
+        if len(stored.council.dag.limbo) <= MAX_LIMBO:
+            self._full_limbos.discard(council)
+        elif council not in self._full_limbos:
+            self._full_limbos.add(council)
+        else:
+            self._full_limbos.remove(council)
+            events = stored.council.trim_limbo()
+            batch = StoreBatch()
+            stored.apply_deletions(events, batch)
+            try:
+                self.disk.save(batch)
+            except StoreFailed as error:
+                raise self.disk.record_failure(error) from error
+            self.signal_change()
+            self._feed.publish([(council, events)])
 
     def is_waiting(self, operation: bytes) -> bool:
         """Return whether an operation has arrived but cannot be inserted yet, because it builds on a missing one."""

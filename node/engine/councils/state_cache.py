@@ -168,9 +168,13 @@ class _StateUnpickler(pickle.Unpickler):
     def find_class(self, module: str, name: str) -> Any:
         if module == "builtins" and name == "getattr":
             return _get_method
-        if not module.startswith("protocol.") and (module, name) not in _ALLOWED_TYPES:
+        if (module, name) in _ALLOWED_TYPES:
+            return super().find_class(module, name)
+        # A name can also lead to something that the module has imported.
+        found = super().find_class(module, name) if module.startswith("protocol.") else None
+        if not str(getattr(found, "__module__", "")).startswith("protocol."):
             raise pickle.UnpicklingError(f"a council has no {module}.{name}")
-        return super().find_class(module, name)
+        return found
 
 
 def _get_method(owner: object, name: str) -> object:

@@ -6,8 +6,9 @@ councils. This module translates between the two.
 
 from array import array
 from bisect import bisect_left
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from itertools import chain
 from operator import attrgetter
 from typing import Final
 
@@ -32,6 +33,7 @@ from protocol.log.operation import (
 )
 
 OVER_QUOTA: Final = Refusal("storage", "its author has used all the space that the charter gives each member.")
+_MAX_KEY: Final = 2**63 - 1
 _MAX_MISSING: Final = 100_000  # The most missing attachments to scan for ones that fit the quota.
 
 
@@ -46,6 +48,18 @@ class MissingAttachment:
     operation: OperationId
     index: int
     reference: ContentRef
+
+
+@dataclass(slots=True)
+class AttachmentCursor:
+    """How far one peer has been asked for a council's older missing attachments.
+
+    start: where in the log to begin, from 0 to below 1. If it is random, short connections cover the whole log too.
+    key: that of the last `AttachmentLocation` that was examined.
+    """
+
+    start: float
+    key: int | None = None
 
 
 # CBOR: the first byte of a list of fewer than 24 items, and null.
@@ -171,22 +185,53 @@ class StoredCouncil:
         store_row = self._find_row(operation)
         return None if store_row is None or not 0 <= index < MAX_CONTENTS else AttachmentLocation(store_row, index)
 
-    def list_missing_attachments(self, limit: int) -> list[MissingAttachment]:
-        """Return up to `limit` missing attachments that were not erased and fit the quota, the newest first."""
+    def list_missing_attachments(self, limit: int, cursor: AttachmentCursor | None = None) -> list[MissingAttachment]:
+        """As `CouncilReader.list_missing_attachments`."""
+        newest_count = limit if cursor is None else (limit + 1) // 2
+        newest, end = self._select_fitting(self._iterate_missing(0, _MAX_KEY), newest_count)
+        if cursor is None or end is None:
+            return newest
+        if cursor.key is None:
+            cursor.key = AttachmentLocation(self.rows[int(cursor.start * len(self.rows))] + 1, 0).key
+        middle = min(cursor.key, end)
+        places = chain(self._iterate_missing(0, middle), self._iterate_missing(middle, end))
+        older, cursor.key = self._select_fitting(places, limit - len(newest))
+        return newest + older
+
+    def select_incomplete(self, operations: Iterable[bytes]) -> set[bytes]:
+        """As `CouncilReader.select_incomplete`."""
+        incomplete: set[bytes] = set()
+        newest = self._store.list_missing_attachments(self.number, 1)
+        for operation in operations if newest else ():
+            store_row = self._find_row(operation)
+            if store_row is None or store_row > newest[0].row:
+                continue
+            begin = AttachmentLocation(store_row, 0).key
+            fitting, _ = self._select_fitting(self._iterate_missing(begin, begin + MAX_CONTENTS), 1)
+            if fitting:
+                incomplete.add(operation)
+        return incomplete
+
+    def _iterate_missing(self, begin: int, end: int) -> Iterator[AttachmentLocation]:
+        return self._store.iterate_missing_attachments(self.number, begin, end)
+
+    def _select_fitting(
+        self, places: Iterator[AttachmentLocation], limit: int
+    ) -> tuple[list[MissingAttachment], int | None]:
+        """Return up to `limit` attachments that fit the quota, and the last key examined. None if `places` ran out."""
         missing: list[MissingAttachment] = []
         examined = 0
-        for place in self._store.list_missing_attachments(self.number, _MAX_MISSING):
+        for count, place in enumerate(places, 1):
             row = bisect_left(self.rows, place.row)
             free_bytes = self.quota.get_free_bytes(row)
-            if free_bytes <= 0:
-                continue  # Attachments that exceed a quota must not keep others from being fetched.
-            examined += 1
-            reference = decode_envelope(self._store.load_raw(place.row)).operation.contents[place.index]
-            if reference.size <= free_bytes:
-                missing.append(MissingAttachment(self.council.dag.ids[row], place.index, reference))
-            if len(missing) >= limit or examined >= 4 * limit:
-                break
-        return missing
+            if free_bytes > 0:  # Attachments that exceed a quota must not keep others from being fetched.
+                examined += 1
+                reference = decode_envelope(self._store.load_raw(place.row)).operation.contents[place.index]
+                if reference.size <= free_bytes:
+                    missing.append(MissingAttachment(self.council.dag.ids[row], place.index, reference))
+            if len(missing) >= limit or examined >= 4 * limit or count >= _MAX_MISSING:
+                return missing, place.key
+        return missing, None
 
     def list_absent_attachments(self, before: int, limit: int) -> tuple[list[tuple[bytes, int]], int | None]:
         """As `CouncilReader.list_absent_attachments`. `limit` must exceed the number of an operation's contents."""

@@ -67,6 +67,9 @@ class OnOtherBranch(msgspec.Struct, frozen=True, gc=False):
     id: OperationId
     council: bytes
     refusal: Refusal
+    number: int = 0
+    digest: bytes = b""
+    """With `number`, the first epoch of that branch."""
 
 
 Outcome = Accepted | AlreadyStored | WaitingForDependencies | Rejected | OnOtherBranch

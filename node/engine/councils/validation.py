@@ -301,11 +301,11 @@ class OperationValidator:
                 if refusal.rule == "epoch-reasons":
                     self.baseless_epochs[council.id] = council.head.number + 1
                 return Rejected(operation.id, refusal)
-            case operation_outcomes.RivalEpoch(number, _, _):
+            case operation_outcomes.RivalEpoch(number, digest, _):
                 if self._get_evidence(stored).add(envelope, is_local=source is None):
                     change.batch.rivals.append((stored.number, operation.id, data))
                 message = f"epoch {number} belongs to another branch. This node stays on its own branch, and keeps this as proof."
-                return OnOtherBranch(operation.id, council.id, Refusal("rival", message))
+                return OnOtherBranch(operation.id, council.id, Refusal("rival", message), number, digest)
 
     def _get_evidence(self, stored: StoredCouncil) -> BranchEvidence:
         """Return the stored evidence that a council's history has split: epochs that conflict with this node's."""

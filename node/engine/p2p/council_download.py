@@ -116,7 +116,7 @@ class CouncilDownloads:
         """Send some of the open requests to join again at once.
 
         peer: send the requests that this peer may answer, because it has just connected.
-        council: send the requests to this council, because it has a new signed state (epoch).
+        council: send the requests to this council, because it has a new epoch.
         """
         for pending in self._service.list_open_joins():
             is_affected = pending.council == council or any(node == peer for node, _ in pending.nodes)

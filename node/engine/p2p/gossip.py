@@ -85,8 +85,6 @@ class Gossip:
         self._peer_queues: dict[bytes, PushQueue] = {}
         self._spread_requests: dict[tuple[bytes, bytes], Set[bytes]] = {}
         """(council, peer) -> the nodes that the peer serves itself, while its `SpreadRequest` is being stored."""
-        self._incomplete_councils: set[bytes] = set()
-        """The councils in which attachments may be missing. For the others, ids need no query of the database."""
         self._open_streams: Counter[bytes] = Counter()
         self._topic_queues: dict[bytes, _TopicQueue] = {}
         self._nursery: IsolatedNursery
@@ -160,7 +158,7 @@ class Gossip:
     def _queue_removals(
         self, council: bytes, arrivals: Mapping[bytes, StoredOperation], unlisted_peers: Set[bytes]
     ) -> None:
-        """Queue each new signed state (epoch) of a council for the nodes that it removed from the council.
+        """Queue each new epoch of a council for the nodes that it removed from the council.
 
         arrivals: the new operations by id.
         unlisted_peers: the connected nodes that the council does not list now.
@@ -174,8 +172,7 @@ class Gossip:
             number -= 1
 
     def handle_missing(self, council: bytes, source: bytes | None) -> None:
-        """Note that an operation may have arrived without its attachments. `Syncer` fetches whatever is missing."""
-        self._incomplete_councils.add(council)
+        """Ignore the notification that something is missing. `Syncer` fetches it."""
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
         """Send an operation again because its attachment has arrived. Other nodes may have asked too early for it."""
@@ -266,11 +263,7 @@ class Gossip:
         if (queue := self._peer_queues.get(peer)) is not None:
             for id in frame.ids:
                 queue.note_known(id)
-        incomplete: set[bytes] = set()
-        if frame.council in self._incomplete_councils:
-            incomplete = {wanted.operation for wanted in self._service.list_missing_attachments(frame.council)}
-            if not incomplete:
-                self._incomplete_councils.discard(frame.council)
+        incomplete = self._service.select_incomplete(frame.council, frame.ids)
         return tuple(id for id in frame.ids if id not in council or id in incomplete)
 
     async def _take_and_spread(self, peer: bytes, frame: SpreadRequest) -> None:
@@ -306,9 +299,7 @@ class Gossip:
             elif queue is not None:
                 queue.note_known(outcome.id)
         duplicates = {outcome.id for outcome in outcomes if isinstance(outcome, AlreadyStored)}
-        if duplicates and any(
-            wanted.operation in duplicates for wanted in self._service.list_missing_attachments(frame.council)
-        ):
+        if duplicates and self._service.select_incomplete(frame.council, duplicates):
             self._request_sync(frame.council, peer)  # The peer received an attachment after its operation.
         return is_valid
 

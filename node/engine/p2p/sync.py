@@ -1,8 +1,22 @@
 """Decide when to sync, and with whom: on connecting, from time to time, and when something is missing.
 
-Push is fast but may lose operations, and sync finds those. Every connected peer that may read a council is asked when
-it connects and at randomised times, and at once when an operation arrives whose dependencies are missing. There is one
-sync at a time with each peer, and the total number is limited.
+Gossip is fast but may lose operations, and sync finds those. A sync covers one council and one peer:
+
+    greet      Both sides name their latest epochs. A side that does not know the other, but is behind it, first gets
+               the epochs that list it. Each side sends only to a peer for which `CouncilService.may_read` holds.
+    compare    Negentropy finds the ids that only one side has. A node without the log asks for all of it instead.
+    exchange   The missing operations go both ways, each after those on which it builds.
+    attach     The side that began asks for attachments that it lacks.
+
+`sync_initiator.py` and `sync_responder.py` take these steps. For each connected peer, a council is here:
+
+    idle       Nothing is scheduled.
+    due        The peer has just connected or been listed, has sent an operation whose deps are missing, or was drawn
+               for a regular round. Rounds become rarer while nothing new arrives.
+    running    There is one scheduled sync at a time with each peer, and strangers get only some of the slots.
+               If it is cut off, or the answer is `later`, it is due again soon.
+
+The regular round also trims the limbo, between syncs.
 """
 
 import logging
@@ -18,15 +32,16 @@ import trio
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.event_feed import MissedEvents
 from node.engine.councils.operation_observers import StoredOperation
+from node.engine.councils.stored_council import AttachmentCursor
 from node.engine.p2p.council_download import CouncilDownloads
 from node.engine.p2p.deferred_requests import DeferredRequests
 from node.engine.p2p.gossip import format_topic
 from node.engine.p2p.join_requests import JOIN_PROTOCOL, answer_join_request
 from node.engine.p2p.retry_interval import RetryIntervals
 from node.engine.p2p.sync_initiator import AttachmentKey, SyncInitiator
-from node.engine.p2p.sync_messages import RefusalFrame, encode_frame
+from node.engine.p2p.sync_messages import MAX_EPOCHS, RefusalFrame, encode_frame
 from node.engine.p2p.sync_responder import SyncResponder
-from node.engine.p2p.sync_session import SYNC_PROTOCOL, SyncReport, describe_missing_protocol
+from node.engine.p2p.sync_session import SYNC_PROTOCOL, PeerProgress, SyncReport, describe_missing_protocol
 from node.engine.storage.metadata import PendingJoin
 from node.engine.transport import Host, Stream
 from node.engine.transport.errors import HostError, ProtocolUnsupported
@@ -49,8 +64,12 @@ _MAX_SESSIONS_PER_PEER: Final = 4
 """The highest number of syncs started by one peer that run at the same time."""
 _MAX_SESSIONS: Final = 64
 """The highest number of syncs started by all peers together that run at the same time."""
-_MAX_JOIN_REQUESTS: Final = 16
+_MAX_JOIN_REQUESTS: Final = 64
 """The highest number of requests to join, which strangers send, that are handled at the same time."""
+_MAX_JOINS_PER_PEER: Final = 16
+"""The same for one peer. Several people can join from one computer."""
+_MAX_STRANGERS_SESSIONS: Final = 4
+"""The highest number of further syncs that this node starts with strangers, who read public councils."""
 _CLOCK_PEERS: Final = 7
 """The number of peers, apart from tellers, with which a member's node compares its clock if one of them differs."""
 _CLOCK_INTERVAL: Final = 0.7 * RECENT_MS / 1000
@@ -102,10 +121,7 @@ class _PeerState:
     """Councils for which the peer has started a sync that is still running."""
     changed: trio.Event = field(default_factory=trio.Event)
     shared_epochs: dict[bytes, int] = field(default_factory=dict)
-    """Council -> the number of the last epoch that both nodes had when they last synced it.
-
-    An epoch is a numbered, signed state of a council.
-    """
+    """Council -> the number of the last epoch that both nodes had when they last synced it."""
     offered_councils: set[bytes] = field(default_factory=set)
     """Councils whose founding operation was sent to the peer."""
     outgoing_syncs: set[bytes] = field(default_factory=set)
@@ -118,6 +134,9 @@ class _PeerState:
     This node refuses them, or cannot check them. The peer is not asked again until something new is saved in the
     council.
     """
+    progress: PeerProgress = field(default_factory=PeerProgress)
+    searched_councils: set[bytes] = field(default_factory=set)
+    """Councils that the peer refused, whichever epochs the greeting named."""
     unsupported: bool = False
     clock_differs: bool = False
     """Whether the peer's clock was far from this node's at the last sync."""
@@ -141,6 +160,13 @@ def _is_deciding(council: Council, now: int) -> bool:
         if not ballot.accepted() or ballot.current.deadline <= now + RECENT_MS:
             return True
     return False
+
+
+def _is_turned_away(report: SyncReport | None) -> bool:
+    """Return whether a peer answered a greeting with nothing but `closed`."""
+    if report is None or report.has_sent_epochs or report.received or report.known_rules is not None:
+        return False
+    return report.refused is not None and report.refused.rule == "closed"
 
 
 class Syncer:
@@ -175,7 +201,8 @@ class Syncer:
         self._peers: dict[bytes, _PeerState] = {}
         self._limiter = trio.CapacityLimiter(_MAX_OWN_SESSIONS)
         self._session_counts: Counter[bytes] = Counter()
-        self._join_request_count = 0
+        self._strangers_limiter = trio.CapacityLimiter(_MAX_STRANGERS_SESSIONS)
+        self._joining_peers: list[bytes] = []
         self._first_downloads: set[bytes] = set()
         self._partial_attachments: dict[AttachmentKey, bytes] = {}
         self._quiet_rounds: dict[bytes, int] = {}
@@ -266,7 +293,8 @@ class Syncer:
             self.sync_soon(council, peer)
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
-        """Ignore the notification that an attachment has arrived. `Gossip` announces it, and other nodes fetch it."""
+        """Sync the council in the next round, since more attachments may be there to fetch."""
+        self._quiet_rounds.pop(council, None)
 
     def handle_pending_join(self, pending_join: PendingJoin) -> None:
         """Start downloading the log of a council that this node wants to join, from the nodes in its invitation.
@@ -351,6 +379,8 @@ class Syncer:
         if peer_state is not None:
             peer_state.scope.cancel()
             self._service.discard_waiting_from(peer)
+            if not self._host.is_known(peer):
+                self._service.peer_branches.forget_peer(peer)
 
     def _add_peer(self, peer: bytes) -> None:
         if peer in self._peers:
@@ -376,6 +406,15 @@ class Syncer:
                     for peer in self._choose_round(council):
                         self.sync_soon(council, peer)
                     self._compare_clocks(council)
+                    if not self._is_syncing(council):  # What keeps an operation may be still to come.
+                        self._service.trim_limbo(council)
+
+    def _is_syncing(self, council: bytes) -> bool:
+        """Return whether a council is being synced with a peer that is no stranger."""
+        return any(
+            (council in state.outgoing_syncs or council in state.incoming_syncs) and self._host.is_known(peer)
+            for peer, state in self._peers.items()
+        )
 
     def _choose_round(self, council: bytes) -> list[bytes]:
         """Return the peers with which to sync a council in this round of periodic syncs.
@@ -389,7 +428,7 @@ class Syncer:
         is_teller = self._service.node in tellers
         is_early = rounds <= self.QUIET_ROUNDS
         peers: list[bytes] = []
-        if (is_early and not rounds & (rounds - 1)) or self._service.list_missing_attachments(council, 1):
+        if is_early and not rounds & (rounds - 1):
             peers = self._sample_peers(council)
         elif not rounds % self.QUIET_ROUNDS:
             peers = self._sample_peers(council)[: None if is_teller else 1]
@@ -466,16 +505,43 @@ class Syncer:
         peer_state = self._peers.get(peer)
         if peer_state is None or peer_state.unsupported:
             return None
-        async with self._limiter:
-            return await self._ask(peer, peer_state, council)
+        async with self._limiter if self._host.is_known(peer) else self._strangers_limiter:
+            report = await self._ask(peer, peer_state, council)
+            if council in peer_state.searched_councils or not _is_turned_away(report):
+                return report
+            return await self._greet_with_earlier_epochs(peer, peer_state, council, report)
 
-    async def _ask(self, peer: bytes, peer_state: _PeerState, council: bytes) -> SyncReport | None:
+    async def _greet_with_earlier_epochs(
+        self, peer: bytes, peer_state: _PeerState, council: bytes, report: SyncReport | None
+    ) -> SyncReport | None:
+        """Try again after the refusal in `report`, and return the last report.
+
+        A listed peer that does not know this node yet only listens if the greeting names its own latest epoch.
+        """
+        loaded = self._service.councils.get(council)
+        if loaded is None or not {peer, self._service.node} <= self._service.list_readers(loaded):
+            return report
+        step = MAX_EPOCHS - 1
+        for until in range(loaded.head.number - step, 0, -step):
+            report = await self._ask(peer, peer_state, council, until)
+            if not _is_turned_away(report):
+                break
+            if until <= step:
+                peer_state.searched_councils.add(council)
+        return report
+
+    async def _ask(
+        self, peer: bytes, peer_state: _PeerState, council: bytes, until: int | None = None
+    ) -> SyncReport | None:
         count_before = len(self._service.councils.get(council, ()))
+        peer_state.progress.cursors.setdefault(council, AttachmentCursor(self._chance.random()))
         peer_state.outgoing_syncs.add(council)
         try:
             async with await self._host.open(peer, SYNC_PROTOCOL) as stream:
-                session = SyncInitiator(self._service, stream, self._first_downloads, self._partial_attachments)
-                report = await session.run(council, peer_state.shared_epochs.get(council, 0))
+                session = SyncInitiator(
+                    self._service, stream, self._first_downloads, self._partial_attachments, peer_state.progress
+                )
+                report = await session.run(council, peer_state.shared_epochs.get(council, 0), until)
                 await stream.finish()
         except ProtocolUnsupported:
             peer_state.unsupported = True
@@ -542,10 +608,12 @@ class Syncer:
         if report.complete:
             peer_state.synced_at[council] = self._service.clock()
             self._observer.handle_synced(council, peer)
+            loaded = self._service.councils.get(council)
+            is_readable = loaded is not None and self._service.may_read(loaded, self._service.node)
             for pending in self._service.list_open_joins():
                 # A peer that is also waiting has provided nothing, and one that no one named may have held some back.
                 is_source = not report.is_peer_empty and (not pending.nodes or peer in dict(pending.nodes))
-                if pending.council == council and not pending.raw and is_source:
+                if pending.council == council and not pending.raw and is_source and is_readable:
                     self._service.settle_join(pending.request, "admitted")
         elif report.refused is not None and report.refused.rule == "later":
             peer_state.schedule(council, trio.current_time() + self._intervals.again * (0.5 + self._chance.random()))
@@ -562,7 +630,8 @@ class Syncer:
             )
 
     async def _serve(self, stream: Stream) -> None:
-        if self._session_counts[stream.peer] >= _MAX_SESSIONS_PER_PEER or self._session_counts.total() >= _MAX_SESSIONS:
+        limit = _MAX_SESSIONS if self._host.is_known(stream.peer) else _MAX_SESSIONS // 2
+        if self._session_counts[stream.peer] >= _MAX_SESSIONS_PER_PEER or self._session_counts.total() >= limit:
             await stream.send(encode_frame(BUSY))
             return
         self._session_counts[stream.peer] += 1
@@ -583,7 +652,8 @@ class Syncer:
             answering.add(council)
             count_before = len(self._service.councils.get(council, ()))
 
-        session = SyncResponder(self._service, stream, self._first_downloads, on_start)
+        progress = None if peer_state is None else peer_state.progress
+        session = SyncResponder(self._service, stream, self._first_downloads, on_start, progress)
         try:
             report = await session.run()
         except Malformed as error:
@@ -616,13 +686,16 @@ class Syncer:
                 peer_state.schedule(session.council, now)
 
     async def _receive(self, stream: Stream) -> None:
-        if self._join_request_count >= _MAX_JOIN_REQUESTS:
+        if (
+            len(self._joining_peers) >= _MAX_JOIN_REQUESTS
+            or self._joining_peers.count(stream.peer) >= _MAX_JOINS_PER_PEER
+        ):
             await stream.send(encode_frame(CROWDED))
             return
-        self._join_request_count += 1
+        self._joining_peers.append(stream.peer)
         try:
             await answer_join_request(self._service, stream, self._deferred_requests.add)
         except Malformed as error:
             self._observer.handle_violation(stream.peer, error)
         finally:
-            self._join_request_count -= 1
+            self._joining_peers.remove(stream.peer)

@@ -31,6 +31,8 @@ from node.engine.p2p.sync_session import (
     FAULT_RULES,
     LATER_REFUSAL,
     MAX_COMPARISON,
+    UNFINISHED_REFUSAL,
+    PeerProgress,
     SyncReport,
     SyncSession,
     build_version_refusal,
@@ -63,19 +65,22 @@ class SyncInitiator(SyncSession):
         stream: Stream,
         first_downloads: set[bytes] | None = None,
         partial: dict[AttachmentKey, bytes] | None = None,
+        progress: PeerProgress | None = None,
     ) -> None:
-        super().__init__(service, stream, first_downloads)
+        super().__init__(service, stream, first_downloads, progress)
         self._partial_attachments = {} if partial is None else partial
         self._fetches_parent = False
 
-    async def run(self, council: bytes, shared_epoch: int = 0) -> SyncReport:
+    async def run(self, council: bytes, shared_epoch: int = 0, until: int | None = None) -> SyncReport:
         """Fetch the operations of a council that this node lacks, and send those that the peer lacks.
 
         shared_epoch: the number of the last epoch that the peer is known to have (`SyncReport.shared_epoch`).
+        until: the last epoch that the first greeting names, for a peer that may be far behind.
         """
         self._council = council
         self._epoch = shared_epoch
-        if council in self._first_downloads:
+        self._until = until
+        if self._must_wait():
             self.report.refused = LATER_REFUSAL
             return self.report
         wanted = self._service.list_councils_to_fetch().get(council)
@@ -111,11 +116,13 @@ class SyncInitiator(SyncSession):
         elif self._known_council is None:
             await self._fetch(OperationRangeRequest(0, b""), peer_hello.operations, _MAX_NEW_OPERATIONS)
         else:
-            have, need = await self._compare()
+            have, need, is_whole = await self._compare()
             if report.refused is None:
                 await self._fetch_ids([id for id in need if not self._service.is_waiting(id)])
             if report.refused is None:
                 await self._send_operations(iter(self._list_sendable(have)))
+            if report.refused is None and not is_whole and self._fork is None:
+                report.refused = UNFINISHED_REFUSAL
         if report.refused is None and self._known_council is not None:
             await self._fetch_contents(peer_hello.rest)
         report.complete = report.refused is None and self._fork is None
@@ -125,12 +132,11 @@ class SyncInitiator(SyncSession):
 
         Before its greeting, the other side can ask for newer epochs, which show that this node belongs to the council.
         """
-        has_sent_epochs = False
         while True:
             if not self._may_receive():
                 self.report.refused = CLOSED_REFUSAL
                 return None
-            await self._send(self._build_hello(self._epoch))
+            await self._send(self._build_hello(self._epoch, None if self.report.has_sent_epochs else self._until))
             match await self._expect():
                 case RefusalFrame() as refusal:
                     self.report.refused = refusal
@@ -151,8 +157,8 @@ class SyncInitiator(SyncSession):
                 case EpochsRequest() if not self._is_allowed():
                     self.report.refused = CLOSED_REFUSAL
                     return None
-                case EpochsRequest(after) if not has_sent_epochs:
-                    has_sent_epochs = True
+                case EpochsRequest(after) if not self.report.has_sent_epochs:
+                    self.report.has_sent_epochs = True
                     await self._send_epochs(after)
                 case _:
                     raise Malformed("sync-hello", "the peer did not answer a greeting with one.")
@@ -171,8 +177,8 @@ class SyncInitiator(SyncSession):
         await self._send(frame)
         return await self._expect()
 
-    async def _compare(self) -> tuple[list[bytes], list[bytes]]:
-        """Return the ids of the operations that only we have, and of those that only the other side has."""
+    async def _compare(self) -> tuple[list[bytes], list[bytes], bool]:
+        """Return the ids of the operations that only we have, those that only the peer has, and whether that is all."""
         council = self._known_council
         assert council is not None
         reconciliation = Reconciliation(council.items.snapshot(), True, MAX_COMPARISON, MAX_FRAME)
@@ -181,18 +187,20 @@ class SyncInitiator(SyncSession):
         needed_ids: dict[bytes, None] = {}
         for _ in range(_MAX_ROUNDS):
             if message is None:
-                return list(have), list(needed_ids)
+                break
             answer = await self._send_request(Comparison(message))
             if isinstance(answer, RefusalFrame):
                 self.report.refused = answer
-                return [], []
+                return [], [], False
             if not isinstance(answer, Comparison):
                 raise Malformed("sync-answer", "the peer did not answer a comparison with another one.")
             result = reconciliation.receive(answer.message)
             have.update(dict.fromkeys(result.have))
             needed_ids.update(dict.fromkeys(result.need))
             message = result.reply
-        raise Malformed("sync-rounds", f"the comparison did not end in {_MAX_ROUNDS} rounds.")
+        if message is not None and not have and not needed_ids:
+            raise Malformed("sync-rounds", f"the comparison did not end in {_MAX_ROUNDS} rounds.")
+        return list(have), list(needed_ids), message is None
 
     async def _fetch_ids(self, needed_ids: list[bytes]) -> None:
         for start in range(0, len(needed_ids), MAX_IDS):
@@ -262,7 +270,8 @@ class SyncInitiator(SyncSession):
 
         can_resume: whether the other side can send only the rest of an attachment that has arrived in part.
         """
-        for wanted in self._service.list_missing_attachments(self._council):
+        cursor = self._progress.cursors.get(self._council)
+        for wanted in self._service.list_missing_attachments(self._council, cursor=cursor):
             key = (self._council, wanted.operation, wanted.index)
             # If resuming fails, another peer may have sent a wrong prefix, so request the whole attachment.
             if not await self._fetch_content(wanted, self._partial_attachments.get(key, b"") if can_resume else b""):

@@ -26,6 +26,8 @@ from node.engine.p2p.sync_session import (
     CLOSED_REFUSAL,
     LATER_REFUSAL,
     MAX_COMPARISON,
+    UNFINISHED_REFUSAL,
+    PeerProgress,
     SyncReport,
     SyncSession,
     build_version_refusal,
@@ -59,8 +61,9 @@ class SyncResponder(SyncSession):
         stream: Stream,
         first_downloads: set[bytes] | None = None,
         on_greeting: Callable[[bytes], None] = lambda _: None,
+        progress: PeerProgress | None = None,
     ) -> None:
-        super().__init__(service, stream, first_downloads)
+        super().__init__(service, stream, first_downloads, progress)
         self._on_greeting = on_greeting
         self._peer_count = 0  # The number of operations in the peer's log, according to its greeting.
 
@@ -119,7 +122,7 @@ class SyncResponder(SyncSession):
                     return
                 case _:
                     raise Malformed("sync-question", "the peer sent an invalid question.")
-        raise Malformed("sync-questions", f"the peer asked more than {_MAX_REQUESTS} times.")
+        await self._send(UNFINISHED_REFUSAL)
 
     async def _receive_greeting(self) -> Hello | None:
         """Receive and return the peer's `Hello`, which names the council to sync.
@@ -139,7 +142,7 @@ class SyncResponder(SyncSession):
             if self._council and frame.council != self._council:
                 raise Malformed("sync-hello", "the peer said hello for another council the second time.")
             self._council = frame.council
-            if self._council in self._first_downloads and self._is_allowed():
+            if self._is_reader_or_source() and self._must_wait():
                 await self._send(LATER_REFUSAL)
                 return None
             if self._is_allowed():
@@ -169,7 +172,7 @@ class SyncResponder(SyncSession):
         return self._find_last_shared_epoch(council, peer_hello)
 
     def _find_last_shared_epoch(self, council: Council, peer_hello: Hello) -> int | None:
-        """Return the number of the last signed state (epoch) that a restored node shares with a peer that is ahead.
+        """Return the number of the last epoch that a restored node shares with a peer that is ahead.
 
         This is for a node that was restored from a backup, and whose user confirmed that no other computer has newer
         data. A peer with later epochs shows that this was wrong.
@@ -188,7 +191,7 @@ class SyncResponder(SyncSession):
         return shared[-1] if shared and shared[-1] < latest else None
 
     async def _send_removal(self, peer_hello: Hello) -> None:
-        """Send a peer that was removed from the council the signed state (epoch) that removed it, if it lacks that one.
+        """Send a peer that was removed from the council the epoch that removed it, if it lacks that one.
 
         Later epochs are not sent.
         """

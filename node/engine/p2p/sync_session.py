@@ -1,13 +1,13 @@
 """The code that both sides of a sync share. A sync covers one council and one peer.
 
-Both sides check before every frame that the other may still read the council. Received operations are checked and
-written to disk before they are acknowledged.
+Both sides check before each answer, and before each batch of operations in it, that the other may still read the
+council. Received operations are checked and written to disk before they are acknowledged.
 """
 
 import logging
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import chain, islice
 from math import inf
 from typing import Final
@@ -16,7 +16,8 @@ import trio
 
 from node.engine.councils.branch_choice import PeerBranch
 from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Outcome, Rejected
+from node.engine.councils.stored_council import AttachmentCursor
+from node.engine.councils.submission_result import OnOtherBranch, Outcome, Rejected
 from node.engine.p2p.sync_messages import (
     BATCH_BYTES,
     MAX_EPOCHS,
@@ -49,6 +50,7 @@ It is the same for both, so that the peer cannot tell which is the case.
 LATER_REFUSAL: Final = RefusalFrame(
     "later", "This node is already receiving that council from another one. Ask again soon."
 )
+UNFINISHED_REFUSAL: Final = RefusalFrame("later", "That was too much for one exchange. Ask again for the rest.")
 
 _SUPPORTED_RULES: Final = tuple(sorted(KNOWN_RULES))
 _PATIENCE: Final = 60.0
@@ -78,6 +80,7 @@ class SyncReport:
     known_rules: the versions of the protocol rules that the peer supports, such as `folkmoot/5`; None before its
         `Hello`.
     is_peer_empty: whether the peer's `Hello` said that it had nothing of the council.
+    has_sent_epochs: whether the peer asked for newer epochs before its `Hello`.
     """
 
     received: int = 0
@@ -91,6 +94,18 @@ class SyncReport:
     shared_epoch: int = 0
     known_rules: tuple[str, ...] | None = None
     is_peer_empty: bool = False
+    has_sent_epochs: bool = False
+
+
+@dataclass(slots=True)
+class PeerProgress:
+    """What the syncs with one connected peer pass on to later ones, by council.
+
+    waits: trio's time and the bytes in the store when the peer began to wait for another source of the log.
+    """
+
+    waits: dict[bytes, tuple[float, int]] = field(default_factory=dict)
+    cursors: dict[bytes, AttachmentCursor] = field(default_factory=dict)
 
 
 def build_wrong_council_error() -> Malformed:
@@ -120,11 +135,6 @@ def build_version_refusal(node: bytes, peer: bytes, peer_version: int) -> Refusa
     )
 
 
-def has_lost_access(council: Council, node: bytes) -> bool:
-    """Return whether an earlier epoch let a node read the council's log, and the latest one does not."""
-    return not council.entitled(node) and any(node in council.entitled_at(n) for n in range(council.head.number))
-
-
 class SyncSession:
     """Base class for the two sides of a sync, in which two nodes exchange the operations of one council.
 
@@ -136,7 +146,13 @@ class SyncSession:
         All syncs of the node share this set.
     """
 
-    def __init__(self, service: CouncilService, stream: Stream, first_downloads: set[bytes] | None = None) -> None:
+    def __init__(
+        self,
+        service: CouncilService,
+        stream: Stream,
+        first_downloads: set[bytes] | None = None,
+        progress: PeerProgress | None = None,
+    ) -> None:
         self._service = service
         self._first_downloads = set() if first_downloads is None else first_downloads
         self._stream = stream
@@ -152,7 +168,9 @@ class SyncSession:
         self._started_at = service.clock()
         self._fork: int | None = None
         """The number of the first epoch that differs between both sides, if any."""
+        self._peer_latest = 0  # The number of the peer's latest epoch, once the greetings are complete.
         self.report = SyncReport()
+        self._progress = progress or PeerProgress()
 
     @property
     def council(self) -> bytes:
@@ -189,14 +207,10 @@ class SyncSession:
     def _is_allowed(self) -> bool:
         """Return whether this node may send the council's data to the peer now.
 
-        A source of the log gets nothing once that log shows its removal.
+        Once any of the log is here, it alone decides. A source of the log need not be a reader.
         """
         council = self._known_council
-        if council is not None and self._council in self._service.own_passes.list_borrowed():
-            return self._service.may_read(council, self._peer)  # Any member below can name a source.
-        return self._is_reader_or_source() and (
-            council is None or self._service.may_read(council, self._peer) or not has_lost_access(council, self._peer)
-        )
+        return self._is_reader_or_source() if council is None else self._service.may_read(council, self._peer)
 
     def _is_reader_or_source(self) -> bool:
         """Return whether this node may accept the council's data from the peer now.
@@ -218,15 +232,16 @@ class SyncSession:
         )
         return self._is_download_source
 
-    def _build_hello(self, since: int = 0) -> Hello:
+    def _build_hello(self, since: int = 0, until: int | None = None) -> Hello:
         """Build the `Hello` message, which tells the peer how much of the council's log this node has.
 
         since: the number of an epoch that the peer has. The digests of earlier ones are left out.
+        until: the number of the last epoch to name, by default the latest.
         """
         council = self._known_council
         if council is None:
             return Hello(self._council, 0, 0, (), clock=self._service.clock(), rest=True, rules=_SUPPORTED_RULES)
-        links = council.branch.links
+        links = council.branch.links if until is None else council.branch.links[: until + 1]
         first = max(min(since, len(links) - 1), len(links) - MAX_EPOCHS)
         epochs = tuple([bytes(link.digest) for link in links[first:]])
         return Hello(
@@ -252,23 +267,35 @@ class SyncSession:
         self.report.known_rules = peer_hello.rules or (FIRST_RULES,)
         self.report.is_peer_empty = not peer_hello.operations
         self.report.shared_epoch = self._find_shared_epoch(peer_hello)
-        if self._known_council is not None:
-            self._service.peer_branches.note(self._council, self._peer, None)
+        self._peer_latest = peer_hello.first + len(peer_hello.epochs) - 1
+        if (council := self._known_council) is None:
+            return
+        known = self._service.peer_branches.get_branches(self._council).get(self._peer)
+        self._service.peer_branches.note(self._council, self._peer, None)
         if self.report.shared_epoch:
             return
-        own_hello = self._build_hello()
-        own_epochs = dict(enumerate(own_hello.epochs, own_hello.first))
-        for number, epoch in enumerate(peer_hello.epochs, peer_hello.first):
-            if own_epochs.get(number, epoch) != epoch:
-                self._fork = number
-                latest = peer_hello.first + len(peer_hello.epochs) - 1
-                self._service.peer_branches.note(self._council, self._peer, PeerBranch(number, epoch, latest))
-                log.warning(
-                    "%s follows another branch from epoch %d on. Operations from there are not accepted.",
-                    format_node_key(self._peer),
-                    number,
-                )
+        own_links = council.branch.links[peer_hello.first : self._peer_latest + 1]
+        may_be_older = not own_links or own_links[0].digest != peer_hello.epochs[0]
+        if known is not None and known.first < peer_hello.first and may_be_older:
+            self._note_fork(known.first, known.digest)
+            return
+        for link, epoch in zip(own_links, peer_hello.epochs, strict=False):
+            if link.digest != epoch:
+                self._note_fork(link.number, epoch)
                 return
+
+    def _note_fork(self, number: int, digest: bytes) -> None:
+        """Note the first epoch of the peer's branch that differs from ours."""
+        council = self._known_council
+        if council is None or number == self._fork or number > min(council.head.number, self._peer_latest):
+            return
+        self._fork = number
+        self._service.peer_branches.note(self._council, self._peer, PeerBranch(number, digest, self._peer_latest))
+        log.warning(
+            "%s follows another branch from epoch %d on. Operations from there are not accepted.",
+            format_node_key(self._peer),
+            number,
+        )
 
     def _list_sendable(self, operations: Sequence[bytes]) -> list[bytes]:
         """Return those of `operations` that are stored here and may be sent to the peer, in `(depth, id)` order.
@@ -322,13 +349,15 @@ class SyncSession:
         if batch:
             yield Operations(tuple(batch))
 
-    async def _take_operations(self, frame: Operations) -> None:
-        self._check_outcomes(await self._service.submit(frame.envelopes, self._peer))
+    async def _take_operations(self, frame: Operations) -> list[Outcome]:
+        outcomes = await self._service.submit(frame.envelopes, self._peer)
+        self._check_outcomes(outcomes)
         if self._accepts_any_source and self._known_council is not None:
             self._accepts_any_source = False
             # Name this peer as the source of the rest, so that strangers can no longer sync the council.
             await self._service.fetch_council(self._council, [(self._peer, ())])
         await trio.sleep(self._service.compute_read_delay(self._council, self._peer))
+        return outcomes
 
     def _check_outcomes(self, outcomes: Sequence[Outcome]) -> None:
         """Add received operations to the count in the report, given the outcome of submitting each.
@@ -347,17 +376,29 @@ class SyncSession:
                 log.info("An operation of %s was refused: %s", format_node_key(self._peer), refusal)
             elif outcome.council != self._council:
                 raise build_wrong_council_error()
+            elif isinstance(outcome, OnOtherBranch):  # The split can be older than all epochs in the greeting.
+                self._note_fork(outcome.number, outcome.digest)
 
     async def _take_to_end(self, frame: Frame) -> None:
-        """Store operations, from `frame` up to `EndOfOperations`. Raise `Malformed` beyond `_MAX_EPOCH_BYTES`."""
+        """Store operations, from `frame` up to `EndOfOperations`.
+
+        Raise `Malformed` after `_MAX_EPOCH_BYTES` of operations that are repeated, or that the log does not keep.
+        """
         bytes_left = _MAX_EPOCH_BYTES
+        seen: set[int] = set()
         while not isinstance(frame, EndOfOperations):
             if not isinstance(frame, Operations):
                 raise Malformed("sync-bring", "the peer did not send operations.")
-            bytes_left -= sum(map(len, frame.envelopes))
+            outcomes = await self._take_operations(frame)
+            council = self._known_council
+            for envelope, outcome in zip(frame.envelopes, outcomes, strict=True):
+                row = None if council is None else council.dag.rows.get(outcome.id or b"")
+                if council is None or row is None or row in seen or not council.dag.is_kept(row):
+                    bytes_left -= len(envelope)
+                else:
+                    seen.add(row)
             if bytes_left < 0:
                 raise Malformed("sync-bring", f"the peer sent more than {_MAX_EPOCH_BYTES} bytes.")
-            await self._take_operations(frame)
             frame = await self._expect()
 
     async def _send_between(self, old_epoch: int, new_epoch: int) -> None:
@@ -373,6 +414,16 @@ class SyncSession:
         for batch in self._batches(iter([dag.ids[row] for row in ordered])):
             await self._send(batch)
         await self._send(EndOfOperations())
+
+    def _must_wait(self) -> bool:
+        """Return whether another peer is the council's only source for now. It is not if hardly anything is stored."""
+        if self._council not in self._first_downloads:
+            self._progress.waits.pop(self._council, None)
+            return False
+        size = self._service.get_content_bytes()
+        since, size_before = self._progress.waits.setdefault(self._council, (trio.current_time(), size))
+        elapsed = trio.current_time() - since
+        return elapsed <= _EXCLUSIVE_SECONDS or size - size_before >= elapsed * _MIN_BYTES_PER_SECOND
 
     @contextmanager
     def _fetch_exclusively(self) -> Iterator[None]:

@@ -408,10 +408,25 @@ class Store(NodeMetadata):
         rows = self._fetch_all(query, (council, end, limit))
         return [AttachmentLocation(*divmod(as_int(key), KEYS_PER_OPERATION)) for (key,) in rows]
 
+    def iterate_missing_attachments(self, council: int, begin: int, end: int) -> Iterator[AttachmentLocation]:
+        """Yield a council's missing attachments whose `key` is in `range(begin, end)`, the newest first."""
+        query = "select key from wanted where council = ? and key >= ? and key < ? order by key desc limit 64"
+        while rows := self._fetch_all(query, (council, begin, end)):
+            yield from (AttachmentLocation(*divmod(as_int(key), KEYS_PER_OPERATION)) for (key,) in rows)
+            end = as_int(rows[-1][0])
+
     def list_rivals(self, council: int) -> list[tuple[bytes, bytes]]:
         """Return the stored operations from conflicting histories (branches) of a council, as `(id, envelope)`."""
         rows = self._fetch_all("select id, raw from rivals where council = ? order by id", (council,))
         return [(as_bytes(id), as_bytes(raw)) for id, raw in rows]
+
+    def delete_rivals(self, council: int, ids: Sequence[bytes]) -> None:
+        """Delete the copies of operations that have returned from another branch into the log."""
+        if ids and not self.read_only:
+            with self._translate_errors(), self._transaction():
+                self._db.executemany("delete from rivals where council = ? and id = ?", [(council, id) for id in ids])
+            self._has_erased_data = True
+            self.overwrite_erased()
 
     def replace_rival(self, council: int, id: bytes, raw: bytes) -> None:
         """Overwrite the stored bytes of an operation from a conflicting history (branch) of a council.

@@ -27,7 +27,7 @@ class ConnectionAdmission:
         self._handshakes: OrderedDict[object, tuple[str, Callable[[], None]]] = OrderedDict()
         self._strangers: Counter[str] = Counter()
         self._favoured = 0
-        self._blocked_peers: OrderedDict[PeerKey, float] = OrderedDict()
+        self._blocked_peers: dict[PeerKey, float] = {}
 
     def add_handshake(self, connection: object, address: str, close: Callable[[], None]) -> None:
         """Count a new connection from `address`, whose peer has not proved its key yet.
@@ -82,9 +82,10 @@ class ConnectionAdmission:
     def block(self, peer: PeerKey, seconds: float) -> None:
         """Block `peer` for this number of seconds from now. A later block replaces an earlier one."""
         self._blocked_peers.pop(peer, None)
+        if len(self._blocked_peers) >= _MAX_BLOCKED:
+            # Automatic blocks are short, so they do not displace an administrator's.
+            del self._blocked_peers[min(self._blocked_peers, key=self._blocked_peers.__getitem__)]
         self._blocked_peers[peer] = self._clock() + seconds
-        while len(self._blocked_peers) > _MAX_BLOCKED:
-            self._blocked_peers.popitem(last=False)
 
     def is_blocked(self, peer: PeerKey) -> bool:
         """Return whether `peer` is blocked now."""

@@ -103,3 +103,12 @@ def test_the_total_is_limited_and_the_peer_with_the_most_loses_first() -> None:
     assert [n for n in range(6) if operation_id(n) in waiting] == [0, 1, 3]
     waiting.drop_source(BEN)
     assert waiting.add(operation_id(6), bytes(25), [operation_id(99)], ANN) == [], "what was dropped is counted no more"
+
+
+def test_many_small_operations_do_not_displace_a_few_large_ones() -> None:
+    queue = WaitingQueue(all_count=6)
+    queue.add(b"large", bytes(1000), [b"dep"], b"honest")
+    for number in range(20):
+        queue.add(bytes([number]), b"x", [b"dep"], bytes([number % 2]))
+    assert b"large" in queue
+    assert len(queue) == 6

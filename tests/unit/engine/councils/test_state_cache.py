@@ -175,3 +175,9 @@ async def test_the_cache_of_other_subjects_is_not_used(home: Home, monkeypatch: 
         fewer.setattr(Council, "_fold_type", CoreFold)
         home.start()
     assert home.start().councils[world.council.id].book.entries() == world.council.book.entries()
+
+
+@pytest.mark.parametrize("name", ["dataclass", "Heads.__init__.__globals__.get"])
+async def test_cached_state_cannot_reach_what_the_protocol_imports(name: str) -> None:
+    with pytest.raises(pickle.UnpicklingError):
+        state_cache.unpack_state(b"\x80\x04cprotocol.council.core\n%s\n." % name.encode())
