@@ -1,0 +1,1 @@
+"""Tests of sync and push between several nodes in memory."""
