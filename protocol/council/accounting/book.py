@@ -407,8 +407,12 @@ class Book:
 
         These are the entries that counted towards the balances when the plan was saved.
         """
+        return self.counted_before(even.id)
+
+    def counted_before(self, operation: bytes) -> frozenset[bytes]:
+        """Return the ids of the entries that count if only the past of an operation is considered."""
         self._ledger.closed()
-        return self._periods.counted_before(even.id, self._contents)
+        return self._periods.counted_before(operation, self._contents)
 
     # --- closed periods -------------------------------------------------------------------------
 

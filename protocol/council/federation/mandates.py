@@ -6,14 +6,22 @@ from dataclasses import replace
 import msgspec
 
 from ...ids import Membership
-from ...light_client.mandate import Mandate, remove_delegate
+from ...light_client.mandate import Delegate, Mandate, remove_delegate
 from .. import lapse_reasons
+from ..charter import Charter
 from ..epoch.record import EpochState, LapsedEffect
 from ..epoch_entry import EpochEntry
-from ..operations.seats import Mandated, Recall
+from ..operations.seats import ElectDelegates, Mandated, Recall
 from .term_limits import TermHistory
 
-__all__ = ["end_mandates", "give_mandate", "list_eligible_delegates", "recall_delegate"]
+__all__ = [
+    "end_mandates",
+    "exceeds_term_limit",
+    "give_mandate",
+    "list_eligible_delegates",
+    "recall_delegate",
+    "select_able_delegates",
+]
 
 Step = tuple[EpochState, EpochEntry]
 
@@ -42,6 +50,26 @@ def _is_eligible_until(eligible_delegates: Mapping[bytes, int | None], person: b
     return last is None or until <= last
 
 
+def select_able_delegates(state: EpochState, effect: Mandated) -> list[Delegate]:
+    """Return those of a mandate's people who have consented, and are eligible for its whole term, in order."""
+    eligible = list_eligible_delegates(state)
+    return [
+        delegate
+        for delegate in effect.delegates
+        if _is_eligible_until(eligible, delegate.person, effect.until) and delegate.proven(state.council, effect.parent)
+    ]
+
+
+def exceeds_term_limit(charter: Charter, effect: object, decided_at: int) -> bool:
+    """Return whether an effect that is decided at this time (ms) gives a longer mandate than the charter allows.
+
+    A mandate applies at once, but the rules have no clock, and measure it from a `since` that its mover chooses.
+    """
+    if charter.mandates is None or not isinstance(effect, Mandated | ElectDelegates):
+        return False
+    return effect.until - decided_at > charter.mandates.term * 1000
+
+
 def give_mandate(state: EpochState, number: int, effect: Mandated) -> Step:
     """Let these delegates, and no one else, represent the council in a parent council.
 
@@ -55,12 +83,7 @@ def give_mandate(state: EpochState, number: int, effect: Mandated) -> Step:
         raise LapsedEffect(lapse_reasons.MANDATE_ENDS_BEFORE_START)
     if limits is not None and effect.until - effect.since > limits.term * 1000:
         raise LapsedEffect(lapse_reasons.MANDATE_TOO_LONG)
-    eligible = list_eligible_delegates(state)
-    delegates = [
-        delegate
-        for delegate in effect.delegates
-        if _is_eligible_until(eligible, delegate.person, effect.until) and delegate.proven(state.council, effect.parent)
-    ]
+    delegates = select_able_delegates(state, effect)
     if not delegates or len({delegate.person for delegate in delegates}) < len(delegates):
         raise LapsedEffect(lapse_reasons.DELEGATES_INVALID)
     rotation = state.rotations.get(effect.parent, TermHistory()).after()

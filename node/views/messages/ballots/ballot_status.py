@@ -154,6 +154,9 @@ LASTING_DECLINES: Final = {
     "lots": gettext_noop(
         "No lots were drawn: another lot is about to fill this role, or one person has started too many. Draw lots without a role, then propose the winners for it."
     ),
+    "consent": gettext_noop(
+        "This vote was not opened: a candidate’s offer to stand is not valid. Ask the candidates for new offers."
+    ),
     "asked": gettext_noop(
         "This vote was not opened: our communes were already being asked about this. They answer in the other vote."
     ),

@@ -15,7 +15,7 @@ from node.views.messages.federation.majorities import describe_applicant_share
 from node.views.messages.federation.referrals import find_referral
 from node.views.messages.federation.relay_notes import COPY_NOTE
 from node.views.messages.federation.sheet_formats import SheetFormats
-from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet, fill_in, find_asked_effect
+from node.views.messages.federation.waiting_effects import AskedEffect, build_whole_sheet, fill_in, find_asked_effect
 from node.views.messages.motions.effect_formats import read_charter
 from node.views.messages.motions.effect_lines import list_row_lines
 from node.views.messages.motions.effect_sentences import EffectWording
@@ -49,7 +49,8 @@ def word_asked_effect(asked: AskedEffect, language: Language) -> EffectWording:
     if asked.source is None:
         return SheetFormats(asked.sheet, language).word(asked.sheet.council)
     service, council, id = asked.source
-    return word_effect(service, council, PeopleNames(service, council), asked.sheet.effect, id, elsewhere=True)
+    effect = (asked.whole or asked.sheet).effect
+    return word_effect(service, council, PeopleNames(service, council), effect, id, elsewhere=True)
 
 
 def describe_asked_effect(asked: AskedEffect, language: Language) -> str:
@@ -163,7 +164,7 @@ def word_question(
         asked = find_asked_effect(view, council, ballot)
     else:
         referral = find_referral(council, subject)
-        asked = None if referral is None else AskedEffect(build_sheet(view, council, referral.effect))
+        asked = None if referral is None else AskedEffect(build_whole_sheet(view, council, referral.effect))
     if asked is None:
         return None
-    return _word_signed_question(asked.sheet, view.language)
+    return _word_signed_question(asked.whole or asked.sheet, view.language)

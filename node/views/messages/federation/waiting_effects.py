@@ -24,9 +24,11 @@ from node.views.messages.federation.instructed_answers import describe_instructe
 from node.views.messages.federation.referrals import find_referral
 from node.views.messages.federation.sheet_formats import SheetFormats
 from node.views.messages.motions.frozen_wording import SHEET_TITLES, get_variant
+from node.views.messages.motions.skipped_delegates import list_skipped
 from node.views.messages.people import PeopleNames, find_name_at_home
 from node.views.messages.phrases import format_one_line
 from protocol.council.council import Council
+from protocol.council.federation.waiting_effects import compute_subject
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import (
     Admit,
@@ -51,11 +53,13 @@ class AskedEffect(NamedTuple):
 
     is_copy: whether the sheet came with the ballot, so that this node could only compare it with the ballot's subject.
     source: the deciding council and its motion or certificate, if its log can say more than the sheet.
+    whole: with `source`, the sheet with the effect as it was signed, including delegates who are passed over.
     """
 
     sheet: EffectSheet
     is_copy: bool = False
     source: tuple[CouncilSource, Council, bytes | None] | None = None
+    whole: EffectSheet | None = None
 
 
 def fill_in(template: str, sheet: EffectSheet, language: Language) -> str:
@@ -172,10 +176,27 @@ def build_asked_effect(
     service: CouncilSource, council: Council, data: Mapping[str, Any], id: bytes | None = None
 ) -> AskedEffect:
     """Return one of a council's effects as its member councils are asked about it. id: its motion or certificate."""
-    return AskedEffect(build_sheet(service, council, data), source=(service, council, id))
+    whole = build_whole_sheet(service, council, data)
+    return AskedEffect(_drop_skipped(council, whole), source=(service, council, id), whole=whole)
 
 
 def build_sheet(service: CouncilSource, council: Council, data: Mapping[str, Any]) -> EffectSheet:
+    """Return an effect's sheet as people read it: without the delegates whom the rules pass over."""
+    return _drop_skipped(council, build_whole_sheet(service, council, data))
+
+
+def _drop_skipped(council: Council, sheet: EffectSheet) -> EffectSheet:
+    effect = sheet.effect
+    if not isinstance(effect, Mandated):
+        return sheet
+    referral = find_referral(council, compute_subject(effect))
+    skipped = list_skipped(council, effect, None if referral is None else referral.reason)
+    delegates = [one for one in effect.delegates if one not in skipped]
+    names = [name for one, name in zip(effect.delegates, sheet.names, strict=True) if one not in skipped]
+    return msgspec.structs.replace(sheet, effect=msgspec.structs.replace(effect, delegates=delegates), names=names)
+
+
+def build_whole_sheet(service: CouncilSource, council: Council, data: Mapping[str, Any]) -> EffectSheet:
     """Look up the names that one of a council's effects refers to. data: the effect, as plain data."""
     names = PeopleNames(service, council)
     bare = {"effect": data, "council": names.council(council.id), "members": len(council.head.members), "names": []}

@@ -4,6 +4,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 from typing import Any
 
+from msgspec.structs import asdict
+
 from node.engine.councils.foreign_subjects import find_asking_council
 from node.engine.councils.relayed_words import is_relay, read_relayed_words
 from node.engine.councils.visitor_view import CouncilSource
@@ -18,12 +20,15 @@ from node.views.messages.motions.charter_notes import get_name
 from node.views.messages.motions.earlier_state import EarlierState, find_signed_effect
 from node.views.messages.motions.effect_formats import EffectFormats, Items, read_charter
 from node.views.messages.motions.effect_sentences import TABLE, word_sentence
+from node.views.messages.motions.skipped_delegates import is_undecided, list_skipped
 from node.views.messages.motions.stepping_down import asks_to_step_down
 from node.views.messages.people import PeopleNames, normalize_appearance
 from node.views.messages.phrases import format_epoch_code
 from protocol.codec import encode
 from protocol.council.charter import Charter
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import ElectDelegates, Mandated
 from protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from protocol.ids import digest, format_node_key
 from protocol.light_client.reviews import compute_question_id
@@ -83,6 +88,13 @@ class CouncilFormats(EffectFormats):
     def format_names(self, members: Iterable[bytes]) -> str:
         """Name members for a title. Empty if there are none."""
         return self.language.format_list([*map(self.format_member, members)])
+
+    def format_outsiders(self, members: Iterable[bytes]) -> str | None:
+        """Name those whom an open effect would not give a role or a place on a committee, as they are no members."""
+        outsiders = [one for one in members if one not in self._council.coming().members]
+        if not outsiders or not is_undecided(self._council, read_effect(self.effect), self._id):
+            return None
+        return self.format_members(outsiders)
 
     def format_holders(self, office: str) -> str:
         """Name those who held an office."""
@@ -271,17 +283,33 @@ class CouncilFormats(EffectFormats):
         """Name delegates or candidates, in order."""
         return self.join(self.join(()) if one is None else self.format_person(one["person"]) for one in delegates)
 
+    @cached_property
+    def _skipped(self) -> Delegates:
+        # An epoch's entry is not read as an effect. It only names those who were appointed.
+        effect = read_effect(self.effect)
+        if not isinstance(effect, Mandated | ElectDelegates):
+            return []
+        return [asdict(one) for one in list_skipped(self._council, effect, self._id)]
+
+    def _drop_skipped(self, delegates: Delegates) -> Delegates:
+        return [one for one in delegates if one not in self._skipped]
+
+    def format_skipped(self, _: object) -> str | None:
+        """Name those whom the rules pass over, if there are any."""
+        return self.format_delegates(self._skipped) if self._skipped else None
+
     def format_delegate(self, delegates: Delegates) -> str:
-        """Name the first of a mandate's people."""
-        return self.format_delegates(delegates[:1])
+        """Name the first of a mandate's people whom the rules appoint."""
+        return self.format_delegates(self._drop_skipped(delegates)[:1])
 
     def format_substitutes(self, delegates: Delegates) -> str:
         """Name the others."""
-        return self.format_delegates(delegates[1:])
+        return self.format_delegates(self._drop_skipped(delegates)[1:])
 
     @cached_property
     def _old_delegates(self) -> dict[bytes, bytes]:
-        return self._before.map_delegates(self.effect["parent"], self.effect.get("since", 0))
+        start = min(self.effect.get("since", 0), self._service.clock())  # A mandate does not wait for its `since`.
+        return self._before.map_delegates(self.effect["parent"], start)
 
     def format_old_delegate(self, _: bytes) -> str:
         """Name the earlier delegate."""
@@ -301,7 +329,8 @@ class CouncilFormats(EffectFormats):
 
     def format_new_devices(self, delegates: Delegates) -> Items:
         """List the delegates who stay, but with another device."""
-        changed = (one for one in delegates if self._old_delegates.get(one["person"]) not in (None, one["device"]))
+        serving = self._drop_skipped(delegates)
+        changed = (one for one in serving if self._old_delegates.get(one["person"]) not in (None, one["device"]))
         return [{"name": self.format_person(one["person"])} for one in changed]
 
     def label_choice(self, choice: Any) -> str:

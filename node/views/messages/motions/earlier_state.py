@@ -24,6 +24,15 @@ def find_entry_effect(council: Council, entry: EpochEntry) -> dict[str, Any] | N
     return find_signed_effect(council, entry.get("reason")) or find_signed_effect(council, entry.get("ballot"))
 
 
+def find_settled_entry(council: Council, id: bytes | None) -> tuple[int, EpochEntry] | None:
+    """Return the epoch and entry that settled a motion, ballot or certificate. None while it is open or waits."""
+    reasons = sorted(council.box.ballots[id].certificates) if id in council.box.ballots else [id]
+    settled = next((council.settled[one] for one in reasons if one in council.settled), None)
+    if settled is not None and (referral := find_entry_referral(council, settled[1])) is not None:
+        return referral.end
+    return settled
+
+
 class EarlierState:
     """The state before the motion, ballot or certificate `id` was settled.
     The present one if it is not, or for None.
@@ -32,10 +41,7 @@ class EarlierState:
     def __init__(self, council: Council, id: bytes | None) -> None:
         self._council = council
         links = council.branch.links
-        reasons = sorted(council.box.ballots[id].certificates) if id in council.box.ballots else [id]
-        settled = next((council.settled[one] for one in reasons if one in council.settled), None)
-        if settled is not None and (referral := find_entry_referral(council, settled[1])) is not None:
-            settled = referral.end
+        settled = find_settled_entry(council, id)
         self.link = links[-1 if settled is None else settled[0] - 1]
         """The last epoch before the decision."""
         self._since: Sequence[EpochEntry] = ()

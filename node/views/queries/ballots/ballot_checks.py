@@ -39,6 +39,7 @@ _DECLINES: Final = {
     "lots": Refusal(
         "ballot-lot", "Another lot is about to fill this role, or you have filled too many roles by lot within 30 days."
     ),
+    "consent": Refusal("ballot-consent", "A candidate's offer to stand is not valid. Ask for a new offer."),
     "text": Refusal("ballot-text", "The text has been deleted."),
     "supporters": Refusal("ballot-supporters", "The supporters have asked for a vote on another proposal."),
     "notice": Refusal("ballot-notice", "That leaves too little time to vote."),

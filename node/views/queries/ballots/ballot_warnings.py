@@ -1,10 +1,11 @@
-"""Warn voters if a ballot would undo a decision or leave a seat without a voice, or has a candidate who has left."""
+"""Warn voters if a ballot would undo a decision or leave a seat without a voice, or has a candidate who cannot win."""
 
 from collections.abc import Iterator
 from typing import Any, Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
+from node.views.messages.motions.skipped_delegates import predict_skipped
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.acceptance_time import find_acceptance_time
 from node.views.queries.ballots.handovers import list_handover_warnings
@@ -15,9 +16,11 @@ from protocol.codec import decode
 from protocol.council.council import Council
 from protocol.council.epoch.effect_subjects import EffectSubject, list_subjects
 from protocol.council.epoch.state import EpochState
+from protocol.council.federation.mandates import exceeds_term_limit
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Elect, Office
 from protocol.council.operations.seats import ElectDelegates, Instruct, Mandated, Recall
+from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD
 from protocol.council.voting.ballot import Ballot
 from protocol.light_client.mandate import Delegate
 from protocol.time_units import DAY_MS
@@ -34,6 +37,16 @@ def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballo
     if isinstance(effect, Elect):
         warnings.append(_describe_departed(service, council, effect, language))
     if isinstance(effect, Mandated | ElectDelegates):
+        warnings += [
+            language.gettext(
+                "As things stand, %(name)s would be passed over: they cannot serve the whole term, or made no valid offer.",
+                name=PeopleNames(service, council).key_holder(one.person),
+            )
+            for one in predict_skipped(council, effect)
+        ]
+        # Only tellers with an older program promise such an end.
+        if ballot.ends_early() and exceeds_term_limit(ballot.charter, effect, service.clock() + VOTE_CHANGE_PERIOD):
+            warnings.append(language.gettext("If this vote ends early, the term can be longer than our rules allow."))
         former = list_former_keys(service, council, effect.parent)
         warnings += [
             language.gettext(

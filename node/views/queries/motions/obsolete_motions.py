@@ -8,8 +8,9 @@ from dataclasses import replace
 from typing import Final
 
 from node.support.name_matching import normalized_name
-from node.views.messages.failure_reasons import OFFICE_MISSPELLED
+from node.views.messages.failure_reasons import CONSENT_INVALID, DELEGATE_SKIPPED, OFFICE_MISSPELLED, TERM_POSTDATED
 from node.views.messages.json_data import effect_data, is_same_effect
+from node.views.messages.motions.skipped_delegates import predict_skipped
 from node.views.messages.phrases import TASKS
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
@@ -17,7 +18,7 @@ from protocol.council.epoch.effects import predict_lapse
 from protocol.council.epoch.record import EpochState, Motion
 from protocol.council.epoch.state import DecidedEffect
 from protocol.council.epoch_entry import EpochEntry
-from protocol.council.federation.mandates import list_eligible_delegates
+from protocol.council.federation.mandates import exceeds_term_limit, list_eligible_delegates
 from protocol.council.federation.seats import find_applicant
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.base import Body
@@ -46,7 +47,9 @@ from protocol.council.operations.seats import (
     SeatChild,
     Suspend,
 )
+from protocol.council.teller_tasks.accepting_ballots import has_false_consent
 from protocol.council.voting.ballot_terms import filter_voters
+from protocol.time_units import DAY_MS
 
 _PREDICTABLE_EFFECTS: Final = (Remove, Rekey, Erase, Adopt, TellersChange, Office, Form, Reform, Dissolve, Overrule)
 """Kinds of proposed changes that stay impossible once they have become so, unless there is a new motion.
@@ -57,6 +60,8 @@ Other changes can become possible again, for example when a full council has roo
 
 _TEMPORARY_REASONS: Final = (lapse_reasons.COUNCIL_FULL,)
 """Reasons for which someone cannot be admitted now, but perhaps later."""
+_MIN_CLOCK_TOLERANCE: Final = 600_000
+"""How far a mover's clock may be ahead, in ms, however short the proposed term is."""
 _PARENT_EFFECTS: Final = (Part, Mandated, ElectDelegates, Recall, Instruct, HandUp)
 """Kinds of proposed changes that concern a parent council, whose id is in their field `parent`."""
 
@@ -78,7 +83,26 @@ def find_superseded_reason(council: Council, motion: Motion, now: int = 0) -> st
             return lapse_reasons.SAME_DECIDED
     if isinstance(motion.effect, Office) and _is_misspelled(motion.effect.office, _get_coming_state(council).offices):
         return OFFICE_MISSPELLED
-    return find_obsolete_reason(council, motion.effect, now) or _find_unreachable_reason(council, motion)
+    return (
+        find_obsolete_reason(council, motion.effect, now)
+        or _find_unreachable_reason(council, motion)
+        or _find_misleading_reason(council, motion.effect, now)
+    )
+
+
+def _find_misleading_reason(council: Council, effect: Effect, now: int) -> str | None:
+    """Return a reason if a mandate would appoint someone else, or begin at another time, than it says."""
+    if not isinstance(effect, Mandated):
+        return None
+    if now and effect.since > now + DAY_MS:  # The rules only compare it with a date that the mover chooses.
+        return TERM_POSTDATED
+    clock_tolerance = max(_MIN_CLOCK_TOLERANCE, (effect.until - effect.since) // 10)
+    if now and exceeds_term_limit(council.charter, effect, now + clock_tolerance):
+        return lapse_reasons.MANDATE_TOO_LONG
+    skipped = predict_skipped(council, effect)
+    if skipped and has_false_consent(council.id, effect):
+        return CONSENT_INVALID
+    return DELEGATE_SKIPPED if effect.delegates[0] in skipped else None
 
 
 def _is_misspelled(office: str, offices: Collection[str]) -> bool:

@@ -10,7 +10,8 @@
 //   findForeign(id), findValue(digest), findNaming(key)   as in foreign_records.js
 //   onMissing(error)      is told why a lookup has failed, and may throw
 import { quote, wordCharter } from "./charter_sentences.js";
-import { decode } from "../base/codec.js";
+import { decode, encode, join as joinBytes } from "../base/codec.js";
+import { verify } from "../base/key.js";
 import { parseEnvelope } from "../proofs/copy_epochs.js";
 import { wordCharterTitle, wordSentence } from "./effect_table.js";
 import { hex, operationText, parseOperation, unbase58, unhex } from "../base/ids.js";
@@ -111,8 +112,32 @@ export class EffectFormats {
   formatMembers = (members) => join(members.map((one) => (one ? this.formatMember(one) : join([]))));
   formatNames = async (members) => formatList(await Promise.all(members.map(this.formatMember)));
   formatDelegates = (delegates) => join(delegates.map((one) => (one ? this.formatPerson(one.person) : join([]))));
-  formatDelegate = (delegates) => this.formatDelegates(delegates.slice(0, 1));
-  formatSubstitutes = (delegates) => this.formatDelegates(delegates.slice(1));
+  formatDelegate = async (delegates) => this.formatDelegates((await this.dropSkipped(delegates)).slice(0, 1));
+  formatSubstitutes = async (delegates) => this.formatDelegates((await this.dropSkipped(delegates)).slice(1));
+
+  async hasConsented({ person, device, grant, possession }) {
+    const message = encode([joinBytes(this.records.council, this.effect.parent), person, device]);
+    return (await verify(person, "enrolment", message, grant)) && verify(device, "possession", message, possession);
+  }
+
+  // Return those whom the rules pass over for a false consent. Only a node knows who is eligible. If no one is left,
+  // the effect lapses, and keeps its names.
+  async listSkipped(delegates) {
+    const named = delegates.filter(Boolean);
+    this.consents ??= Promise.all(named.map((one) => this.hasConsented(one)));
+    const consents = await this.consents;
+    return consents.includes(true) ? named.filter((_, index) => !consents[index]) : [];
+  }
+
+  async dropSkipped(delegates) {
+    const skipped = await this.listSkipped(delegates);
+    return delegates.filter((one) => !skipped.includes(one));
+  }
+
+  async formatSkipped(delegates) {
+    const skipped = await this.listSkipped(delegates);
+    return skipped.length ? this.formatDelegates(skipped) : null;
+  }
 
   async formatPerson(key) {
     const membership = await this.attempt(() => findMembership(key, this.records));

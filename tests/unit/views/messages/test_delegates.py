@@ -88,6 +88,9 @@ def test_the_question_says_whether_a_delegate_continues_or_changes_keys() -> Non
 
     assert list_rows(current.until + 365 * DAY, since=current.until)[0].before == "", "the delegate stays"
     assert "Only the new device" in list_rows(current.until, device=6)[-1].after
+    assert list_rows(current.until + 9, since=current.until + 1)[0].before == "", "a later date does not delay it"
+    sitting.child.clock = sitting.parent.clock = current.until + 1
+    service = MemoryService(sitting.child, sitting.parent)
     assert list_rows(current.until + 9, since=current.until + 1)[0].before == "no one", "that time was over"
 
 

@@ -5,6 +5,7 @@ import re
 from html import unescape
 
 import pytest
+from msgspec.structs import asdict
 
 from node.formats.documents.certificate_file import read_certificate_file, to_json
 from node.views.queries.ballots.ballot_results import is_decision_in_force
@@ -13,6 +14,7 @@ from protocol.ids import format_operation_id
 from tests.pages.halls import admit_member
 from tests.support.councils.real_charters import DAY, PLAIN, Street, build_setup_charter
 from tests.support.councils.small_councils import Person
+from tests.support.federations.federations import make_delegate
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.proof_checker import check_files
 
@@ -48,8 +50,7 @@ def export_proof(street, id):
 
 
 def describe_delegate(street, person):
-    key = street.council.head.members[street.id(person)].person
-    return {"person": key, "device": key, "grant": bytes(64), "possession": bytes(64)}
+    return asdict(make_delegate(person, street.council.id, bytes(32), 5))
 
 
 async def test_election_names_the_member_who_gets_the_office(tmp_path, street):

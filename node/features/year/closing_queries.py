@@ -1,0 +1,66 @@
+"""Tell members what a closing of the accounts does, before they agree to the text that carries it."""
+
+from collections.abc import Sequence
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.features.accounts.account_exports_queries import build_export_items
+from node.features.accounts.amounts_messages import format_duration
+from node.features.till.payments_queries import build_payment
+from node.formats.i18n.languages import Language
+from node.views.messages.people import PeopleNames
+from protocol.council.accounting.accounts import is_between_members
+from protocol.council.accounting.book import Book
+from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
+from protocol.council.council import Council
+from protocol.council.operations.accounts import Entry
+from protocol.council.units import MINUTES
+
+
+def describe_closings(service: CouncilSource, council: Council, version: bytes) -> list[str]:
+    """Say that a version would close the accounts, and name each entry that it would confirm. Empty if it would not."""
+    if not council.book.closes(version):
+        return []
+    names = PeopleNames(service, council)
+    entries = list_confirmed_entries(council.book, version)
+    return [
+        names.language.gettext("Deciding this closes our accounts for a period."),
+        *(_describe_entry(service, council, names, entry) for entry in entries),
+    ]
+
+
+def list_confirmed_entries(book: Book, version: bytes) -> list[SignedEntry[Entry]]:
+    """List the entries that a version's closings would count without the usual confirmations, in log order."""
+    ids = set[bytes]()
+    for close in book.closes(version):
+        ids.update(close.body.entries or ())
+        # A closing is judged by its own past, from which its author can leave out an objection or a revocation.
+        ids.update(id for id in book.counted_before(close.id) if not book.counts(id))
+    return sorted(filter(None, map(book.entry, ids)), key=get_log_position)
+
+
+def _describe_entry(service: CouncilSource, council: Council, names: PeopleNames, entry: SignedEntry[Entry]) -> str:
+    """Say who owes or gave what. The entry's own text is left out, since it could claim something else."""
+    language = names.language
+    unit = entry.body.unit
+    (item,) = build_export_items(service, council, names, [entry], hours=unit == MINUTES, whole=True)
+    payment = build_payment(council, names, item)
+    givers = _name_side(payment.gave, [line.amount for line in item.lines if line.amount > 0], unit, language)
+    takers = _name_side(payment.had, [-line.amount for line in item.lines if line.amount < 0], unit, language)
+    amount = _format_amount(payment.amount, unit, language)
+    if is_between_members(entry.body):
+        words = language.gettext("%(who)s owes %(whom)s %(amount)s.", who=takers, whom=givers, amount=amount)
+    else:
+        words = language.gettext("%(name)s gave %(other)s %(amount)s.", name=givers, other=takers, amount=amount)
+    return language.gettext("It confirms this entry, even if someone disputes it: %(entry)s", entry=words)
+
+
+def _name_side(accounts: Sequence[str], amounts: Sequence[int], unit: str, language: Language) -> str:
+    """Name the accounts on one side of an entry, each with its part if they are several."""
+    if len(accounts) == 1:
+        return accounts[0]
+    parts = zip(accounts, amounts, strict=True)
+    return language.format_list([f"{name} ({_format_amount(amount, unit, language)})" for name, amount in parts])
+
+
+def _format_amount(amount: int, unit: str, language: Language) -> str:
+    return format_duration(amount, language) if unit == MINUTES else language.money(amount, unit)
