@@ -27,7 +27,7 @@ from .node import Ticket
 if TYPE_CHECKING:
     from .people import Actor, People, SimulatedPerson
 
-__all__ = ["ACTS", "Act", "move_rekey", "move_removal", "write_comment"]
+__all__ = ["ACTS", "Act", "enrol_device", "move_rekey", "move_removal", "revoke_device", "write_comment"]
 
 Act = Callable[["People", "Actor"], None]
 
@@ -209,7 +209,7 @@ def _toggle_absence(people: "People", voice: "Actor") -> None:
     people.say(voice, "member.return" if voice.member.absent else "member.absent", {})
 
 
-def _enrol_device(people: "People", voice: "Actor") -> None:
+def enrol_device(people: "People", voice: "Actor") -> None:
     who, member = voice.who, voice.member
     if member.person != who.person.key or len(member.devices) >= voice.council.charter.limits.devices:
         return
@@ -226,7 +226,7 @@ def _enrol_device(people: "People", voice: "Actor") -> None:
     people.say(voice, "device.enrol", body)
 
 
-def _revoke_device(people: "People", voice: "Actor") -> None:
+def revoke_device(people: "People", voice: "Actor") -> None:
     member = voice.member
     if member.person != voice.who.person.key or len(member.devices) < 2:
         return
@@ -288,8 +288,8 @@ ACTS: Final[dict[Act, float]] = {
     _change_charter: 0.2,
     _replace_tellers: 0.3,
     _toggle_absence: 2,
-    _enrol_device: 2,
-    _revoke_device: 1,
+    enrol_device: 2,
+    revoke_device: 1,
     _add_second_node: 1,
     _revoke_node: 0.5,
     _leave: 0.5,

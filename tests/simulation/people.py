@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from protocol.council.council import Council, Heads
@@ -102,7 +101,7 @@ class People:
         (action,) = self.chance.choices(list(ACTS), list(ACTS.values()))
         for who in self.chance.sample(self.everybody, len(self.everybody)):
             if self.voice(who) is not None:
-                who.home.do(partial(self._act, who, action))
+                self._act(who, action)
                 return
 
     def _act(self, who: SimulatedPerson, action: Act) -> None:
@@ -125,22 +124,16 @@ class People:
         simulation.network.part(homes)
         simulation.timeline.after(chance.uniform(120_000, 240_000), lambda: simulation.network.join(homes))
         for _ in range(3):
-            simulation.timeline.after(
-                chance.uniform(1_000, 90_000), lambda: victim.home.do(lambda: self._act(victim, write_comment))
-            )
+            simulation.timeline.after(chance.uniform(1_000, 90_000), lambda: self._act(victim, write_comment))
         (move_removal if chance.random() < 0.7 else move_rekey)(self, mover, (victim, persons[victim.person.key]))
         if chance.random() < 0.5:
             simulation.timeline.after(chance.uniform(120_000, 400_000), lambda: self.come_back(victim))
 
     def agree(self, who: SimulatedPerson, motion: bytes) -> None:
         """Let someone agree to a motion, if her node has received it."""
-
-        def agree() -> None:
-            voice = self.voice(who)
-            if voice is not None and not self.silent and motion in voice.council.pending().motions:
-                self.say(voice, "motion.assent", {"motion": motion}, (motion,))
-
-        who.home.do(agree)
+        voice = self.voice(who)
+        if voice is not None and not self.silent and motion in voice.council.pending().motions:
+            self.say(voice, "motion.assent", {"motion": motion}, (motion,))
 
     def say(
         self,
@@ -151,24 +144,14 @@ class People:
         contents: tuple[Content, ...] = (),
         then: Callable[[bytes, Draft], None] = lambda id, draft: None,
     ) -> None:
-        """Write an operation as a member, as soon as her node has time.
+        """Write an operation as a member.
 
         needs: the operations to which it refers. contents: its attachments. then: is called with its id and its draft
         once it is on disk.
         """
+        simulation = self.simulation
         home = voice.who.home
-        home.do(lambda: self._say(voice, kind, body, needs, contents, then))
-
-    def _say(
-        self,
-        voice: Actor,
-        kind: str,
-        body: dict[str, Any],
-        needs: tuple[bytes, ...],
-        contents: tuple[Content, ...],
-        then: Callable[[bytes, Draft], None],
-    ) -> None:
-        simulation, home, council = self.simulation, voice.who.home, voice.council
+        council = voice.council
         if home.council is not council or not is_enrolled(council, derive_public_key(voice.device)):
             return  # the node has restarted since, or the device was revoked
         heads = council.draft(needs)
@@ -184,10 +167,8 @@ class People:
             simulation.acknowledged[id] = home, draft.author
             then(id, draft)
 
-        home.take([envelope.encode()], None, acknowledged)
+        home.take(envelope, acknowledged)
         simulation.saying(home)
-        if id not in council:
-            simulation.complain(f"{home.name} did not take in what was said there: {kind}")
 
     # --- joining ----------------------------------------------------------------------------
 
@@ -259,4 +240,4 @@ class People:
             simulation.bring(who.home, envelope)
         else:
             nodes = tuple(dict.fromkeys((host.who.home.key, simulation.hall.key)))
-            who.home.follow(Ticket(nodes, envelope.encode(), envelope.operation.id))
+            who.home.follow(Ticket(nodes, envelope.encode()))

@@ -1,15 +1,17 @@
 """Simulate one council on many nodes from one seed: people write, connections break, nodes crash, and all converge.
 
-All logic is the real code: operations and their signatures, the state computed from them, Negentropy, the messages
-between nodes, and the teller. Only the clock, the connections and the disks are simulated. `Simulation(setting,
-seed).run()` returns a `Report`, and raises `InvariantViolation` if a rule that must always hold is broken.
+Each node runs the real `Syncer`, `Gossip`, `CouncilService` and `Store`, with caps that the seed makes tiny. The clock,
+the connections, the dialling and the loop around `TellerTasks` are simulated. `Simulation(setting, seed).run()` returns
+a `Report`, and raises `InvariantViolation` if a rule that must always hold is broken.
 """
 
 import random
 from collections import Counter
+from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field
-from statistics import mean
 from typing import Any, Final
+
+import trio
 
 from protocol.council.charter import create_charter
 from protocol.council.council import Council
@@ -21,12 +23,14 @@ from protocol.log.operation import Envelope
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import Person, Teller, World
 from tests.support.harness.libsodium_cache import cache_libsodium
+from tests.support.replication.log_writing import list_export_faults
+from tests.support.replication.memory_network import BudgetExceeded, MemoryNetwork, NodeFailed, create_folder, play
+from tests.support.replication.small_caps import lower_caps
 
-from .envelope_cache import EnvelopeCache
 from .network import CALM, Network, NetworkConditions
-from .node import COMMIT, Node
+from .node import COMMIT, Backup, Node
 from .people import People, SimulatedPerson, is_enrolled
-from .sync_exchange import SyncExchange
+from .tiny_caps import draw_caps
 from .virtual_time import Timeline
 
 __all__ = ["InvariantViolation", "Report", "Simulation", "SimulationConfig"]
@@ -57,9 +61,14 @@ class SimulationConfig:
     crashes: int = 20
     restores: int = 2
     expulsions: int = 3
-    friends: int = 4
-    """The number of other nodes to which a simulated node pushes new operations."""
+    friends: int = 2
+    """The number of neighbours that a simulated node dials, besides the tellers."""
     weather: NetworkConditions = field(default_factory=NetworkConditions)
+
+    @property
+    def budget(self) -> int:
+        """The number of messages beyond which the nodes are taken to be in a loop."""
+        return 50 * self.nodes * (self.acts + 10 * self.minutes)
 
     @classmethod
     def of(cls, nodes: int, minutes: int | None = None) -> "SimulationConfig":
@@ -89,8 +98,6 @@ class Report:
     together_after: float = 0.0
     conversations: int = 0
     broken: int = 0
-    rounds_mean: float = 0.0
-    rounds_most: int = 0
     messages: dict[str, int] = field(default_factory=dict)
     bytes: dict[str, int] = field(default_factory=dict)
     lost: dict[str, int] = field(default_factory=dict)
@@ -108,8 +115,7 @@ class Report:
             f"{self.operations} operations ({self.log_bytes:,} bytes), {self.epochs} epochs; "
             f"{self.crashes} crashes, {self.restores} restored disks, {self.cuts} cuts; "
             f"together {self.together_after:.0f} s after the last trouble; "
-            f"{self.conversations} conversations, {self.broken} broken off, "
-            f"{self.rounds_mean} rounds on average and {self.rounds_most} at most; "
+            f"{self.conversations} complete syncs, {self.broken} broken off; "
             + ", ".join(f"{self.bytes[kind]:,} bytes of {kind}" for kind in self.bytes)
         )
 
@@ -120,14 +126,13 @@ class Simulation:
     """
 
     def __init__(self, setting: SimulationConfig, seed: int, sort: type[Node] = Node) -> None:
-        self.setting, self.seed, self._node_class = setting, seed, sort
+        self.setting = setting
+        self.seed = seed
+        self._node_class = sort
         self.chance = random.Random(seed)
-        self.timeline = Timeline(1_790_000_000_000)
-        self.network = Network(self.timeline, self.chance, setting.weather)
-        self.read = EnvelopeCache()
+        self.network = Network(random.Random(f"network {seed}"), setting.weather)
         self.report = Report(seed)
         self.nodes: dict[bytes, Node] = {}
-        self.conversations: list[SyncExchange] = []
         self.acknowledged: dict[bytes, tuple[Node, bytes]] = {}
         """Operation that was written and saved -> the node that saved it, and the author's device."""
         self.undone: set[bytes] = set()
@@ -135,7 +140,6 @@ class Simulation:
         self.halls = HALLS
         self.wrong: list[str] = []
         self._pending_crashes = 0
-        self._rounds: list[int] = []
         self._skews: dict[bytes, int] = {}
 
     # --- callbacks for nodes and people -----------------------------------------------------
@@ -150,26 +154,19 @@ class Simulation:
         """Record an event that must not happen among honest nodes."""
         self.wrong.append(message)
 
-    def conversed(self, conversation: SyncExchange, broken: bool) -> None:
-        """Add a finished conversation between two nodes to the statistics. broken: whether the connection broke."""
-        self.conversations.remove(conversation)
-        self.report.conversations += 1
-        self.report.broken += broken
-        if conversation.report.complete and conversation.report.rounds:
-            self._rounds.append(conversation.report.rounds)
-
     def skew(self, node: Node) -> int:
         """Return the error of a node's clock in ms."""
         return self._skews[node.key]
 
-    def add_node(self, name: str, key: bytes, teller: Teller | None = None) -> Node:
-        """Create a simulated node, which is empty and not running yet.
+    def add_node(self, name: str, key: bytes, teller: Teller | None = None, log: Sequence[Envelope] = ()) -> Node:
+        """Create a simulated node, which has the operations in `log`, and is not running yet.
 
         key: its public key.
         teller: the teller that runs on it, if any.
         """
         node = self.nodes[key] = self._node_class(self, name, key, teller)
         self._skews[key] = self.chance.choice((0, 0, 2_000, -3_600_000, 7_200_000))
+        self.memory.nursery.start_soon(node.run, log)
         return node
 
     def bring(self, node: Node, envelope: Envelope) -> None:
@@ -177,7 +174,7 @@ class Simulation:
 
         def bring() -> None:
             if node.up and node.council is not None and envelope.operation.deps[0] in node.council:
-                node.do(lambda: node.take([envelope.encode()], None))
+                node.take(envelope)
             else:
                 self.timeline.after(5_000, bring)
 
@@ -189,20 +186,29 @@ class Simulation:
         """Run the whole simulation and check the rules that must always hold; raise `InvariantViolation`
         if one is broken.
         """
-        with cache_libsodium():
-            self._found_council()
-            self._schedule_events()
-            self.timeline.run(self.timeline.now + self.setting.minutes * MINUTE)
-            self._end_faults()
-            begin = self.timeline.now
-            while not self._has_converged():
-                if self.timeline.now - begin > PATIENCE:
-                    raise InvariantViolation(f"seed {self.seed}: {self._describe_divergence()}")
-                self.timeline.run(self.timeline.now + 1_000)
-            self.report.together_after = (self.timeline.now - begin) / 1000
-            self._check()
-            self._complete_report()
+        with cache_libsodium(), lower_caps(draw_caps(self.seed)), create_folder() as folder:
+            try:
+                play(folder, self._play, seed=self.seed, budget=self.setting.budget)
+            except (BudgetExceeded, NodeFailed) as error:
+                raise InvariantViolation(f"seed {self.seed}: {error}") from error
         return self.report
+
+    async def _play(self, memory: MemoryNetwork) -> None:
+        self.memory = memory
+        self.timeline = Timeline(memory.nursery)
+        memory.taps.append(self.network.carry)
+        self._found_council()
+        self._schedule_events()
+        await trio.sleep(self.setting.minutes * 60)
+        self._end_faults()
+        begin = self.timeline.now
+        while not self._has_converged():
+            if self.timeline.now - begin > PATIENCE:
+                raise InvariantViolation(f"seed {self.seed}: {self._describe_divergence()}")
+            await trio.sleep(5)
+        self.report.together_after = (self.timeline.now - begin) / 1000
+        self._check()
+        self._complete_report()
 
     def _found_council(self) -> None:
         founder = Person("hall")
@@ -223,8 +229,7 @@ class Simulation:
             world.say(founder, "node.enrol", {"node": Teller(hall).node, "possession": possession, "addresses": []})
         world.epoch()
         for hall in HALLS:
-            node = self.add_node(hall, Teller(hall).node, Teller(hall))
-            node.disk.write([(e.operation.id, e.encode()) for e in world.said], self.timeline.now)
+            node = self.add_node(hall, Teller(hall).node, Teller(hall), world.said)
             node.start()
         self.hall = self.nodes[Teller("hall").node]
         self.people = People(self)
@@ -252,7 +257,7 @@ class Simulation:
         for _ in range(setting.expulsions):
             self.timeline.after(duration * (0.25 + 0.7 * chance.random()), self.people.expel)
         for _ in range(setting.restores):
-            self.timeline.after(duration * (0.3 + 0.6 * chance.random()), self._restore)
+            self.timeline.after(duration * (0.3 + 0.4 * chance.random()), self._back_up)
 
     def _cut(self, parts: int) -> None:
         self.report.cuts += 1
@@ -272,23 +277,30 @@ class Simulation:
         if node.up:
             self.report.crashes += 1
             self.report.tail_lost += node.crash()
-            self.timeline.after(MINUTE * self.chance.uniform(0.05, 3), lambda: None if node.up else node.start())
+            self.timeline.after(MINUTE * self.chance.uniform(0.05, 3), node.start)
 
-    def _restore(self) -> None:
-        """Restore an older copy of a node's disk. Operations written since may be lost, see `_find_lost_operations`."""
-        running = [n for _, n in sorted(self.nodes.items()) if n.up and n.teller is None and len(n.disk.saved) > 10]
+    def _back_up(self) -> None:
+        """Copy a node's disk, and restore that copy later."""
+        running = [node for _, node in sorted(self.nodes.items()) if node.council is not None and node.teller is None]
+        if self.people.silent:
+            return
         if not running:
+            self.timeline.after(20_000, self._back_up)
             return
         node = self.chance.choice(running)
+        backup = node.back_up()
+        age = self.setting.minutes * MINUTE * self.chance.uniform(0.05, 0.25)
+        self.timeline.after(age, lambda: self._restore(node, backup))
+
+    def _restore(self, node: Node, backup: Backup) -> None:
+        """Restore an older copy of a node's disk. Operations written since may be lost, see `_find_lost_operations`."""
+        if not node.up:
+            self.timeline.after(5_000, lambda: self._restore(node, backup))
+            return
         self.report.restores += 1
         self.report.tail_lost += node.crash()
-        kept = node.disk.saved[: self.chance.randrange(5, len(node.disk.saved))]
-        gone = {self.read(data)[1].operation.id for data in node.disk.saved[len(kept) :]}
-        node.disk.saved = kept
-        for operation in gone:
-            node.disk.received.pop(operation, None)
-        self.undone |= gone
-        self.timeline.after(MINUTE * self.chance.uniform(0.05, 1), lambda: None if node.up else node.start())
+        self.undone |= node.restore(backup)
+        self.timeline.after(MINUTE * self.chance.uniform(0.05, 1), node.start)
 
     def _end_faults(self) -> None:
         """End all faults of the simulation: no one writes, every node is running, and every connection works."""
@@ -296,8 +308,7 @@ class Simulation:
         self.network.weather = CALM
         self.network.heal()
         for _, node in sorted(self.nodes.items()):
-            if not node.up and node.life:
-                node.start()
+            node.start()
 
     # --- invariants -------------------------------------------------------------------------
 
@@ -314,6 +325,8 @@ class Simulation:
         """Return whether all members' nodes have equal logs, none is writing to disk,
         and the teller has nothing to do.
         """
+        if not all(node.up for node in self.nodes.values()):
+            return False
         listed = self._listed()
         newest = self._find_newest_council()
         expected = len(newest), newest.items.fingerprint(0, len(newest))
@@ -332,23 +345,27 @@ class Simulation:
             council = node.council
             same = council is not None and list(council.items) == list(newest.items)
             summary = "nothing" if council is None else f"{len(council)} operations, epoch {council.head.number}"
-            lines.append(f"{node.name}: {summary}{'' if same else ' (differs)'}, {len(node.waiting)} waiting")
+            lines.append(f"{node.name}: {summary}{'' if same else ' (differs)'}")
         return "\n".join(lines)
 
     def _check(self) -> None:
         listed, newest = self._listed(), self._find_newest_council()
         faults = self.wrong[:5]
         expected = comparable_state(newest)
-        fresh = Council.found(self.read(self.hall.envelopes[self.council])[1])
+        envelopes = list(self.hall.engine.service.list_envelopes(self.council))
+        fresh = Council.found(envelopes[0])
         assert isinstance(fresh, Council)
-        for _, id in newest.items:
-            fresh.insert(self.read(self.hall.envelopes[id])[1])
+        for envelope in envelopes:
+            fresh.insert(envelope)
         for name, council in [("a fresh replica", fresh), *[(node.name, node.council) for node in listed]]:
             assert council is not None
             actual = comparable_state(council)
             faults += [f"{name} differs in {key}" for key in expected if actual[key] != expected[key]]
         faults += self._find_lost_operations(newest)
         faults += self._find_leaks(newest)
+        faults += [f"the export is invalid: {fault}" for fault in list_export_faults(newest, envelopes)]
+        for run in self.memory.nodes:
+            faults += [f"{run.folder.name} blocked {self.nodes[peer].name}: {rule}" for peer, rule in run.violations]
         if faults:
             raise InvariantViolation(f"seed {self.seed}: " + "\n".join(faults))
 
@@ -359,7 +376,7 @@ class Simulation:
         newest: the council at the end.
         """
         entitled = newest.head.entitled()
-        received = {operation for key in entitled for operation in self.nodes[key].disk.received}
+        received = {operation for key in entitled for operation in self.nodes[key].received}
         return [
             f"{format_operation_id(OperationId(operation))}, acknowledged by {node.name}, is lost"
             for operation, (node, author) in self.acknowledged.items()
@@ -372,14 +389,14 @@ class Simulation:
 
         newest: the council at the end.
         """
-        listed: dict[bytes, int] = {}  # node -> the latest epoch that lists it
+        listed: dict[bytes, int] = {}  # node -> the last epoch that it may get, which tells it of its removal
         for link in newest.branch.links:
             members = link.members.values()
             for key in [
                 *(teller.node for teller in link.tellers),
                 *(key for member in members for key in member.nodes),
             ]:
-                listed[key] = link.number
+                listed[key] = link.number + 1
         return [
             f"{node.name} read on after it was struck off the roll"
             for key, node in sorted(self.nodes.items())
@@ -388,17 +405,18 @@ class Simulation:
 
     def _complete_report(self) -> None:
         report, newest = self.report, self._find_newest_council()
-        report.nodes = sum(1 for node in self.nodes.values() if node.life)
+        report.nodes = len(self.nodes)
         report.listed = len(self._listed())
         report.members = len(newest.head.members)
         report.operations = len(newest)
         report.epochs = newest.head.number
         report.effects = dict(sorted(Counter(effect["kind"] for _, effect in newest.settled.values()).items()))
         report.acknowledged = len(self.acknowledged)
-        report.rounds_mean = round(mean(self._rounds), 2)
-        report.rounds_most = max(self._rounds)
+        report.conversations = sum(len(run.synced_sizes) for run in self.memory.nodes)
+        report.broken = self.network.lost["sync"]
         report.messages = dict(sorted(self.network.messages.items()))
         report.bytes = dict(sorted(self.network.sizes.items()))
         report.lost = dict(sorted(self.network.lost.items()))
-        report.log_bytes = sum(len(self.hall.envelopes[id]) for _, id in newest.items)
+        envelopes = self.hall.engine.service.list_envelopes(self.council)
+        report.log_bytes = sum(len(envelope.encode()) for envelope in envelopes)
         report.digest = newest.digest().hex()

@@ -4,11 +4,16 @@ from collections.abc import Callable, Sequence
 
 import pytest
 
+from node.engine.councils.operation_observers import StoredOperation
 from protocol.log.operation import Envelope
 from tests.support.harness.repetitions import covered_by
+from tests.support.replication.memory_node import MemoryNode
 
 from .__main__ import main
+from .member_actions import enrol_device, revoke_device, write_comment
+from .network import CALM
 from .node import Node
+from .people import Actor, SimulatedPerson
 from .simulation import InvariantViolation, Simulation, SimulationConfig
 
 SMALL = SimulationConfig(nodes=12, acts=150, cuts=2, crashes=15, restores=1, expulsions=12)
@@ -69,23 +74,28 @@ def test_the_command_prints_a_report(capsys: pytest.CaptureFixture[str]) -> None
 class EarlyAckNode(Node):
     """A faulty node that acknowledges an operation before it is on disk."""
 
-    def take(self, envelopes: Sequence[bytes], source: bytes | None, then: Callable[[], None] = lambda: None) -> None:
-        super().take(envelopes, source)
+    def take(self, envelope: Envelope, then: Callable[[], None] = lambda: None) -> None:
+        super().take(envelope)
         then()
 
 
 class NonSyncingNode(Node):
     """A faulty node that never compares its operations with others."""
 
-    def _ask(self, peer: bytes) -> None:
+    def _attach(self, engine: MemoryNode) -> None:
+        super()._attach(engine)
+        engine.syncer._ask = self._skip_sync
+
+    async def _skip_sync(self, *_: object) -> None:
         pass
 
 
 class UnrestrictedNode(Node):
     """A faulty node that exchanges the council's operations with anyone."""
 
-    def may(self, peer: bytes) -> bool:
-        return self.council is not None or super().may(peer)
+    def _attach(self, engine: MemoryNode) -> None:
+        super()._attach(engine)
+        engine.service.may_read = lambda council, node: True
 
 
 class NonPruningNode(Node):
@@ -93,11 +103,9 @@ class NonPruningNode(Node):
     to be a member.
     """
 
-    def _insert(self, envelope: Envelope, data: bytes) -> object:
-        outcome = super()._insert(envelope, data)
-        assert self.council is not None
-        self.council.dag.release = lambda rows: None  # type: ignore[method-assign]  # the planted fault
-        return outcome
+    def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
+        super().handle_saved(arrivals)
+        self.council.dag.release = lambda rows: None
 
 
 @pytest.mark.long
@@ -107,14 +115,41 @@ class NonPruningNode(Node):
         (EarlyAckNode, "is lost"),
         (NonSyncingNode, "not together"),
         (UnrestrictedNode, "read on after it was struck off"),
-        # A node that keeps operations that others drop ends in a different state, or still syncs with a removed node.
-        (NonPruningNode, "not together|read on after it was struck off"),
     ],
 )
 def test_a_planted_fault_is_found(kind: type[Node], found: str) -> None:
+    setting = SimulationConfig(nodes=9, minutes=10, acts=60, cuts=1, crashes=6, restores=0, expulsions=8)
+
     def play() -> None:
         for seed in range(1, 13):
-            Simulation(SMALL, seed, kind).run()
+            Simulation(setting, seed, kind).run()
 
     with pytest.raises(InvariantViolation, match=found):
         play()
+
+
+class RevokedDeviceSimulation(Simulation):
+    """A simulation whose last operation is by a revoked device, at a node that has not heard of the revocation."""
+
+    def _schedule_events(self) -> None:
+        people = self.people
+        (founder,) = people.everybody
+        barn = next(node for node in self.nodes.values() if node.name == "barn")
+
+        def write_at_barn() -> None:
+            voice = people.voice(SimulatedPerson(founder.name, barn))
+            (revoked,) = voice.member.devices - people.voice(founder).member.devices
+            write_comment(people, Actor(voice.who, voice.council, voice.member, people.devices[revoked]))
+
+        self.timeline.after(1_000, lambda: enrol_device(people, people.voice(founder)))
+        self.timeline.after(90_000, lambda: self.network.part([barn.key]))
+        self.timeline.after(91_000, lambda: revoke_device(people, people.voice(founder)))
+        self.timeline.after(170_000, write_at_barn)
+
+
+@pytest.mark.long
+def test_a_node_that_keeps_what_others_drop_is_found() -> None:
+    setting = SimulationConfig(nodes=3, minutes=3, weather=CALM)
+    RevokedDeviceSimulation(setting, 1).run()
+    with pytest.raises(InvariantViolation, match="not together"):
+        RevokedDeviceSimulation(setting, 1, NonPruningNode).run()

@@ -4,6 +4,7 @@ import random
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from types import SimpleNamespace
 from typing import TypeVar
 from unittest.mock import patch
@@ -96,6 +97,14 @@ def play(folder: Path, story: Callable[[MemoryNetwork], Awaitable[_T]], *, seed:
     if network.messages > budget:
         raise BudgetExceeded(f"the nodes sent more than {budget} messages")
     return results[0]
+
+
+@contextmanager
+def create_folder() -> Iterator[Path]:
+    """Yield a temporary folder for `play`. It is in memory if possible, since nodes wait for each write."""
+    memory = Path("/dev/shm")
+    with TemporaryDirectory(dir=memory if memory.is_dir() else None) as folder:
+        yield Path(folder)
 
 
 @contextmanager

@@ -23,7 +23,8 @@ def lower_caps(caps: Mapping[str, object]) -> Iterator[None]:
             owner_name, _, name = path.rpartition(".")
             owner = resolve_name(owner_name)
             usual = getattr(owner, name)
-            stack.enter_context(patch.object(owner, name, value))
+            setattr(owner, name, value)
+            stack.callback(setattr, owner, name, usual)
             if name.startswith("_"):
                 continue
             for module in modules:
