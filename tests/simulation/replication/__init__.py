@@ -1,0 +1,1 @@
+"""Short random histories of one private council on the real sync code, with tiny caps."""
