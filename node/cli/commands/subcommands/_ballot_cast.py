@@ -263,11 +263,12 @@ def cast(
 
 
 def _describe_terms(answer: BallotAnswer) -> Summary:
-    """Return the rows of the summary about how a vote is counted and what it does, unless it is a plain question."""
+    """Return the summary's rows about who votes, how it is counted and what it does. A plain question has none."""
     question = answer.question
     is_plain = question.rule == "majority-simple/1" and not question.settings
     effect = ShownEffect(answer.effect_title, answer.effect_rows) if answer.effect_title else answer.effect_words or ""
-    rows: Summary = {"Counted": "" if is_plain else "; ".join(question.terms), "Effect": effect}
+    voters = "" if answer.committee is None else f"only the committee '{answer.committee}'"
+    rows: Summary = {"Voters": voters, "Counted": "" if is_plain else "; ".join(question.terms), "Effect": effect}
     return {label: text for label, text in rows.items() if text}
 
 

@@ -11,7 +11,7 @@ from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.motions.charter_sentences import word_rule
 from node.views.messages.people import PeopleNames, normalize_appearance
 from protocol.council.voting.ballot import Ballot
-from protocol.counting.elections import BudgetElection
+from protocol.counting.elections import BudgetElection, ScoreElection
 from protocol.counting.rules import COUNTING_RULES
 from protocol.tellers.question_fields import BallotQuestion
 
@@ -130,8 +130,10 @@ def _describe_majority(question: BallotQuestion, language: Language) -> Iterator
 def _describe_winning(ballot: Ballot, question: BallotQuestion, language: Language) -> Iterator[str]:
     candidates = list_candidates(ballot.body)
     status_quo = question.settings.get("status_quo")
-    has_winners = candidates or question.seats < len(question.options)
-    if question.seats > 1 and has_winners and COUNTING_RULES[question.rule].takes is not BudgetElection:
+    takes = COUNTING_RULES[question.rule].takes
+    # Grades with a place for every option are an assessment, which chooses nothing.
+    has_winners = candidates or question.seats < len(question.options) or takes is not ScoreElection
+    if question.seats > 1 and has_winners and takes is not BudgetElection:
         yield language.gettext("Number of winners: %(number)s.", number=min(question.seats, len(question.options)))
     if status_quo is not None:
         comparison, part, whole = question.settings.get("threshold", _HALF)
