@@ -25,7 +25,6 @@ from node.features.archive.queries import (
 from node.features.archive.removal_queries import DraftPage, draft_removal
 from node.formats.file_formats.archives.entry import FILE_TYPES, ArchivedPost
 from node.formats.file_formats.archives.pdf_text import split_aligned
-from node.formats.texts.invisible import reveal_controls
 from node.web import hooks, operation_hooks
 from node.web.attachments import SANDBOX_HEADERS
 from node.web.hooks import Link, LinkPlace, SharedItem
@@ -130,7 +129,6 @@ def show_entry_page(
         is_pdf=any("pdf" in archived.notes for archived in posts),
         strike_out=_strike_out,
         split_aligned=split_aligned,
-        reveal_controls=reveal_controls,
         people=sorted({archived.by for archived in posts if archived.by}, key=str.casefold),
         page=page,
         pages=count_pages(stored_archive, entry),

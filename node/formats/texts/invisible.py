@@ -12,13 +12,13 @@ _CONTROLS: Final = "\x00-\x08\x0b-\x1f\x7f-\x9f\u202b\u202d\u202e\u2067\U000e000
 """Control characters, tags, which can spell a hidden sentence, and those with which someone could sign 50
 and show 05.
 """
-_FLAG: Final = "\U0001f3f4\U000e0067\U000e0062[\U000e0061-\U000e007a]{3}\U000e007f"
+FLAG: Final = "\U0001f3f4\U000e0067\U000e0062[\U000e0061-\U000e007a]{3}\U000e007f"
 """The flags of England, Scotland and Wales, which are written with tags."""
 _MARKS: Final = "\u061c\u200e\u200f\u202a\u2066\u2068"
 """Other characters that set a direction. They can turn "20 30" into "30 20"."""
-_CONTROL: Final = re.compile(f"({_FLAG})|[{_CONTROLS}]")
-_CONTROL_OR_RIGHT_MARK: Final = re.compile(f"({_FLAG})|[{_CONTROLS}\u061c\u200f]")
-_CONTROL_OR_MARK: Final = re.compile(f"({_FLAG})|[{_CONTROLS}{_MARKS}]")
+_CONTROL: Final = re.compile(f"({FLAG})|[{_CONTROLS}]")
+_CONTROL_OR_RIGHT_MARK: Final = re.compile(f"({FLAG})|[{_CONTROLS}\u061c\u200f]")
+_CONTROL_OR_MARK: Final = re.compile(f"({FLAG})|[{_CONTROLS}{_MARKS}]")
 _WITHOUT_LETTERS: Final = re.compile(r"[\W\d_]{3,}")
 _NUMBER: Final = re.compile(r"\d+(?:[.,:/٫٬]\d+)*")
 _UNUSUAL: Final = re.compile(r"[^\w\t\n -~]|[\u115f\u1160\u3164\uffa0]")

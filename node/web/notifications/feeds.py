@@ -10,6 +10,7 @@ from datetime import date, timedelta
 from typing import Final, NamedTuple
 from xml.etree import ElementTree
 
+from node.formats.texts.direction_marks import reveal_marks
 from node.support.calendar_time import to_datetime
 from node.web.notifications.hooks import CalendarEvent
 
@@ -43,7 +44,9 @@ class FeedEntry(NamedTuple):
 
 def plain_line(text: str) -> str:
     """Return a member's text on one line, with zero-width spaces that stop programs from turning it into links."""
-    return _LINK_CHARS.sub("\\1\u200b", " ".join(_CONTROL_CHARS.sub(" ", text).split()))
+    line = " ".join(_CONTROL_CHARS.sub(" ", text).split())
+    line = reveal_marks(line, "rtl")  # It may be one of our sentences in any language, so Arabic ones keep their marks.
+    return _LINK_CHARS.sub("\\1\u200b", line)
 
 
 def build_calendar(name: str, events: Iterable[CalendarEvent], address: str, now: int) -> bytes:

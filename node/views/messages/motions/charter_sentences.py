@@ -14,6 +14,7 @@ from typing import Any, Final, NamedTuple
 
 from node.formats.documents.assembly_notice import add_clock_change
 from node.formats.i18n.english import Language, gettext_noop
+from node.formats.texts.direction_marks import reveal_marks
 from node.support.own_files import read_own_text
 from protocol.council.charter import VERSIONS, Charter
 
@@ -182,6 +183,7 @@ def word_rule(
 def quote_words(text: str, language: Language) -> str:
     """Quote a member's words so that they cannot end the quotation or the line."""
     text = _UNQUOTABLE.sub(lambda found: f"⟨U+{ord(found[0]):04X}⟩", text)
+    text = reveal_marks(text)  # Programs and documents get this wording too, and not through a page.
     # Terminals otherwise get single quotation marks, which any apostrophe would end.
     return f'"{text}"' if language.is_precise else language.gettext("“%(text)s”", text=text)
 

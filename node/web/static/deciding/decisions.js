@@ -9,7 +9,7 @@ import { labelOf } from "../frame/form_submit.js";
 import { insistMatches } from "../base/mismatch.js";
 import { ask } from "../frame/moved_buttons.js";
 import { findEffect } from "../words/operation_words.js";
-import { create, revealOverrides } from "../base/own_lines.js";
+import { create } from "../base/own_lines.js";
 import { gettext } from "../base/phone_words.js";
 import { isSame, readPart } from "../proofs/proof_signatures.js";
 import { choices, recordsOf } from "../voting/signed_ballots.js";
@@ -46,7 +46,7 @@ async function listBacked({ kind, body, parts }, records) {
 // Show a sheet with the wording of an effect, and return whether the member agrees. She cannot if it is unreadable.
 function showSheet({ title, rows, isReadable }) {
   const button = (value, className, label) => create("button", { className, onclick: () => sheet.close(value) }, label);
-  const yes = button("yes", "do", gettext("I agree")), question = revealOverrides(gettext("%(title)s?", { title }));
+  const yes = button("yes", "do", gettext("I agree")), question = gettext("%(title)s?", { title });
   const sheet = create("dialog", { className: "begins signing", ariaLabel: question },
     create("h2", { tabIndex: -1, autofocus: true }, question), createRows(rows),
     create("div", { className: "duo" }, isReadable ? yes : "", button("", "do quiet", gettext("Back"))));

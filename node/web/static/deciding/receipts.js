@@ -4,7 +4,7 @@ import { isDeciding } from "../sending/deciding_kinds.js";
 import { hex, operationText, unhex } from "../base/ids.js";
 import { change, still } from "../frame/moved_buttons.js";
 import { hash } from "../base/operation.js";
-import { create, createLine, revealOverrides } from "../base/own_lines.js";
+import { create, createLine } from "../base/own_lines.js";
 import { gettext } from "../base/phone_words.js";
 import { describePress } from "../words/receipt_words.js";
 import { recordsOf } from "../voting/signed_ballots.js";
@@ -19,10 +19,10 @@ let surroundings = [];
 
 // The title leads to the page on which a vote can be changed or an agreement withdrawn.
 function createEntry(council, { verb, title, details, page, text }) {
-  const subject = create("bdi", {}, revealOverrides(title)), link = page ? create("a", { href: `/c/${council}/${page}` }, subject) : subject;
+  const subject = create("bdi", {}, title), link = page ? create("a", { href: `/c/${council}/${page}` }, subject) : subject;
   const unfold = ({ currentTarget }) => currentTarget.replaceWith(createLine(text, "said"));
   const button = text ? create("button", { className: "plain", onclick: unfold }, gettext("Read the text")) : "";
-  return create("span", {}, create("b", {}, revealOverrides(verb)), " ", link, revealOverrides(details), " ", button);
+  return create("span", {}, create("b", {}, verb), " ", link, details, " ", button);
 }
 
 // One press can sign in several councils, as an absence does.

@@ -3,7 +3,7 @@
 import { listDraftTexts } from "../sending/drafts.js";
 import { labelOf } from "../frame/form_submit.js";
 import { hasReachedFiles, listQueued } from "../sending/outbox.js";
-import { create, revealOverrides } from "../base/own_lines.js";
+import { create } from "../base/own_lines.js";
 import { gettext } from "../base/phone_words.js";
 import { ask } from "../frame/moved_buttons.js";
 import { nameVote } from "../voting/unsent_votes.js";
@@ -15,7 +15,7 @@ const shorten = (text) => ([...text].length > MAX_CHARACTERS ? `${[...text].slic
 
 /** @type {(lead: string, lines: string[]) => HTMLElement[]} */
 const createList = (lead, lines) =>
-  lines.length ? [create("p", {}, lead), create("ul", {}, ...lines.map((line) => create("li", {}, create("bdi", {}, revealOverrides(shorten(line))))))] : [];
+  lines.length ? [create("p", {}, lead), create("ul", {}, ...lines.map((line) => create("li", {}, create("bdi", {}, shorten(line)))))] : [];
 
 /** Name what is left of an item of the outbox. @type {(item: any) => string[]} */
 const nameParts = (item) => (hasReachedFiles(item) && item.names?.length ? item.names : [item.shown || gettext("An answer"), ...(item.names ?? [])]);

@@ -3,6 +3,7 @@
 import { cast, ready } from "../voting/cast_vote.js";
 import { labelAnswer } from "../words/operation_words.js";
 import { findForeign } from "../copy/foreign_records.js";
+import { revealMarks } from "../base/direction_marks.js";
 import { parseOperation, unhex } from "../base/ids.js";
 import { insistMatches } from "../base/mismatch.js";
 import { gettext } from "../base/phone_words.js";
@@ -29,7 +30,7 @@ function approveBallot(record, effect, choice) {
   const indexes = [...new Set([body.title, body.text ?? body.title])];
   if (contents.length !== indexes.length || indexes.some((index) => !contents[index])) return false;  // files and erased words cannot be shown
   const words = [...indexes.map((index) => new TextDecoder().decode(readPart(record, index))), body.effect.why].filter(Boolean).join("\n\n");
-  return words === TITLE || confirm(`${gettext("Someone started a vote on this in their own words. Vote “%(answer)s” there too?", { answer: labelAnswer(choice) })}\n\n${words}`);
+  return words === TITLE || confirm(`${gettext("Someone started a vote on this in their own words. Vote “%(answer)s” there too?", { answer: labelAnswer(choice) })}\n\n${revealMarks(words)}`);
 }
 
 // Return the checked plan for `signVotes`. Nothing is signed.

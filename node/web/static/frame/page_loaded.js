@@ -1,3 +1,6 @@
+// What pages do once their script has loaded.
+import "./page_marks.js";
+
 // The page has arrived completely, so the warning in base.html about an interrupted connection does not apply.
 const warning = document.getElementById("broken");
 if (!document.querySelector("link[data-part]")) warning?.remove();  // otherwise page_parts.js does

@@ -1,7 +1,7 @@
 // @ts-check
 // Show the votes and proxies that wait on this phone, and those that the hall refused while no form was waiting.
 import { hex } from "../base/ids.js";
-import { create, createLine, revealOverrides } from "../base/own_lines.js";
+import { create, createLine } from "../base/own_lines.js";
 import { gettext } from "../base/phone_words.js";
 import { listUnsentVotes, markTold } from "./vote_queue.js";
 
@@ -21,7 +21,7 @@ export function nameVote({ vote, title }) {
 
 /** @param {UnsentVote} unsent */
 function createBox(unsent) {
-  const { vote, page, message } = unsent, name = revealOverrides(nameVote(unsent));
+  const { vote, page, message } = unsent, name = nameVote(unsent);
   const sentence = message === undefined ? describeUnsent(unsent) : `${gettext("Your answer was not accepted.")} ${message}`;
   const box = create("div", { className: "unsent", ariaLive: "polite" },
     create("p", { className: "said", dir: "auto" }, page ? create("a", { href: page }, name) : name), createLine(sentence, "small"));

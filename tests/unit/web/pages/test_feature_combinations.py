@@ -1,5 +1,6 @@
 """Tests of pages where two features interact."""
 
+import re
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -50,7 +51,7 @@ async def test_a_character_that_reverses_digits_is_shown_in_title_and_text(tmp_p
         html = await pages.page(FARMERS[1], f"/p/{format_operation_id(proposal)}")
     assert "Spend [U+202E]50 euros" in html
     assert "pays [U+202E]10 euros" in html
-    assert "\u202e" not in html
+    assert "\u202e" not in re.sub(r' (?:data-[\w-]+|value)="[^"]*"', "", html)  # What scripts sign stays exact.
 
 
 async def test_a_paper_vote_from_a_revoked_phone_has_to_be_given_again(
