@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import click
 
@@ -56,6 +56,7 @@ class Consent:
     question: what to ask before the next signature, or None.
     answered: the questions to which the person has said yes.
     closing_rows: rows to add to its first summary, such as who will read the answer.
+    wishes: the change that the member named, by the id of each motion that stands for it.
     """
 
     shown: list[Summary] = field(default_factory=list)
@@ -63,6 +64,7 @@ class Consent:
     question: str | None = None
     answered: set[str] = field(default_factory=set)
     closing_rows: Mapping[str, str] = field(default_factory=dict)
+    wishes: dict[str, Mapping[str, Any]] = field(default_factory=dict)
 
     def note_shown(self, summary: Summary) -> None:
         """Record a printed summary, which the person has to confirm before the next signature."""

@@ -1,6 +1,7 @@
 """Convert the contents of operations, and the changes that decisions make, to JSON."""
 
 import json
+import re
 from collections.abc import Mapping
 from fractions import Fraction
 from typing import TYPE_CHECKING, Any, Final
@@ -21,6 +22,10 @@ _SPELLED_FIELDS: Final = {
     "ask": "text",
     "seat": "application",
 }
+_REASON_FIELDS: Final = {"instruct": "why", "stay": "text"}
+_DIRECTION_MARK: Final = re.compile(r"[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]")
+_MIN_TERM_SHIFT_MS: Final = 600_000
+_MAX_TERM_SHIFT_MS: Final = 14 * DAY_MS
 KEY_FORMATS = {"device": format_did_key, "person": format_did_key, "node": format_node_key}
 
 
@@ -64,7 +69,8 @@ def format_ids(council: "Council", fields: Mapping[str, Any]) -> dict[str, Any]:
 def is_same_effect(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
     """Return whether two changes that members propose, as the API shows them, are the same.
 
-    The spelling and order of names and the reasons given do not matter.
+    They give the same people the same power. The spelling of a new name, the order of people and the reasons do not
+    matter. Terms may differ a little, so this is not transitive: always compare with what the member has read.
     """
     if first["kind"] == second["kind"] == "mandate":
         return _is_same_mandate(first, second)
@@ -82,29 +88,42 @@ def get_spelling(effect: Mapping[str, Any]) -> object:
 
     That is a name or a question as it was typed, or the id of an application for a seat. None for other changes.
     """
-    if effect["kind"] == "hand-up" and not effect["handed"]:
-        return None  # Only one spelling takes the subject back, and the others do no harm.
     return effect.get(_SPELLED_FIELDS.get(effect["kind"], ""))
+
+
+def get_reason(effect: Mapping[str, Any]) -> str:
+    """Return the mover's reason that would be recorded as a part of a change, or an empty text."""
+    return str(effect.get(_REASON_FIELDS.get(effect["kind"], ""), ""))
 
 
 def _is_same_mandate(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
     """Return whether two proposed mandates are the same. A mandate lets a person represent the council in another.
 
-    Each begins when its motion was made, so they match if they end at the same time or last equally long. Terms of a
-    week or more can end less than a day apart, as the same date does in different time zones.
+    Each begins when its motion was made, so they match if they end at the same time, or last equally long and end
+    within a tenth of that length (ten minutes to 14 days). Terms of a week or more can end less than a day apart,
+    as the same date does in different time zones.
     """
     lengths = [int(effect["until"]) - int(effect["since"]) for effect in (first, second)]
     distance = abs(int(first["until"]) - int(second["until"]))
     has_same_parties = all(first[name] == second[name] for name in ("parent", "delegates"))
-    return has_same_parties and (lengths[0] == lengths[1] or distance < (DAY_MS if min(lengths) >= 7 * DAY_MS else 1))
+    max_shift = min(max(lengths[0] // 10, _MIN_TERM_SHIFT_MS), _MAX_TERM_SHIFT_MS)
+    is_repeated = lengths[0] == lengths[1] and distance <= max_shift
+    ends_together = distance < (DAY_MS if min(lengths) >= 7 * DAY_MS else 1)
+    return has_same_parties and (is_repeated or ends_together)
+
+
+def _normalize_words(text: str) -> str:
+    """Return words without their spelling, unless they have direction marks, which can turn 109 into 901."""
+    return text if _DIRECTION_MARK.search(text) else normalized_name(text)
 
 
 def _normalize_effect(effect: Mapping[str, Any]) -> dict[str, Any]:
     normalized = dict(effect)
     if effect["kind"] in ("office", "form", "reform", "dissolve"):
-        for name in ("office", "committee", "remit"):
-            if normalized.get(name) is not None:
-                normalized[name] = normalized_name(normalized[name])
+        if name := _SPELLED_FIELDS.get(effect["kind"]):  # Two existing committees can differ in spelling alone.
+            normalized[name] = _normalize_words(normalized[name])
+        if normalized.get("remit") is not None:
+            normalized["remit"] = normalized["remit"].casefold().split()
         if normalized.get("members") is not None:
             normalized["members"] = sorted(normalized["members"])
     elif effect["kind"] == "shares":
@@ -118,9 +137,10 @@ def _normalize_effect(effect: Mapping[str, Any]) -> dict[str, Any]:
             "split": _sum_shares(effect.get("split", ())),
             "allowed": sorted(set(map(repr, effect.get("allowed", ())))),
         }
-    elif effect["kind"] in ("ask", "answer", "hand-up"):
-        name = "matter" if effect["kind"] == "hand-up" else "text"
-        normalized[name] = normalized_name(normalized[name])
+    elif effect["kind"] in ("ask", "answer"):
+        normalized["text"] = _normalize_words(effect["text"])
+    elif effect["kind"] == "hand-up" and effect["handed"]:  # Only its exact spelling takes a subject back.
+        normalized["matter"] = _normalize_words(effect["matter"])
     elif effect["kind"] == "stay":
         normalized["text"] = ""  # The reason does not matter.
     return normalized

@@ -214,6 +214,10 @@ class AgreeingAnswer(Answer, frozen=True):
     """The member's last answers. Each new operation names them in its `needs`, to show that it is later."""
     crossed: list[str] = msgspec.field(default_factory=list)
     """Agreements from the member's other devices to withdraw together with `given`, which may be empty."""
+    riders: str = ""
+    """A digest of the rotas and closings of accounts that are attached to the text; empty if there are none."""
+    unseen: dict[str, str] = msgspec.field(default_factory=dict)
+    """Only for pages: sentences on what was left out because the form did not show it, by the keys to send next."""
 
 
 class FileAnswer(Answer, frozen=True):

@@ -2,6 +2,8 @@
 
 from typing import Any, Literal
 
+import msgspec
+
 from node.views.schemas.ballots import BallotLine, SeatVote
 from node.views.schemas.base import Answer
 
@@ -179,6 +181,8 @@ class TellingAnswer(Answer, frozen=True):
     """The ids of the member's agreements to motions for other votes, which `motion.withdraw` withdraws."""
     after: list[str]
     """The member's last answers. Each new operation names them in its `needs`, to show that it is later."""
+    unseen: dict[str, str] = msgspec.field(default_factory=dict)
+    """As in `AgreeingAnswer`."""
 
 
 class MotionAsked(Answer, frozen=True):

@@ -3,21 +3,23 @@
 The page has the invitation for them, the councils that want to join, and a form for uploading an application.
 """
 
+from collections.abc import Iterator
 from functools import partial
 from typing import Final, NamedTuple
 from urllib.parse import urlencode
 
 import msgspec
 from litestar import Response, get, post
-from litestar.params import FromPath, FromQuery, RawBody
+from litestar.params import FromPath, FromQuery, JSONBody, RawBody
 
 from node.engine.councils.continuation import find_predecessor
 from node.engine.federation.seat_applications import keep_application, verify_application
 from node.engine.serialization.seat_application import read_application
 from node.support.peer_addresses import is_local_only
+from node.views.messages.federation.applicant_codes import compute_pool_code, find_application_code
 from node.views.messages.federation.majorities import describe_newcomer
 from node.views.messages.reach import has_failed_check
-from node.views.queries.federation.federation_start import can_start, map_applicant_codes
+from node.views.queries.federation.federation_start import can_start
 from node.views.queries.federation.seats import list_applications, list_missing_rules
 from node.views.queries.motions.motion_drafts import build_motion_plan
 from node.views.queries.node_key_proofs import build_application_file
@@ -28,6 +30,7 @@ from node.web.components.federation.parent_membership import can_leave_to_commun
 from node.web.components.federation.start_overview import build_start_overview, is_joining
 from node.web.components.qr_codes import render_qr_code
 from node.web.rendering import get_reader, render_page
+from node.web.seen_terms import build_outdated_refusal, describe_new_code, is_seen
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.operations.seats import SeatChild
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
@@ -44,6 +47,7 @@ class SeatGrant(msgspec.Struct, frozen=True):
     founding, epochs: if the application is not in the log, the council's founding operation and signed states, in hex,
         which prove its identity.
     moves: whether a new motion is needed.
+    unseen: as in `AgreeingAnswer`. If the check code has changed, there is nothing to sign.
     """
 
     application: str | None
@@ -51,6 +55,13 @@ class SeatGrant(msgspec.Struct, frozen=True):
     founding: str = ""
     epochs: list[str] = []
     moves: bool = True
+    unseen: dict[str, str] = {}
+
+
+class SeatRequest(msgspec.Struct, frozen=True):
+    """A request for a `SeatGrant`. seen: the key of the check code that the form showed (node/web/seen_terms.py)."""
+
+    seen: str | None = None
 
 
 class _Applicant(NamedTuple):
@@ -66,6 +77,7 @@ class _Applicant(NamedTuple):
     people: int | None
     old: bool
     motion: str | None
+    code: str
     mine: bool = False
     letter: str | None = None
     waits: str | None = None
@@ -105,7 +117,6 @@ def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "") -> 
         waits_for_herself=represents is not None and len(head.members) == len(head.seats) + 1,
         picture=render_qr_code(address, "l"),
         applicants=_list_applicants(visit),
-        codes=map_applicant_codes(visit.hall.local, visit.council),
         rules=", ".join(visit.council.charter.rules),
     )
 
@@ -156,6 +167,7 @@ def _list_applicants(visit: Visit) -> list[_Applicant]:
             application.link.people,
             bool(list_missing_rules(service, council, application.link, network)),
             None,
+            compute_pool_code(application.epochs, application.link, council.id),
         )
         for application in service.seat_applications.list_waiting(council)
     ]
@@ -166,6 +178,7 @@ def _list_applicants(visit: Visit) -> list[_Applicant]:
             application.people,
             bool(application.lacks),
             next(iter(application.motions), None),
+            find_application_code(council, parse_operation_id(application.application)) or "",
             any(visit.me in council.count(motions[parse_operation_id(motion)]).yes for motion in application.motions),
             application.letter,
             application.waits,
@@ -177,29 +190,46 @@ def _list_applicants(visit: Visit) -> list[_Applicant]:
 
 
 @post("/c/{council:str}/communes/{child:str}", status_code=200, sync_to_thread=False)
-def draft_seat_grant(visit: VisitDependency, child: FromPath[str]) -> SeatGrant:
+def draft_seat_grant(visit: VisitDependency, child: FromPath[str], data: JSONBody[SeatRequest]) -> SeatGrant:
     """Return the data that a member's browser needs to sign for admitting the council `child` (its id) to this one.
 
     If the application is in the log, these are its id and the motions to agree to. Otherwise they are the proofs of the
     council's identity, with which to add it. Raises `AccessDenied` if that council has not applied.
     """
-    for application in list_applications(visit.service, visit.council, visit.names):
-        if application.council == child and application.belongs:
-            plan = build_motion_plan(visit.council, SeatChild(parse_operation_id(application.application)), visit.me)
-            return SeatGrant(application.application, plan.assent, moves=plan.effect is not None)
-    id = parse_operation_id(child)
-    stored = next(
-        (
-            application
-            for application in visit.service.seat_applications.list_waiting(visit.council)
-            if application.link.council == id
-        ),
-        None,
-    )
-    if stored is None:
+    grants = list(_list_grants(visit, child))
+    if not grants:
         raise AccessDenied
-    proof = read_application(stored.file_data)
-    return SeatGrant(None, [], proof.founding.hex(), [part.hex() for part in proof.epochs])
+    first_code, first = grants[0]
+    if data.seen is None:
+        # A page has this button only until there is a motion, so that motion may be for another application.
+        if first.motions and _has_several_codes(visit, child):
+            raise build_outdated_refusal()
+        return first
+    changed = SeatGrant(None, [], moves=False, unseen=describe_new_code(visit, first_code))
+    return next((grant for code, grant in grants if is_seen(code, data.seen)), changed)
+
+
+def _list_grants(visit: Visit, child: str) -> Iterator[tuple[str, SeatGrant]]:
+    """Yield the check code and the data to sign for each application of `child` that the page lists."""
+    council = visit.council
+    for application in list_applications(visit.service, council, visit.names):
+        if application.council == child and application.belongs:
+            id = parse_operation_id(application.application)
+            plan = build_motion_plan(council, SeatChild(id), visit.me)
+            grant = SeatGrant(application.application, plan.assent, moves=plan.effect is not None)
+            yield find_application_code(council, id) or "", grant
+    for stored in visit.service.seat_applications.list_waiting(council):
+        if stored.link.council == parse_operation_id(child):
+            proof = read_application(stored.file_data)
+            grant = SeatGrant(None, [], proof.founding.hex(), [part.hex() for part in proof.epochs])
+            yield compute_pool_code(stored.epochs, stored.link, council.id), grant
+
+
+def _has_several_codes(visit: Visit, child: str) -> bool:
+    """Return whether the log has applications of the council `child` with different check codes."""
+    pools = visit.council.pending().carried.items()
+    own = (id for id, pool in pools if (first := pool.begin()) and first.council == parse_operation_id(child))
+    return len({find_application_code(visit.council, id) for id in own}) > 1
 
 
 @post("/c/{council:str}/communes", status_code=200, request_max_body_size=_MAX_APPLICATION_BYTES, sync_to_thread=False)

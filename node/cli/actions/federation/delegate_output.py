@@ -98,7 +98,7 @@ def _show_instruction(instruction: InstructionAnswer) -> None:
 def _show_reason(instruction: InstructionAnswer) -> None:
     if instruction.reason:
         label = "Reason for the later instruction" if instruction.seat.told and instruction.seat.later else "Reason"
-        print_lines(f"    {label}: “{one_line(instruction.reason, 600)}”")
+        print_lines(f"    {label}: “{one_line(instruction.reason, 600)}” (its proposer's words)")
 
 
 def _fetch_instructions(client: Client, council: str, ballot: str | None = None) -> list[InstructionAnswer]:

@@ -12,7 +12,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.discussion.attachments import list_operation_files, load_title, proposal_title, version_number
-from node.views.messages.federation.applicant_codes import compute_applicant_code
+from node.views.messages.federation.applicant_codes import find_application_code
 from node.views.messages.federation.majorities import count_applicant_people
 from node.views.messages.federation.referrals import find_referral
 from node.views.messages.federation.waiting_effects import describe_ballot_title, find_asked_effect
@@ -361,12 +361,7 @@ class CouncilFormats(EffectFormats):
 
     def format_applicant_code(self, seat: bytes) -> str | None:
         """Return the code that an applicant's own members see, while it applies."""
-        pool = self._council.pending().carried.get(seat)
-        if pool is None or pool.begin() is None:
-            return None
-        links = {id: link for id, (link, _) in pool.links.items()}
-        newest = min(links.values(), key=lambda link: (-link.number, link.digest))
-        return compute_applicant_code(links, newest, self._council.id)
+        return find_application_code(self._council, seat)
 
     def format_old_voters(self) -> str:
         """Count the seats that had a vote."""

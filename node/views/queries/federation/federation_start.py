@@ -65,11 +65,6 @@ def can_start(service: CouncilSource, council: Council) -> bool:
     return is_new and is_teller and council.charter.behaviour.decisions_in_sequence
 
 
-def map_applicant_codes(local: NodeContext, council: Council) -> dict[str, str]:
-    """Map the id of each council that applies, before the start or after it, to the code that its members see."""
-    return {format_operation_id(one.link.council): one.code for one in _list_applicants(local, council)}
-
-
 def plan_start(
     local: NodeContext,
     council: Council,

@@ -22,7 +22,8 @@ from node.views.queries.discussion.proposal_status import (
 )
 from node.views.queries.federation.parent_membership import find_prior_join_motion
 from node.views.queries.motions.later_answers import follow_last_answers
-from node.views.queries.motions.twins import group_twins
+from node.views.queries.motions.riders import compute_riders_key
+from node.views.queries.motions.twins import group_twins, list_alike_motions, list_covered_motions
 from node.views.schemas import AgreeingAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
@@ -37,7 +38,7 @@ _SHORT_ID_LENGTH = 15
 def build_assent_plan(service: CouncilSource, council: Council, target: bytes, me: bytes) -> AgreeingAnswer:
     """Return the operations that the member `me` has to sign in order to agree to something.
 
-    The member agrees to every motion for the same change that is counted separately, and starts one if there is none.
+    The member agrees to every motion that her yes covers, the named one first, and starts one if there is none.
 
     Raises `Refused` if there is nothing to agree to, or if `target` is ambiguous.
 
@@ -52,13 +53,12 @@ def build_assent_plan(service: CouncilSource, council: Council, target: bytes, m
                 f"This did not go ahead: {describe_failure(settled[1]['why'])}. If you still want it, propose it again."
             )
             raise Refused("motion-lapsed", message)
-        plan = _build_plan(council, _list_equal_motions(council, target), None, [], me)
+        plan = _build_covering_plan(council, target, me, service.clock())
         effect = _get_effect(council.motions[target])
-        return (
-            _limit_to_withdrawal(council, effect.proposal, plan, me)
-            if isinstance(effect, Adopt) and settled is None
-            else plan
-        )
+        if isinstance(effect, Adopt) and settled is None:
+            plan = replace(plan, riders=compute_riders_key(council, effect.version))
+            return _limit_to_withdrawal(council, effect.proposal, plan, me)
+        return plan
     if target in council.talk.proposal_of:
         proposal = council.talk.proposals[council.talk.proposal_of[target]]
         # The first version has the proposal's own id.
@@ -72,9 +72,15 @@ def build_assent_plan(service: CouncilSource, council: Council, target: bytes, m
     raise Refused("unknown-operation", "You can only agree to a proposal, a request to join or a motion.")
 
 
-def _list_equal_motions(council: Council, motion: bytes) -> list[GoverningOperation]:
-    """Return a motion and, if it is open, all other open motions that propose the same change."""
-    return [council.motions[id] for id in group_twins(council).list_alike(motion)]
+def _build_covering_plan(council: Council, read: bytes, me: bytes, now: int) -> AgreeingAnswer:
+    """Return the plan for a yes to the motion `read`. It is signed first, so that it wins if several have enough."""
+    motion = council.pending().motions.get(read)
+    if motion is None:
+        return _build_plan(council, [council.motions[read]], None, [], me)
+    alike = [council.motions[one.id] for one in list_alike_motions(council, motion.effect)]
+    plan = _build_plan(council, alike, None, [], me)
+    covered = dict.fromkeys([read, *(one.id for one in list_covered_motions(council, motion.effect, now))])
+    return replace(plan, assent=[id for id in map(format_operation_id, covered) if id in plan.assent])
 
 
 def _get_effect(motion: GoverningOperation) -> object:
@@ -120,7 +126,7 @@ def build_version_plan(
     if version not in proposal.versions:
         raise Refused("motion-version", "That version does not belong to this proposal.")
     plan = _build_text_plan(service, council, proposal, version, me, holds, matter)
-    return replace(plan, version=format_operation_id(version))
+    return replace(plan, version=format_operation_id(version), riders=compute_riders_key(council, version))
 
 
 def _build_text_plan(

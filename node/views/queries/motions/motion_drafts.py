@@ -1,6 +1,9 @@
 """What a member has to sign in order to support a change. Pages, commands and programs all ask here."""
 
+from collections.abc import Collection
 from typing import Any
+
+from msgspec.structs import replace
 
 from node.errors import Refused
 from node.views.messages.federation.referrals import list_referrals
@@ -9,8 +12,8 @@ from node.views.queries.federation.instructions import list_instruction_motions,
 from node.views.queries.members.invitations import list_choices_to_withdraw
 from node.views.queries.motions.assent_history import group_instructions
 from node.views.queries.motions.later_answers import follow_last_answers
-from node.views.queries.motions.obsolete_motions import find_superseded_reason
-from node.views.queries.motions.twins import group_twins, list_own_assents
+from node.views.queries.motions.riders import compute_riders_key
+from node.views.queries.motions.twins import list_covered_motions, list_own_assents
 from node.views.schemas import AgreeingAnswer
 from node.views.schemas.mandates import TellingAnswer
 from protocol.council.council import Council
@@ -23,33 +26,40 @@ from protocol.ids import format_operation_id
 from protocol.tellers.ballot_question import check_choice
 
 
-def build_motion_plan(council: Council, effect: Effect, me: bytes, now: int = 0) -> AgreeingAnswer:
+def build_motion_plan(
+    council: Council, effect: Effect, me: bytes, now: int = 0, unread: Collection[str] = ()
+) -> AgreeingAnswer:
     """Return the operations with which the member `me` supports `effect`.
 
     The member agrees to all motions for it, or starts one, and withdraws from rival instructions. If it is in force,
     only the withdrawals remain, and `motions` has those that decided it, the latest first.
 
     now: the time in ms, to leave out motions that have expired.
+    unread: the ids of motions to leave out, because the member has not seen their reasons.
     """
     rivals = group_instructions(council).get((effect.parent, effect.ballot), []) if isinstance(effect, Instruct) else []
-    return follow_last_answers(council, _list_missing_steps(council, effect, me, now), me, rivals)
+    plan = follow_last_answers(council, _list_missing_steps(council, effect, me, now, unread), me, rivals)
+    return replace(plan, riders=compute_riders_key(council, effect.version)) if isinstance(effect, Adopt) else plan
 
 
-def _list_missing_steps(council: Council, effect: Effect, me: bytes, now: int) -> AgreeingAnswer:
+def _list_missing_steps(
+    council: Council, effect: Effect, me: bytes, now: int, unread: Collection[str]
+) -> AgreeingAnswer:
     wanted = effect_data(effect.data())
     rivals = list_instruction_motions(council, effect.ballot) if isinstance(effect, Instruct) else []
     own = [id for one in rivals if not _is_same(one.effect, effect) for id in list_own_assents(council, one, me)]
     back = list(map(format_operation_id, own))
     if _is_in_force(council, effect):
         return AgreeingAnswer(_list_deciding_motions(council, effect), [], None, [], [], back)
-    same = _list_open_motions(council, effect, now)
+    same = [one for one in _list_open_motions(council, effect, now) if format_operation_id(one.id) not in unread]
     for one in () if same else list_referrals(council):
         if one.end is None and one.reason in council.motions and is_same_effect(effect_data(one.effect), wanted):
             return AgreeingAnswer([format_operation_id(one.reason)], [], None, [], [], back)
     if not same:
         needs = [format_operation_id(id) for id in _list_needs(effect)]
         return AgreeingAnswer([], [], wanted, needs, [], back, choices=list_choices_to_withdraw(council, effect))
-    unsigned = [format_operation_id(one.id) for one in same if me not in council.count(one).done]
+    exact_first = sorted(same, key=lambda one: one.effect != effect)  # Of several with enough support, the first wins.
+    unsigned = [format_operation_id(one.id) for one in exact_first if me not in council.count(one).done]
     if isinstance(effect, Join | Mandated | SeatChild | Recall | Instruct) and any(
         council.passed(one.id) for one in same
     ):
@@ -81,12 +91,7 @@ def _list_open_motions(council: Council, effect: Effect, now: int) -> list[Motio
 
     Those that spell a name differently from the first are left out, since both could take effect.
     """
-    same = [
-        one
-        for one in group_twins(council).pending
-        if _is_same(one.effect, effect) and find_superseded_reason(council, one, now) is None
-    ]
-    same.sort(key=lambda one: (-len(council.count(one).yes), format_operation_id(one.id)))
+    same = list_covered_motions(council, effect, now)
     return [one for one in same if get_spelling(one.effect.data()) == get_spelling(same[0].effect.data())]
 
 
@@ -123,7 +128,7 @@ def _is_in_force(council: Council, effect: Effect) -> bool:
 
 
 def build_instruction_plan(
-    council: Council, parent: Council, ballot: Ballot, me: bytes, choice: Any, why: str
+    council: Council, parent: Council, ballot: Ballot, me: bytes, choice: Any, why: str, unread: Collection[str] = ()
 ) -> TellingAnswer:
     """Return the operations that the member `me` signs to support `choice` as the council's vote in a parent's ballot.
 
@@ -133,8 +138,9 @@ def build_instruction_plan(
     Raises `Refused` for an invalid choice.
 
     why: the reason to give in a new motion.
+    unread: as for `build_motion_plan`.
     """
     if (error := check_choice(ballot.body.question, choice)) is not None:
         raise Refused(error.rule, error.message)
-    plan = build_motion_plan(council, Instruct(parent.id, ballot.id, [(1, 1, choice)], why=why), me)
+    plan = build_motion_plan(council, Instruct(parent.id, ballot.id, [(1, 1, choice)], why=why), me, unread=unread)
     return TellingAnswer(plan.assent, plan.effect, plan.back, plan.after)

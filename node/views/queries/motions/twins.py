@@ -1,20 +1,25 @@
 """Show twins, which are motions whose assents count together, as one motion, and lead members to one of several alike.
 
 Motions are *alike* if members mean the same by them, although the rules count them separately: for example, an office
-that is spelled in two ways, or a delegate who was proposed on two days.
+that is spelled in two ways, or a delegate who was proposed on two days. `list_covered_motions` says which of them
+one yes signs.
 """
 
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from node.support.name_matching import normalized_name
+from node.views.messages.federation.applicant_codes import compute_applicant_code, find_application_code
 from node.views.messages.json_data import build_effect_key, effect_data, get_spelling, is_same_effect
+from node.views.messages.phrases import TASKS
 from node.views.queries.cache import cached_by_motions
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from protocol.council.council import Council
 from protocol.council.epoch.record import Motion
 from protocol.council.federation.seats import find_applicant
-from protocol.council.operations.seats import SeatChild
+from protocol.council.operations.kinds import Effect, Office
+from protocol.council.operations.seats import Mandated, SeatChild
 from protocol.ids import format_operation_id
 
 
@@ -90,7 +95,7 @@ def _group_alike(council: Council, motions: Iterable[Motion]) -> tuple[dict[byte
     by_key: dict[Hashable, list[tuple[Motion, dict[str, Any]]]] = {}
     for motion in motions:
         effect = effect_data(motion.effect.data())
-        by_key.setdefault(_find_applicant(council, motion) or build_effect_key(effect), []).append((motion, effect))
+        by_key.setdefault(_build_key(council, motion.effect), []).append((motion, effect))
     alike = dict[bytes, list[bytes]]()
     variants = set[bytes]()
     for similar in (similar for similar in by_key.values() if len(similar) > 1):
@@ -109,14 +114,51 @@ def _group_alike(council: Council, motions: Iterable[Motion]) -> tuple[dict[byte
     return alike, frozenset(variants)
 
 
-def _find_applicant(council: Council, motion: Motion) -> bytes | None:
-    """Return the council to which a motion would give a seat, if it has decided to join. Otherwise None.
+def list_covered_motions(council: Council, read: Effect, now: int) -> list[Motion]:
+    """List the pending leads that a yes to the change `read` covers: those that are alike, and offered by themselves.
+
+    now: the time in ms; 0 to ignore dates.
+    """
+    return [one for one in list_alike_motions(council, read) if find_superseded_reason(council, one, now) is None]
+
+
+def list_alike_motions(council: Council, read: Effect) -> list[Motion]:
+    """List the pending leads that give the same people the same power as `read`, the best supported first."""
+    key = _build_key(council, read)
+    same_kind = (one for one in group_twins(council).pending if type(one.effect) is type(read))
+    alike = [one for one in same_kind if _build_key(council, one.effect) == key]
+    if isinstance(read, Mandated):
+        alike = [one for one in alike if is_same_effect(read.data(), one.effect.data())]
+    return sorted(alike, key=lambda one: (-len(council.count(one).yes), format_operation_id(one.id)))
+
+
+def _build_key(council: Council, effect: Effect) -> Hashable:
+    """Return a value that is equal for changes that are alike in this council. It ignores a mandate's term."""
+    key = build_effect_key(effect_data(effect.data()))
+    if isinstance(effect, SeatChild):
+        return _identify_applicant(council, effect.application) or key
+    if isinstance(effect, Office) and _has_namesakes(council, effect.office):
+        return key, effect.office
+    return key
+
+
+def _has_namesakes(council: Council, office: str) -> bool:
+    """Return whether several offices differ from this name in spelling alone."""
+    names = {*council.pending().offices, *TASKS}
+    return sum(normalized_name(name) == normalized_name(office) for name in names) > 1
+
+
+def _identify_applicant(council: Council, application: bytes) -> Hashable:
+    """Return an applicant's id, its check code, and the code of the epoch that would get the seat.
 
     Members who are apart each enter its application in the log, so their motions name different applications.
+    None if it has not decided to join.
     """
-    effect = motion.effect
-    link = find_applicant(council.pending(), effect.application) if isinstance(effect, SeatChild) else None
-    return link.council if link is not None and council.id in link.parents else None
+    link = find_applicant(council.pending(), application)
+    if link is None or council.id not in link.parents:
+        return None
+    links = {id: one for id, (one, _) in council.pending().carried[application].links.items()}
+    return link.council, find_application_code(council, application), compute_applicant_code(links, link, council.id)
 
 
 def list_own_assents(council: Council, motion: Motion, member: bytes) -> list[bytes]:

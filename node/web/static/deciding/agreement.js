@@ -4,6 +4,7 @@ import { operationText, parseOperation, unhex } from "../base/ids.js";
 import { findMotion, listOwnAgreements } from "./own_agreements.js";
 import { gettext } from "../base/phone_words.js";
 import { findRecord } from "../copy/signed_records.js";
+import { insistSeen, listSeen } from "./seen_terms.js";
 import { checkPlan, findSubject, placeAfter } from "./signing_plans.js";
 import { call, checkAll, sayAll } from "../sending/submit_operation.js";
 
@@ -16,9 +17,13 @@ const isWithdrawal = ([kind]) => kind === "motion.withdraw";
 // holds: the text that was in force when the page was loaded.
 // voter: the person who agrees, if not the owner of this phone.
 // matter: the subject that the text's author chose for it, or that the page shows. Without one, the text must have none.
-async function planAgreement({ path, council }, { what, holds = null, voter = null, matter }) {
+// seen: the keys of what the form showed.
+async function planAgreement({ path, council }, { what, holds = null, voter = null, matter, seen }) {
   matter ??= "";
-  const { assent, effect, needs, back, after } = await call(`${path}/agree/${what}`, { holds, voter, matter });
+  const reading = `${what} ${voter}`;
+  const plan = await call(`${path}/agree/${what}`, { holds, voter, matter, seen: listSeen(reading, seen) });
+  insistSeen(reading, plan);
+  const { assent, effect, needs, back, after } = plan;
   const steps = [
     ...back.map(toWithdrawal),
     ...assent.map((motion) => ["motion.assent", { motion: parseOperation(motion) }, { needs: [motion] }]),
@@ -67,7 +72,7 @@ export async function gather(context, { requests }) {
 async function planWithdrawal({ path, council, device }, { what, holds = null }) {
   const ids = what.split(" ").filter(Boolean), given = [], after = new Map(), find = (id) => findRecord(council, id);
   for (const id of ids) {
-    const plan = await call(`${path}/agree/${id}`, { holds }), listed = [...plan.given, ...(plan.crossed ?? [])];
+    const plan = await call(`${path}/agree/${id}`, { holds, seen: "" }), listed = [...plan.given, ...(plan.crossed ?? [])];
     await checkPlan(council, listed.map(toWithdrawal), await findSubject(council, id));
     given.push(...listed);
     for (const assent of listed) after.set(assent, plan.after);
@@ -91,6 +96,6 @@ export async function disagree(context, about) {
 }
 
 // Repeat from this phone the assents that a person gave on a lost one.
-export async function agreeAgain(context, { motions }) {
-  for (const what of motions.trim().split(" ")) await agree(context, { what });
+export async function agreeAgain(context, { motions, seen }) {
+  for (const what of motions.trim().split(" ")) await agree(context, { what, seen });
 }

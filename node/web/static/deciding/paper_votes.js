@@ -165,8 +165,8 @@ export async function paper(context, { ballot, voter, helped: comment }, formDat
 }
 
 // Do the same for an assent: people without a phone agree with a text, admit someone, or decide about the rules.
-export const paperAgree = (context, { what, holds, matter, voter, helped: comment }, formData) =>
-  signTogether(context, voter, comment, formData, (say, device) => agree({ ...context, device, say }, { what, holds, matter, voter }));
+export const paperAgree = (context, { what, holds, matter, voter, seen, helped: comment }, formData) =>
+  signTogether(context, voter, comment, formData, (say, device) => agree({ ...context, device, say }, { what, holds, matter, voter, seen }));
 
 // Confirm an entry, or say that someone cannot do their task. The button has the contents to sign.
 export const paperSay = (context, { voter, helped: comment }, formData, _, { value }) => {

@@ -68,7 +68,7 @@ export async function publishProposal(context, { written, sources, talk, link, i
   return { go: `${context.path}/p/${proposal}` };
 }
 
-export const proposeDraft = (context, { what, holds }, formData) => agree(context, { what, holds, matter: formData.get("matter") });
+export const proposeDraft = (context, { what, holds, seen }, formData) => agree(context, { what, holds, seen, matter: formData.get("matter") });
 
 async function suggest(context, data, note, form) {
   const { text, title: typed } = (await readPreview(form)) ?? readFields(form), { matter } = form.elements;

@@ -6,13 +6,34 @@ import { findMotion } from "./own_agreements.js";
 import { isSame } from "../proofs/proof_signatures.js";
 import { findRecord } from "../copy/signed_records.js";
 
-// Motions for the same change have equal values in these fields. Names and terms may be spelled differently, and only
-// the hall knows how (`is_same_effect` in node/views/messages/json_data.py).
+// Motions for the same change have equal values in these fields, apart from spelling, and nearly the same term. This
+// must accept all that `is_same_effect` in node/views/messages/json_data.py does.
 const SUBJECT_FIELDS = ["kind", "proposal", "request", "membership", "person", "parent", "ballot", "seat", "operation", "subject"];
-const ANSWER_FIELDS = ["version", "attachment", "members", "delegates", "suspended", "handed", "epoch", "question", "split", "allowed"];
+const ANSWER_FIELDS = [
+  "version", "attachment", "members", "delegates", "suspended", "handed", "epoch", "question", "split", "allowed",
+  "office", "committee", "remit", "matter", "text", "shares", "replaces",
+];
+const TERM_FIELDS = ["since", "until"];
+const SPELLED_FIELDS = { office: ["office"], form: ["committee", "remit"], reform: ["remit"], "hand-up": ["matter"], ask: ["text"], answer: ["text"] };
+const DAY_MS = 86_400_000;
+const MIN_TERM_SHIFT_MS = 600_000;
+const MAX_TERM_SHIFT_MS = 14 * DAY_MS;
+
+// Only the hall knows exactly which spellings are equal, so the phone compares letters and digits.
+const dropSpelling = (text) => text.toLowerCase().toUpperCase().normalize("NFD").replace(/[^\p{Lu}\p{Lo}\p{N}]/gu, "");
+
+function isSameTerm(first, second) {
+  const lengths = [first, second].map(({ since, until }) => Number(until) - Number(since));
+  const distance = Math.abs(Number(first.until) - Number(second.until));
+  const maxShift = Math.min(Math.max(lengths[0] / 10, MIN_TERM_SHIFT_MS), MAX_TERM_SHIFT_MS);
+  const isRepeated = lengths[0] === lengths[1] && distance <= maxShift;
+  return isRepeated || distance < (Math.min(...lengths) >= 7 * DAY_MS ? DAY_MS : 1);
+}
 
 // Return a field in the form in which it is compared: the order of a list does not matter, nor a default that is left out.
 function readField(effect, name) {
+  if (effect.kind === "stay" && name === "text") return null;  // a reason gives no power
+  if (SPELLED_FIELDS[effect.kind]?.includes(name)) return dropSpelling(effect[name] ?? "");
   const value = name === "split" ? effect.split?.map(([, , choice]) => choice) : effect[name];
   return (Array.isArray(value) ? [...new Set(value.map((item) => hex(encode(item))))].sort().join() : value) || null;
 }
@@ -20,7 +41,7 @@ function readField(effect, name) {
 // Return the fields that every effect about a motion, a version or a request to join has.
 export async function findSubject(council, what) {
   const id = parseOperation(what), { kind, body } = await findRecord(council, id);
-  if (kind === "motion.move") return Object.fromEntries([...SUBJECT_FIELDS, ...ANSWER_FIELDS].map((name) => [name, body.effect[name]]));
+  if (kind === "motion.move") return Object.fromEntries([...SUBJECT_FIELDS, ...ANSWER_FIELDS, ...TERM_FIELDS].map((name) => [name, body.effect[name]]));
   return kind.startsWith("proposal.") ? { kind: "adopt", proposal: body.proposal ?? id, version: id } : { kind: "admit", request: id };
 }
 
@@ -29,8 +50,9 @@ export async function checkPlan(council, steps, subject) {
   const find = (id) => findRecord(council, id);
   for (const [kind, body] of steps) {
     const isWithdrawal = kind === "motion.withdraw", { effect } = (await findMotion(isWithdrawal ? await find(body.assent) : { kind, body }, find)).body;
-    const names = Object.keys(subject).filter((name) => !isWithdrawal || SUBJECT_FIELDS.includes(name));
+    const names = Object.keys(subject).filter((name) => (isWithdrawal ? SUBJECT_FIELDS.includes(name) : !TERM_FIELDS.includes(name)));
     insistMatches(names.every((name) => isSame(readField(effect, name), readField(subject, name))));
+    if (!isWithdrawal && subject.kind === "mandate") insistMatches(isSameTerm(subject, effect));
   }
 }
 

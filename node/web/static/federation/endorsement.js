@@ -4,6 +4,7 @@ import { hex, parseOperation, unhex } from "../base/ids.js";
 import { insistMatches } from "../base/mismatch.js";
 import { readPart } from "../proofs/proof_signatures.js";
 import { findRecord } from "../copy/signed_records.js";
+import { insistSeen, listSeen } from "../deciding/seen_terms.js";
 import { call } from "../sending/submit_operation.js";
 
 // Ask the councils that have a seat in this one to endorse a decision.
@@ -16,9 +17,11 @@ export async function askBelow({ path, say }, { subject, pinned, question, title
 }
 
 // Publish another council's application unless it is in the log. Return its id, the motions to agree to for its seat,
-// and whether a new one is needed.
-export async function enterApplication({ path, council, say }, child) {
-  const { application, motions, founding, epochs, moves } = await call(`${path}/communes/${child}`, {});
+// and whether a new one is needed. seen: the key of the check code that the form showed.
+export async function enterApplication({ path, council, say }, child, seen) {
+  const grant = await call(`${path}/communes/${child}`, { seen: listSeen(child, seen) });
+  insistSeen(child, grant);
+  const { application, motions, founding, epochs, moves } = grant;
   const readFounding = (id) => findRecord(council, id).then((record) => readPart(record, record.body.founding));
   const insistIsChild = async (bytes) => insistMatches((await parseEnvelope(bytes)).id === hex(parseOperation(child)));
   await insistIsChild(application ? await readFounding(parseOperation(application)) : unhex(founding));
@@ -39,8 +42,8 @@ export async function enterApplication({ path, council, say }, child) {
 }
 
 // Give another council a seat here.
-export async function letIn(context, { child }) {
-  const { say } = context, { applicationId, motions, moves } = await enterApplication(context, child);
+export async function letIn(context, { child, seen }) {
+  const { say } = context, { applicationId, motions, moves } = await enterApplication(context, child, seen);
   for (const motion of motions) await say("motion.assent", { motion: parseOperation(motion) }, { needs: [motion] });
   if (moves) await say("motion.move", { effect: { kind: "seat", application: parseOperation(applicationId) } }, { needs: [applicationId] });
 }

@@ -70,6 +70,16 @@ function keepTexts(part, next) {
   }
 }
 
+// A rider or a check code that an update slips in does not count as read (seen_terms.js).
+function keepSeen(part, next) {
+  const listForms = (box) => [...box.querySelectorAll("form[data-seen]:is([data-what], [data-child])")].map((form) => form.dataset);
+  const before = listForms(part);
+  for (const newer of listForms(next)) {
+    const same = before.filter(({ what, child }) => what?.split(" ")[0] === newer.what?.split(" ")[0] && child === newer.child);
+    if (same.length && !same.some(({ seen }) => seen === newer.seen)) newer.seen = same[0].seen;
+  }
+}
+
 // Close a section in which something is only entered once. The result is shown above it.
 export function shut(form) {
   const section = form.closest("details[data-once]");
@@ -118,6 +128,7 @@ export function retell() {
 const identify = (element) => [element.closest("[id]")?.id, element.tagName, element.getAttribute("href"), element.name, element.value, element.form && named(element.form), labelOf(element).trim()].join("\n");
 export function exchange(part, next) {
   keepTexts(part, next);
+  keepSeen(part, next);
   keepSectionsOpen(part, next);
   keepStatuses(part, next);
   if (part.isEqualNode(next)) return;
