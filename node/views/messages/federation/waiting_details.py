@@ -18,7 +18,7 @@ from node.views.messages.federation.sheet_formats import SheetFormats
 from node.views.messages.federation.waiting_effects import AskedEffect, build_whole_sheet, fill_in, find_asked_effect
 from node.views.messages.motions.effect_formats import read_charter
 from node.views.messages.motions.effect_lines import list_row_lines
-from node.views.messages.motions.effect_sentences import EffectWording
+from node.views.messages.motions.effect_sentences import EffectWording, word_sentence
 from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.motions.frozen_wording import SHEET_TEXTS, SHEET_TITLES, get_variant, list_sheet_lines
 from node.views.messages.motions.rule_changes import list_new_behaviours
@@ -54,9 +54,22 @@ def word_asked_effect(asked: AskedEffect, language: Language) -> EffectWording:
 
 
 def describe_asked_effect(asked: AskedEffect, language: Language) -> str:
-    """Describe what a waiting effect does, in one paragraph for each note or row. The terminal's wording is frozen."""
-    list_lines = _list_frozen_lines if language.is_precise else _list_lines_for_people
-    return _format_description([*list_lines(asked, language), *_list_source_notes(asked, language)], language)
+    """Describe what a waiting effect does, in one paragraph for each note or row. Terminals get the signed wording."""
+    if language.is_precise:
+        lines = _restate_term(_list_frozen_lines(asked, language), asked, language)
+    else:
+        lines = _list_lines_for_people(asked, language)
+    return _format_description([*lines, *_list_source_notes(asked, language)], language)
+
+
+def _restate_term(lines: list[str], asked: AskedEffect, language: Language) -> list[str]:
+    """Replace a mandate's length by its dates, since its mover chooses from when that length is counted."""
+    if not isinstance(asked.sheet.effect, Mandated):
+        return lines
+    label = word_sentence("Term", language)
+    term = [row for row in SheetFormats(asked.sheet, language).word().rows if row.label == label]
+    summary, _, *substitutes = lines
+    return [summary, *list_row_lines(term, language), *substitutes]
 
 
 def list_asked_notes(asked: AskedEffect, language: Language) -> list[str]:

@@ -1,0 +1,44 @@
+"""A yes does what the screen said, whatever the mover has signed."""
+
+import pytest
+
+from node.features.year import closing_queries
+from node.views.messages.federation import waiting_details, waiting_effects
+from node.views.messages.motions import council_formats
+from node.views.queries.ballots import ballot_warnings
+from node.views.queries.motions import obsolete_motions
+from protocol.council.teller_tasks import early_close
+from tests.life.predictions.proposals import STORIES
+from tests.life.predictions.signing_check import check_signing
+from tests.support.harness.repetitions import repetitions
+
+pytestmark = pytest.mark.slow
+
+PLANTED = [
+    ("people", "ballot / false consent / page", council_formats, "list_skipped", lambda *_: []),
+    ("amounts", "report / debt / page", closing_queries, "list_confirmed_entries", lambda *_: []),
+    ("term limit", "ballot / postdated / page", early_close, "exceeds_term_limit", lambda *_: False),
+    ("dates", "middle tier / backdated / terminal", waiting_details, "_restate_term", lambda lines, *_: lines),
+    ("term limit", "motion / postdated / page", obsolete_motions, "_find_misleading_reason", lambda *_: None),
+    ("people", "election / ineligible / page", ballot_warnings, "predict_skipped", lambda *_: []),
+    ("people", "middle tier / ineligible / page", waiting_effects, "list_skipped", lambda *_: []),
+    ("amounts", "report by ballot / hours / terminal", closing_queries, "format_duration", lambda n, _: f"{n} hours"),
+    ("replaced", "motion / honest / page", council_formats.CouncilFormats, "_old_delegates", {}),
+    ("undecided", "motion / honest / terminal", obsolete_motions, "_find_misleading_reason", lambda *_: "no"),
+]
+"""The clause that has to notice, the story, and what is replaced by what."""
+IN_CI = [*(one[1] for one in PLANTED), "motion / false consent / terminal", "report / two closings / terminal"]
+ALL = dict.fromkeys([*IN_CI, *(f"{story} / {place}" for story in STORIES for place in ("page", "terminal"))])
+
+
+@pytest.mark.parametrize("story", repetitions([*ALL], quick=len(IN_CI), long=0))
+def test_what_was_shown_is_in_the_state_afterwards(tmp_path, story):
+    faults = list(check_signing(story, tmp_path))
+    assert not faults, "\n".join(map(str, faults))
+
+
+@pytest.mark.parametrize("planted", repetitions(PLANTED, quick=4, long=0), ids=lambda one: f"{one[0]}: {one[1]}")
+def test_the_law_notices_a_planted_fault(monkeypatch, tmp_path, planted):
+    clause, story, *fault = planted
+    monkeypatch.setattr(*fault)
+    assert clause in {one.clause for one in check_signing(story, tmp_path)}
