@@ -141,6 +141,8 @@ def show_answers(answer: EndorsementAnswer, home: str) -> None:
         names = ", ".join(one_line(one.name) for one in group if not one.why)
         reasons = [f"{one_line(one.name)}: “{one_line(one.why, 600)}”" for one in group if one.why]
         print_lines((f"  {label:<13}{line}" for line in (names, *reasons) if line), hang=13)
+    if any(one.why for one in answer.councils):
+        print_lines("  Reasons are in their proposers' words.")
     for one in answer.councils:
         if one.council == home and one.state == "deciding":
             print_lines(["", f"{one_line(one.name)} {one_line(one.words, 600).removesuffix('.')}."])

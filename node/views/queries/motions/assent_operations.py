@@ -77,10 +77,15 @@ def _build_covering_plan(council: Council, read: bytes, me: bytes, now: int) -> 
     motion = council.pending().motions.get(read)
     if motion is None:
         return _build_plan(council, [council.motions[read]], None, [], me)
-    alike = [council.motions[one.id] for one in list_alike_motions(council, motion.effect)]
-    plan = _build_plan(council, alike, None, [], me)
+    plan = _build_plan(council, _list_equal_motions(council, read), None, [], me)
     covered = dict.fromkeys([read, *(one.id for one in list_covered_motions(council, motion.effect, now))])
     return replace(plan, assent=[id for id in map(format_operation_id, covered) if id in plan.assent])
+
+
+def _list_equal_motions(council: Council, motion: bytes) -> list[GoverningOperation]:
+    """Return a pending motion and those that are alike, even if members can only withdraw from them."""
+    effect = council.pending().motions[motion].effect
+    return [council.motions[one.id] for one in list_alike_motions(council, effect)]
 
 
 def _get_effect(motion: GoverningOperation) -> object:

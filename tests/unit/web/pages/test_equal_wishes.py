@@ -37,7 +37,14 @@ def list_decided(us):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("wishes", [terms_seconds_apart, terms_days_apart, different_reasons, shares_in_another_order])
+@pytest.mark.parametrize(
+    "wishes",
+    [
+        terms_days_apart,
+        different_reasons,
+        *(pytest.param(one, marks=pytest.mark.exhaustive) for one in (terms_seconds_apart, shares_in_another_order)),
+    ],
+)
 def test_a_waiting_command_joins_the_same_wish_made_apart(tmp_path, wishes):
     us = Commune()
     adas, bens = wishes(us)
