@@ -85,7 +85,7 @@ class Scene(NodeNetwork):
             computer.ahead += last_known - self.now
             computer.has_time_server = False
             self.schedule(self.now + unset_for, partial(self._set_clock, name))
-            self.schedule(self.now + unset_for + ADMINISTRATOR_DELAY, partial(self._confirm_no_copy, name))
+            self.schedule(self.now + unset_for + ADMINISTRATOR_DELAY, partial(self._resume_if_stopped, name))
         self.delay_sync(name, sync_delay)
         if how == "restore":
             computer.restore()
@@ -99,8 +99,11 @@ class Scene(NodeNetwork):
             for node in member.nodes:
                 self[name].duty.teller.handle_synced(self.council.id, node)
 
-    def _confirm_no_copy(self, name: str) -> None:
-        """Let the administrator resume a teller that took its own signatures for those of a running copy."""
+    def _resume_if_stopped(self, name: str) -> None:
+        """Let the administrator resume a teller that suspects a running copy, or whose clock was set by hand."""
         teller = self[name].duty.teller
-        if teller.has_running_copy(self.council.id):
+        if teller.has_running_copy(self.council.id) or self._is_set_by_hand(name):
             teller.resume_signing(self.council.id)
+
+    def _is_set_by_hand(self, name: str) -> bool:
+        return abs(self.skews.get(name, 0)) >= MINUTE and self[name].ahead == self.skews[name]
