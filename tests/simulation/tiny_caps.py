@@ -10,7 +10,7 @@ _COUNCILS = "node.engine.councils."
 _ALWAYS_LOWERED = {
     LIMBO: (1, 2, 4),
     GREETING_EPOCHS: (2, 3, 4),
-    BYTES_BEFORE_GREETING: (3000, 10_000),
+    BYTES_BEFORE_GREETING: (1000, 10_000),
     _COUNCILS + "signature_pool.JOB_SIZE": (2, 4, 8),
     _COUNCILS + "batch_intake.MAX_BATCH": (8, 16),  # It has to be a multiple of `JOB_SIZE`.
 }

@@ -11,6 +11,17 @@ from .violation import BrokenLaw
 pytestmark = pytest.mark.long
 
 SEEDS = range(8)
+SHORT_BUDGET = 1500
+
+
+def find_broken_law(episodes):
+    """Return the first seed with which these episodes break a law, and its error. Not every seed crosses every cap."""
+    for seed in range(12):
+        try:
+            play_history(seed, episodes, budget=SHORT_BUDGET)
+        except BrokenLaw as error:
+            return seed, error
+    pytest.fail("No law was broken.")
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -51,9 +62,10 @@ def test_a_history_ends_when_its_budget_is_spent():
     ],
 )
 def test_a_law_finds_a_planted_fault(fault, episodes, law):
-    play_history(0, episodes, budget=1500)
-    with FAULTS[fault](), pytest.raises(BrokenLaw, match=f"^({law}):"):
-        play_history(0, episodes, budget=1500)
+    with FAULTS[fault]():
+        seed, error = find_broken_law(episodes)
+    assert error.law in law.split("|"), error
+    play_history(seed, episodes, budget=SHORT_BUDGET)  # Without the fault, the same history keeps all laws.
 
 
 def test_the_search_counts_broken_laws(capsys):
