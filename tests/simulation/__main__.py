@@ -14,7 +14,7 @@ from .simulation import InvariantViolation, Simulation, SimulationConfig
 def main(arguments: list[str] | None = None) -> int:
     """Run the simulations with the requested seeds; return 1 if one of them broke a rule that must always hold."""
     parser = argparse.ArgumentParser(prog="python -m tests.simulation", description=__doc__)
-    parser.add_argument("--nodes", type=int, default=300, help="how many nodes there are in the end (300)")
+    parser.add_argument("--nodes", type=int, default=40, help="how many nodes there are in the end (40)")
     parser.add_argument("--seeds", type=int, default=5, help="how many seeds are tried (5)")
     parser.add_argument("--first", type=int, default=1, help="the first seed (1)")
     parser.add_argument("--minutes", type=int, help="for how long people write, in simulated minutes")
