@@ -149,6 +149,7 @@ class HostAdministration:
         For 30 days, its members can still read the reason and download everything.
         """
         label = self._parse_name(name)
+        self._check_still_here(label)
         self._rooms.registry.close_room(label, _check_reason(reason), self._compute_deadline(_CLOSED_SECONDS))
         return await self._restart(label)
 
@@ -158,6 +159,7 @@ class HostAdministration:
         reason: why the council is blocked.
         """
         label = self._parse_name(name)
+        self._check_still_here(label)
         self._rooms.registry.block_room(label, _check_reason(reason), self._compute_deadline(_BLOCKED_SECONDS))
         return await self._restart(label)
 
@@ -214,7 +216,14 @@ class HostAdministration:
         label: the council's subdomain.
         """
         await self._rooms.end_room(label)
+        self._rooms.wake_soon(label)
         return self._build_status(label)
+
+    def _check_still_here(self, label: str) -> None:
+        if (room := self._rooms.registry.by_label.get(label)) is not None and room.moved:
+            raise Refused(
+                "gate-room", f"This council has moved to its own computer. To close its address: moot gate end {label}"
+            )
 
     def _compute_deadline(self, seconds: int) -> int:
         return self._node.clock() // 1000 + seconds

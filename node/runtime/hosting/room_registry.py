@@ -127,7 +127,11 @@ class RoomRegistry:
         Rescues that have begun come last, since those who have agreed to one cannot agree to another for a week.
         """
         rooms = self.by_label
-        lonely = (label for label in rooms if rooms[label].people <= 1)
+        lonely = (
+            label
+            for label, room in rooms.items()
+            if room.people <= 1 and not (room.closed or room.blocked or room.moved)
+        )
         return sorted(lonely, key=lambda label: (rooms[label].people, rooms[label].is_rescue))
 
     def is_refused(self, council: str) -> bool:

@@ -290,6 +290,10 @@ class Rooms:
             await self._send(KillRoom(label))
             await room.ended.wait()
 
+    def wake_soon(self, label: str) -> None:
+        """Start a hosted council whose settings have changed, so that it plans its tasks and its deletion again."""
+        self._schedule_wake(label, WakeRecord(running=False, later=round(1000 * self._now())))
+
     async def remove_room(self, label: str) -> None:
         """Delete a hosted council with its data folder.
 
