@@ -13,6 +13,7 @@ from .village import PHONE_RETRY
 
 _TIME_SERVER_WAIT = 5 * MINUTE
 _WAIT_AFTER_CRASH = 10 * MINUTE
+_CHANGE_PERIOD = 10 * MINUTE
 _CLOCK_CHECK = 20 * SECOND
 _DELIVERY = 2 * SECOND
 """The time in which working tellers receive an act, and record it in an epoch if it needs one."""
@@ -106,7 +107,10 @@ def _is_missed_in_only_extension(diary: Diary, act: Act) -> bool:
     team = story.counting_team
     if len(diary.deadlines) == 1 or len(team) == 4 or story.kind == "endorsement":
         return False
-    return 2 * len(_list_absent(diary, act, team, _get_recording_time(diary, act))) > len(team)
+    absent = set(_list_absent(diary, act, team, _get_recording_time(diary, act)))
+    if absent and story.wrong_clock is not None:
+        absent |= {story.wrong_clock[0]}.intersection(team)  # It takes no part.
+    return 2 * len(absent) > len(team)
 
 
 def _is_unrecorded_by_successors(diary: Diary, act: Act) -> bool:
@@ -143,6 +147,14 @@ def _is_backdated_secret_vote(diary: Diary, act: Act) -> bool:
     )
 
 
+def _is_changed_after_early_end(diary: Diary, act: Act) -> bool:
+    """Return whether an unconfirmed answer came after tellers had begun to end the ballot, since all had answered."""
+    time = diary.acts[act]
+    earlier = [at for at in diary.acts.values() if at < time]
+    is_after_close = act.method == "answer" and diary.closed_early_at is not None and diary.closed_early_at <= time
+    return is_after_close and act not in diary.confirmed and max(earlier) + _CHANGE_PERIOD <= time
+
+
 LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "clocks differ": _is_within_skew,
     "phone at one of several tellers": _is_phone_beside_other_tellers,
@@ -153,6 +165,7 @@ LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "commune's teller is absent": _is_unsigned_by_commune,
     "no clock battery and no time server": _is_late_at_unset_clock,
     "backdated secret vote": _is_backdated_secret_vote,
+    "answer changed after an early end": _is_changed_after_early_end,
 }
 
 

@@ -53,6 +53,7 @@ class Diary:
     counted: set[Act] = field(default_factory=set)
     confirmed: set[Act] = field(default_factory=set)
     has_failed: bool = False
+    closed_early_at: int | None = None
     outcome: Outcome = field(init=False)
 
 
@@ -153,6 +154,11 @@ class _Run:
         facts = BallotFacts(service, net.council, ballot)
         told = {name: (answer.fate, answer.why) for name, answer in net.build_answers(facts).items() if answer}
         diary.outcome = Outcome(describe_result(net.council, net.id), net.list_counted(), told)
+        last = ballot.current
+        early = [
+            net.council.time_of(id) - net.opens_at for id, close in last.closes.items() if close.at < last.deadline
+        ]
+        diary.closed_early_at = min(early, default=None)
         diary.has_failed = facts.has_lapsed
         diary.deadlines = [attempt.deadline - net.opens_at for attempt in ballot.instances]
         if isinstance(net, Village):

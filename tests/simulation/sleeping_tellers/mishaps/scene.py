@@ -77,6 +77,7 @@ class Scene(NodeNetwork):
         """End an `Outage`."""
         if how in _CLOCK_STEPS:
             self._set_clock(name)
+            self.schedule(self.now + ADMINISTRATOR_DELAY, partial(self._resume_if_stopped, name))
             return
         computer = self[name]
         computer.on = True

@@ -19,6 +19,7 @@ LAST_VOTE = (END - 20 * SECOND, Act("vote_by_phone", ("Ada", "no")))
 LATE_VOTE = Act("vote", ("Hal", "no"))
 BACKDATED = ((-20 * MINUTE, Act("vote_backdated", ("Hal", "no"))), (-10 * MINUTE, Act("revoke", ("Hal",))))
 RECALL = ((3 * DAY, Act("answer", (2, "recall"))),)
+ABSTENTION = Act("answer", (1, "abstain"))
 SLEEP = Outage("t0", "sleep", END - MINUTE, HOUR)
 LIAR = Story("plain", (*VOTES, LAST_VOTE), 4, has_liar=True)
 
@@ -60,6 +61,16 @@ EXCEPTIONS = {
     ),
     "commune's teller is absent": Story("delegates", RECALL, outages=(Outage(COMMUNE, "restart", 2 * DAY, HOUR),)),
     "no clock battery and no time server": miss_both_ends("restart", HOUR),
+    "answer changed after an early end": Story(
+        "endorsement",
+        tuple((DAY, Act("answer", (place, "yes"))) for place in range(4)),
+        4,
+        outages=(
+            Outage("t0", "restart", DAY - MINUTE, -15 * SECOND, 25 * SECOND, acts=((90 * SECOND, ABSTENTION),)),
+            Outage("t1", "sleep", DAY - MINUTE, DAY),
+        ),
+        changes=((HOUR, ("t2",)),),
+    ),
     "backdated secret vote": Story(
         "secret", VOTES, outages=(replace(SLEEP, then=Outage("t0", "sleep", 2 * MINUTE, HOUR, acts=BACKDATED[:1])),)
     ),
