@@ -475,19 +475,19 @@ class CouncilService(CouncilReader):
             self._feed.publish([(council, [AttachmentsArrived(operation, frozenset({index}))])])
         return None
 
-    def trim_limbo(self, council: bytes) -> None:
+    def trim_limbo(self, council: bytes, *, at_once: bool = False) -> None:
         """Delete the operations that a council does not keep, if there were too many at the previous call too.
 
-        The delay lets an import reach the operations that keep them.
+        The delay lets an import reach the operations that keep them. `at_once` skips it.
         """
         self.disk.check()
         stored = self._stored[council]
         if len(stored.council.dag.limbo) <= MAX_LIMBO:
             self._full_limbos.discard(council)
-        elif council not in self._full_limbos:
+        elif council not in self._full_limbos and not at_once:
             self._full_limbos.add(council)
         else:
-            self._full_limbos.remove(council)
+            self._full_limbos.discard(council)
             events = stored.council.trim_limbo()
             batch = StoreBatch()
             stored.apply_deletions(events, batch)

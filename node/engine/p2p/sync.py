@@ -3,7 +3,8 @@
 Gossip is fast but may lose operations, and sync finds those. A sync covers one council and one peer:
 
     greet      Both sides name their latest epochs. A side that does not know the other, but is behind it, first gets
-               the epochs that list it. Each side sends only to a peer for which `CouncilService.may_read` holds.
+               the epochs that list it. `CouncilService.may_read` decides who gets the log. A removed node only gets it
+               up to its removal.
     compare    Negentropy finds the ids that only one side has. A node without the log asks for all of it instead.
     exchange   The missing operations go both ways, each after those on which it builds.
     attach     The side that began asks for attachments that it lacks.
@@ -21,7 +22,6 @@ The regular round also trims the limbo, between syncs.
 
 import logging
 import random
-from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from math import inf
@@ -42,6 +42,7 @@ from node.engine.p2p.sync_initiator import AttachmentKey, SyncInitiator
 from node.engine.p2p.sync_messages import MAX_EPOCHS, RefusalFrame, encode_frame
 from node.engine.p2p.sync_responder import SyncResponder
 from node.engine.p2p.sync_session import SYNC_PROTOCOL, PeerProgress, SyncReport, describe_missing_protocol
+from node.engine.p2p.sync_slots import SyncSlots
 from node.engine.storage.metadata import PendingJoin
 from node.engine.transport import Host, Stream
 from node.engine.transport.errors import HostError, ProtocolUnsupported
@@ -200,7 +201,7 @@ class Syncer:
         self._intervals = intervals or RetryIntervals()
         self._peers: dict[bytes, _PeerState] = {}
         self._limiter = trio.CapacityLimiter(_MAX_OWN_SESSIONS)
-        self._session_counts: Counter[bytes] = Counter()
+        self._slots = SyncSlots(self._is_known, _MAX_SESSIONS, _MAX_SESSIONS_PER_PEER)
         self._strangers_limiter = trio.CapacityLimiter(_MAX_STRANGERS_SESSIONS)
         self._joining_peers: list[bytes] = []
         self._first_downloads: set[bytes] = set()
@@ -232,6 +233,9 @@ class Syncer:
                 self._observer.handle_violation,
             )
             self._deferred_requests = DeferredRequests(self._host, tasks)
+            for id in self._service.councils:  # A hosted council's process can end before its second round.
+                with tasks.isolate(f"the council {format_operation_id(id)}"):
+                    self._service.trim_limbo(id, at_once=True)
             self._host.handle(SYNC_PROTOCOL, self._serve)
             self._host.handle(JOIN_PROTOCOL, self._receive, timeout=60)
             tasks.keep_running(self._follow_connections)
@@ -245,7 +249,7 @@ class Syncer:
     @property
     def is_active(self) -> bool:
         """Whether a council is being synced with any peer."""
-        return bool(self._session_counts) or any(peer.outgoing_syncs for peer in self._peers.values())
+        return bool(self._slots) or any(peer.outgoing_syncs for peer in self._peers.values())
 
     def sync_soon(self, council: bytes, peer: bytes) -> None:
         """Schedule an immediate sync of a council with a connected peer."""
@@ -629,18 +633,20 @@ class Syncer:
                 report.sent,
             )
 
+    def _is_known(self, peer: bytes) -> bool:
+        return self._host.is_known(peer)  # The node sets this later.
+
     async def _serve(self, stream: Stream) -> None:
-        limit = _MAX_SESSIONS if self._host.is_known(stream.peer) else _MAX_SESSIONS // 2
-        if self._session_counts[stream.peer] >= _MAX_SESSIONS_PER_PEER or self._session_counts.total() >= limit:
+        if (slot := self._slots.take(stream.peer)) is None:
             await stream.send(encode_frame(BUSY))
             return
-        self._session_counts[stream.peer] += 1
         try:
-            await self._respond_to_sync(stream)
+            with slot.scope:
+                await self._respond_to_sync(stream)
         finally:
-            self._session_counts[stream.peer] -= 1
-            if not self._session_counts[stream.peer]:
-                del self._session_counts[stream.peer]
+            self._slots.release(slot)
+        if slot.scope.cancelled_caught:
+            await stream.reset()  # The peer would take an orderly end in the middle for a violation.
 
     async def _respond_to_sync(self, stream: Stream) -> None:
         peer_state = self._peers.get(stream.peer)

@@ -52,7 +52,7 @@ class SyncResponder(SyncSession):
     It helps the peer find out how their logs differ, sends the operations and attachments that the peer asks for, and
     stores the operations that the peer sends.
 
-    on_greeting: called with the council's id once the other side has named it, unless that side may not read it.
+    on_greeting: called with the council's id once the other side has named it, unless that side is turned away.
     """
 
     def __init__(
@@ -99,7 +99,8 @@ class SyncResponder(SyncSession):
             if frame is None:
                 self.report.complete = True
                 return
-            if not (self._is_reader_or_source() if isinstance(frame, Operations) else self._is_allowed()):
+            is_supplying = isinstance(frame, Comparison | Operations)
+            if not (self._is_reader_or_source() if is_supplying else self._is_allowed()):
                 await self._send(CLOSED_REFUSAL)
                 return
             match frame:
@@ -155,7 +156,10 @@ class SyncResponder(SyncSession):
                 await self._send_removal(frame)
                 await self._send(CLOSED_REFUSAL)
                 return None
+            if self._is_reader_or_source():
+                return frame  # Unlike `bring`, a comparison leaves out what has already arrived.
             has_asked_for_epochs = True
+            self._on_greeting(self._council)  # Otherwise this node would fetch the same once an epoch lists the peer.
             await self._send(EpochsRequest(after))
             # Send nothing more until the peer has sent the epochs that may put it on the roll.
             await self._take_to_end(await self._expect())

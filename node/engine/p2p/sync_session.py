@@ -60,7 +60,7 @@ _FIRST_BATCH_BYTES: Final = 16 * 1024
 # A new council is fetched from a single peer. After this time, that peer has to keep up the minimum rate.
 _EXCLUSIVE_SECONDS: Final = 120.0
 _MIN_BYTES_PER_SECOND: Final = 500.0
-_MAX_EPOCH_BYTES: Final = 32 * 1024 * 1024  # A side may send this much before the greetings are complete.
+_MAX_EPOCH_BYTES: Final = 32 * 1024 * 1024  # A side may waste this much before the greetings are complete.
 MAX_COMPARISON: Final = 256 * 1024
 """The largest size of one comparison message, in bytes."""
 FAULT_RULES: Final = frozenset({"signature", "canonical", "content-hash", "envelope", "header"})
@@ -350,10 +350,10 @@ class SyncSession:
             yield Operations(tuple(batch))
 
     async def _take_operations(self, frame: Operations) -> list[Outcome]:
+        is_first_source = self._accepts_any_source and self._known_council is None
         outcomes = await self._service.submit(frame.envelopes, self._peer)
         self._check_outcomes(outcomes)
-        if self._accepts_any_source and self._known_council is not None:
-            self._accepts_any_source = False
+        if is_first_source and self._known_council is not None:
             # Name this peer as the source of the rest, so that strangers can no longer sync the council.
             await self._service.fetch_council(self._council, [(self._peer, ())])
         await trio.sleep(self._service.compute_read_delay(self._council, self._peer))
@@ -382,7 +382,7 @@ class SyncSession:
     async def _take_to_end(self, frame: Frame) -> None:
         """Store operations, from `frame` up to `EndOfOperations`.
 
-        Raise `Malformed` after `_MAX_EPOCH_BYTES` of operations that are repeated, or that the log does not keep.
+        Raise `Malformed` after `_MAX_EPOCH_BYTES` of operations that are repeated, or that cannot be inserted.
         """
         bytes_left = _MAX_EPOCH_BYTES
         seen: set[int] = set()
@@ -393,7 +393,7 @@ class SyncSession:
             council = self._known_council
             for envelope, outcome in zip(frame.envelopes, outcomes, strict=True):
                 row = None if council is None else council.dag.rows.get(outcome.id or b"")
-                if council is None or row is None or row in seen or not council.dag.is_kept(row):
+                if row is None or row in seen:
                     bytes_left -= len(envelope)
                 else:
                     seen.add(row)
