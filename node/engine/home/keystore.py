@@ -352,6 +352,14 @@ class NodeKeys:
         return cls(file.host_seed, file.teller_seed)
 
 
+def find_key_owner(data: bytes) -> str | None:
+    """Return the `did:key` of the person whose key file has these bytes. None if it is damaged or of a newer format."""
+    try:
+        return msgspec.json.decode(data, type=_PersonFile).person
+    except msgspec.MsgspecError:
+        return None
+
+
 def _derive_key(passphrase: bytes, kdf: _Argon2id) -> bytes:
     return argon2id.kdf(SecretBox.KEY_SIZE, passphrase, kdf.salt, opslimit=kdf.passes, memlimit=kdf.memory)
 

@@ -32,7 +32,7 @@ import msgspec
 
 from node.engine.councils.orphaned_operations import move_bundles
 from node.engine.home.config import Config
-from node.engine.home.keystore import Keystore
+from node.engine.home.keystore import Keystore, find_key_owner
 from node.engine.home.start_record import (
     FILE_FACT,
     RESTORE_FACT,
@@ -56,6 +56,7 @@ from node.runtime.maintenance.backup_archive import (
     is_receipt,
     open_archive,
     read_manifest,
+    read_small_file,
     unpack_archive,
     write_archive,
 )
@@ -161,7 +162,7 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
             small_files[name] = private_files.read(config.home / name)
     digests = {name: sha256(data).hexdigest() for name, data in small_files.items()}
     digests |= {name: hash_file(config.home / name) for name in receipts}
-    previous_made = _check_destination(config, file, digests.get(NODE_KEY_FILE), passphrase)
+    previous_made = _check_destination(config, file, digests, passphrase)
     with (
         _open_folder_beside(file) as folder,
         _detect_removed_disk(folder, file),
@@ -212,13 +213,13 @@ def _find_repair_backup_path(file: Path, repaired_at: int) -> Path | None:
     return None if path.exists() else path
 
 
-def _check_destination(config: Config, file: Path, key_digest: str | None, passphrase: bytes | None) -> float:
+def _check_destination(config: Config, file: Path, digests: dict[str, str], passphrase: bytes | None) -> float:
     """Raise `Refused` if `file` is inside the data folder, or would replace anything but a backup of this node.
 
     Return when the existing backup at `file` was made, in ms since 1970, or infinity if there is none or it is
     incomplete.
 
-    key_digest: the digest of this node's key file.
+    digests: those of the files in the new backup, by name.
     """
     if file.resolve().is_relative_to(config.home.resolve()):
         raise Refused(
@@ -238,8 +239,8 @@ def _check_destination(config: Config, file: Path, key_digest: str | None, passp
     try:
         with open_archive(file, passphrase) as tar:
             manifest = read_manifest(tar.next(), tar, file)
+            is_own_backup = _is_own_backup(config, digests, tar, manifest)
         made = manifest.made
-        is_own_backup = manifest.files.get(NODE_KEY_FILE) in (None, key_digest)
     except Refused as refused:
         if refused.rule == "backup-passphrase":
             message = f"{file} is encrypted with another passphrase, so it was not replaced. Enter that one, or choose another name."
@@ -254,6 +255,19 @@ def _check_destination(config: Config, file: Path, key_digest: str | None, passp
             "backup-other", f"{file} already exists, and is not a backup of this computer's data. Choose another name."
         )
     return made
+
+
+def _is_own_backup(config: Config, digests: dict[str, str], tar: tarfile.TarFile, manifest: Manifest) -> bool:
+    """Return whether a backup has this node's key or, if it has no node's, only those of people who have keys here."""
+    if NODE_KEY_FILE in manifest.files:
+        return manifest.files[NODE_KEY_FILE] == digests.get(NODE_KEY_FILE)
+    # Two people can give their keys one name, and a new passphrase changes the file of one key.
+    people = {one.person for one in Keystore(config.keys_dir).people()}
+    return all(
+        digest == digests.get(name) or find_key_owner(read_small_file(tar, name)) in people
+        for name, digest in manifest.files.items()
+        if name.startswith("people/")
+    )
 
 
 def _make_unwritable_refusal(file: Path, error: OSError) -> Refused:

@@ -180,6 +180,16 @@ def read_manifest(entry: tarfile.TarInfo | None, tar: tarfile.TarFile, file: Pat
     return manifest
 
 
+def read_small_file(tar: tarfile.TarFile, name: str) -> bytes:
+    """Return a file of a backup, such as a key file. Empty if it is missing or too large."""
+    for entry in tar:
+        if entry.name == name and entry.isreg() and entry.size <= _MAX_SMALL_FILE_BYTES:
+            content = tar.extractfile(entry)
+            assert content is not None  # The entry is a regular file.
+            return content.read()
+    return b""
+
+
 def choose_format_version(files: object) -> int:
     """Return the lowest version of the backup format that can contain these files.
 
