@@ -44,7 +44,7 @@ def report_validity(checked: LogCheck) -> ProofReport:
     return replace(
         report,
         summary=["Every signature and every rule holds, from the founding of the council on."],
-        footer=[f"{missing} erased, or not here. Nothing that was decided depends on them."] if checked.absent else [],
+        footer=[f"{missing} erased, or not here."] if checked.absent else [],
     )
 
 

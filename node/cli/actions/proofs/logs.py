@@ -86,6 +86,7 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
             f"Shown: {len(shown)} of {len(decisions)}, the newest first, without admissions. For any one, with its wording, add --decision TITLE."
         )
     warnings = [f"{pluralize(unreadable, 'decision')} could not be described."] if unreadable else []
+    untitled = [] if title is None else _describe_untitled(decisions, shown)
     results = _describe_latest(decisions, checked.last_time) if title is None else decided
     name = council.charter.name
     shown_seals = [seal for seal in own_seals if seal == own_seals[0] or seal in seals]
@@ -105,10 +106,23 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
             *(["The titles and wordings shown are those that the members signed or voted on."] if shown else []),
             *([SEAL_MATCHES] if seals else []),
         ],
-        unproved=_list_limits(council, seals, own_seals[0]),
+        unproved=[*untitled, *_list_limits(council, seals, own_seals[0])],
         checked=council,
         brief=Brief(name, results, _ROUTINE_CAVEATS, [*warnings, *report.footer]),
     )
+
+
+def _describe_untitled(decisions: Sequence[DecidedAnswer], shown: Sequence[DecidedAnswer]) -> list[str]:
+    """Say which decisions a search by title could not examine. Anyone can take a title out of a log."""
+    untitled = [one for one in decisions if not one.title and one.sort != "motion" and one not in shown]
+    if not untitled:
+        return []
+    dates = list(dict.fromkeys(format_long_date(one.time) for one in untitled))
+    when = ", ".join(dates[:_LATEST]) + (", and earlier" if len(dates) > _LATEST else "")
+    count = pluralize(len(untitled), "decision")
+    return [
+        f"That no other decision is about the same matter: the file lacks the title of {count} ({when}). Ask a member what was decided then."
+    ]
 
 
 def _describe_latest(decisions: Sequence[DecidedAnswer], last_time: int) -> list[str]:

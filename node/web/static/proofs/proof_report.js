@@ -123,9 +123,11 @@ export class Report {
       vote.isAddedUp && this.say("counted"),
       this.say("signed", { number: vote.signed, all: vote.tellers.length }),
     ];
+    const isOnlySigned = vote.record.result && voted && !vote.isAddedUp;
     const unseated = listUnseated(vote).map((option) => body.question.options[option]);
     return [
       ["result", [...this.describeOutcome(vote)].filter(Boolean).join(" ")],
+      ...(isOnlySigned ? [["plain", this.say("uncounted")]] : []),
       ...(unseated.length ? [["warning", this.say("unseated", { names: this.formatList(unseated) })]] : []),
       ...listUnproven(vote).map(([name, number]) => ["warning", this.say(name, { number })]),
       ...(turnout ? [["plain", turnout]] : []),
