@@ -245,10 +245,12 @@ def _digest(erasures: Sequence[_Erasure]) -> str:
 def _list_erasures(council: Council) -> list[_Erasure]:
     """Return the attachments that their authors have erased, in the order in which this node learned of it.
 
-    Phones read the council's own erasures from its epochs. The words of passes that have ended are included.
+    Phones read the council's own erasures from its epochs. The words of passes that have ended are included, and
+    so are the edits of erased comments.
     """
     requests = council.talk.erasures
-    key = (council.head.digest, sum(map(len, requests.values())), len(council.passes.said))
+    edit_count = council.beside.edited.total()
+    key = (council.head.digest, sum(map(len, requests.values())), len(council.passes.said), edit_count)
     cached = _erasures.get(council)
     if cached is None or cached[0] != key:
         found = list[_Erasure]()
@@ -257,5 +259,8 @@ def _list_erasures(council: Council) -> list[_Erasure]:
             for by, indexes in by_erasure.items():
                 found += [(id, index, by) for index in indexes if index in erased]
         found += [(id, index, id) for id in council.passes.said for index in sorted(council.passes.erased(id))]
+        for edit in council.fold.edit_erasures.list_all():
+            unreported = edit.indices - council.talk.erased(edit.operation)
+            found += [(edit.operation, index, edit.operation) for index in unreported]
         cached = _erasures[council] = (key, sorted(found, key=lambda erasure: council.dag.rows[erasure[2]]))
     return cached[1]

@@ -2,6 +2,7 @@
 
 import pytest
 
+from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, expect, find_barriers
 from tests.pages.shortcuts import fetch_text, open_phone, sign_text_on
 
@@ -49,3 +50,25 @@ def test_an_edit_without_a_connection_is_sent_later(phones: Phones, hall: Runnin
     ben.unroute("**/draft")
     ben.goto(address)
     expect(ben.locator("#talk")).to_contain_text("Birches are weak.")
+
+
+@pytest.mark.long
+def test_deleting_files_of_a_talk_deletes_their_names(phones: Phones, hall: RunningHall) -> None:
+    council = parse_operation_id(hall.path.rpartition("/")[2])
+    names = ["diagnosis.pdf", "chimney-offer.pdf"]
+    talk = hall.node.say(BEN, council, "talk.open", {"title": 0, "files": [1, 2]}, ["Offers", "first", "second"], [])
+    id = format_operation_id(talk)
+    hall.node.say(BEN, council, "talk.names", {"on": talk, "names": 0}, ["\n".join(names)], [id])
+
+    def list_stored() -> list[str]:
+        data = b"".join(path.read_bytes() for path in hall.node.home.glob("folkmoot.db*"))
+        return [name for name in names if name.encode() in data]
+
+    ben = open_phone(phones, BEN, f"{hall.path}/w/{id}")
+    ben.get_by_role("button", name="Delete this file").first.click()
+    expect(ben.get_by_text("This file was deleted.")).to_be_visible()
+    expect(ben.get_by_role("link", name="chimney-offer.pdf")).to_be_visible()
+    assert list_stored() == ["chimney-offer.pdf"]
+    ben.locator("#erase button").click()
+    expect(ben.get_by_text("This was deleted.")).to_be_visible()
+    assert list_stored() == []

@@ -4,6 +4,7 @@ import click
 
 from node.cli.actions.ballots.ballot_withdrawal import withdraw_ballot
 from node.cli.actions.ballots.ballots import quoted_title
+from node.cli.actions.discussion.erasures import sign_erasure
 from node.cli.actions.members.consequences import confirm_consequences
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
@@ -15,7 +16,6 @@ from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
 from node.errors import Refused
 from node.views.schemas import OperationAnswer, ProposalAnswer
 from node.views.schemas.ballots import BallotAnswer
-from protocol.ids import parse_operation_id
 
 
 @click.command("erase", short_help="Delete something that you wrote.")
@@ -79,11 +79,7 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
             get_consent().set_question("Delete it anyway?")
     if picked.kind == "ballot.open":
         _check_ballot_erasable(signer, picked.id)
-    for edit in (
-        _list_edits(signer, picked.id) if picked.kind == "comment.write" and answer.body.get("text") in indexes else ()
-    ):
-        signer.sign("talk.erase", operation=edit, attachments=[0])
-    erasure = signer.sign("talk.erase", operation=picked.id, attachments=sorted(indexes))
+    erasure = sign_erasure(signer, answer, indexes)
     after = signer.client.get(f"{signer.path}/operations/{picked.id}", OperationAnswer)
     kept = {content.index for content in after.contents if content.index in indexes and content.state != "erased"}
     if caller.as_json:
@@ -104,16 +100,6 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
         for copy in copies:
             verb = "erase" if copy.author.membership == signer.me.membership else "motion erase"
             print_lines(f"  moot {verb} {short_id(copy.suggestion)}")
-
-
-def _list_edits(signer: Signer, comment: str) -> list[str]:
-    """Return the ids of the edits of a comment, each of which has a text of its own."""
-    edits = list[str]()
-    after = ""
-    while page := signer.client.get(f"{signer.path}/operations?kind=talk.edit&most=1000{after}", list[OperationAnswer]):
-        edits += [edit.id for edit in page if edit.body.get("on") == parse_operation_id(comment).hex()]
-        after = f"&after={page[-1].id}"
-    return edits
 
 
 def _check_ballot_erasable(signer: Signer, ballot: str) -> None:

@@ -7,6 +7,7 @@ from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 from litestar.response import Redirect
 
+from node.support.remaining_names import format_remaining_names
 from node.views.messages.discussion.attachments import attachment_text, list_operation_files, signed_at
 from node.views.messages.discussion.comment_texts import comment_text, is_editable, list_earlier_texts, list_edits
 from node.views.messages.motions.objections import parse_objection
@@ -21,7 +22,7 @@ from node.web.components.discussion.proposal_editing import get_proposal, get_ve
 from node.web.notifications.alert_choices import AlertChoices
 from node.web.rendering import render_page
 from node.web.visits import MEMBER_SUFFIX_LENGTH, AccessDenied, Visit, VisitDependency
-from protocol.council.operations.annotations import SayInApp
+from protocol.council.operations.annotations import NameFiles, SayInApp
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 
@@ -71,6 +72,8 @@ def show_comment(visit: VisitDependency, word: FromPath[str]) -> Response[str]:
         it=comment,
         edit=plain if is_editable(original_text) else None,
         edits=" ".join(format_operation_id(edit.id) for edit in list_edits(visit.council, id)) if id in remarks else "",
+        namings=_format_namings(visit, id),
+        remaining_names=_map_remaining_names(visit, id),
         before=list_earlier_texts(visit.service, visit.council, id) if id in remarks else [],
         folding=build_hiding_answer(visit.service, visit.council, visit.names, id),
         asked=any(
@@ -153,6 +156,25 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
         " ".join(map(str, dict.fromkeys(erasable))),
         is_copy_hidden or not erasable,
     )
+
+
+def _format_namings(visit: Visit, id: bytes) -> str:
+    """Return `operation/index` for each attachment that still has names of the files of a comment or talk."""
+    council = visit.council
+    if id not in council.talk.remarks and id not in council.talks.said:
+        return ""
+    return " ".join(
+        f"{format_operation_id(one.id)}/{one.body.names}"
+        for one in council.beside.about(id)
+        if isinstance(one.body, NameFiles) and one.body.names not in council.erased(one.id)
+    )
+
+
+def _map_remaining_names(visit: Visit, id: bytes) -> dict[int, str]:
+    """Map the index of each file of a message to the names that are left once it is deleted."""
+    files = [(file.index, file.name or "") for file in list_operation_files(visit.service, visit.council, id)]
+    erased = visit.council.erased(id)
+    return {index: format_remaining_names(files, erased | {index}) for index, _ in files}
 
 
 def _get_comment_path(visit: Visit, id: bytes) -> str:

@@ -433,6 +433,25 @@ def test_erasing_a_comment_erases_its_edits(hall: Hall, monkeypatch: pytest.Monk
     assert [one["state"] for one in contents] == ["erased"]
 
 
+def test_erasing_files_of_a_comment_erases_their_names_and_keeps_the_others(hall: Hall, tmp_path: Path) -> None:
+    names = ("diagnosis.txt", "chimney-offer.txt")
+    for name in names:
+        (tmp_path / name).write_text("Some words")
+
+    def list_stored() -> list[str]:
+        data = b"".join(path.read_bytes() for path in hall.home.path.glob("folkmoot.db*"))
+        return [name for name in names if name.encode() in data]
+
+    hall.sign("ana", "propose", "Chimney", "--text", "Of brick.")
+    files = [f"--attach={tmp_path / name}" for name in names]
+    comment = hall.sign("ana", "comment", "Chimney", "--text", "See these.", *files, "--json").json["comment"]
+    hall.sign("ana", "erase", comment, "--attachment", "1")
+    assert list_stored() == ["chimney-offer.txt"]
+    assert "attached file 2: 'chimney-offer.txt'" in hall.look("show", "Chimney").out
+    hall.sign("ana", "erase", comment)
+    assert list_stored() == []
+
+
 def test_petnames_take_precedence_over_the_names_that_people_chose(hall: Hall) -> None:
     hall.look("council", "petname", "ben", "the miller")
     assert hall.look("council", "roll", "--json").json["members"][1]["name"] == "the miller"

@@ -29,8 +29,6 @@ def list_edits(council: Council, comment: bytes) -> list[Annotation]:
     Erased edits are left out, and all of them if the comment itself was erased.
     """
     edits = council.beside.edits(comment)
-    if not edits or council.talk.remarks[comment].text in council.erased(comment):
-        return []
     return [edit for edit in edits if getattr(edit.body, "text", None) not in council.erased(edit.id)]
 
 

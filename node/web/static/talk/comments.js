@@ -61,9 +61,17 @@ export async function edit({ say }, { on, at }, formData, form) {
 
 // edits: the ids of the operations that edited the text. They are erased first, since the page only offers to erase
 // until the original operation is erased.
-export async function erase({ say }, { operation, attachments, edits }) {
-  for (const id of edits?.split(" ").filter(Boolean) ?? []) await say("talk.erase", { operation: parseOperation(id), attachments: [0] }, { needs: [id] });
-  await say("talk.erase", { operation: parseOperation(operation), attachments: attachments.split(" ").map(Number) }, { needs: [operation] });
+// namings: "operation/index" for each attachment with the names of its files. They are erased first too.
+// names: those of the files that stay. They are signed last, since a server that is full only accepts the erasures.
+export async function erase({ say }, { operation, attachments, edits, namings, names }) {
+  const eraseParts = (id, indexes) => say("talk.erase", { operation: parseOperation(id), attachments: indexes.map(Number) }, { needs: [id] });
+  for (const id of edits?.split(" ").filter(Boolean) ?? []) await eraseParts(id, [0]);
+  for (const naming of namings?.split(" ").filter(Boolean) ?? []) {
+    const [id, index] = naming.split("/");
+    await eraseParts(id, [index]);
+  }
+  await eraseParts(operation, attachments.split(" "));
+  if (names) await say("talk.names", { on: parseOperation(operation), names: 0 }, { needs: [operation], texts: [names] });
 }
 
 export const unread = ({ path }, { member, muted }) => call(`${path}/unread`, { member, muted: muted !== undefined });

@@ -23,6 +23,28 @@ def test_authors_erase_their_own_attachments() -> None:
     assert erasure_events(more) == [AttachmentsErased(proposal, frozenset({0, 1}))]
 
 
+def test_edits_are_erased_with_the_text_of_their_comment_even_if_they_arrive_later() -> None:
+    world, (ada, ben) = found_with_members("Ben")
+    proposal = world.proposal(ada)
+    comment = world.say(ben, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=("Moved", "a file"))
+    body = {"on": comment, "text": 0}
+    edit = world.say(ben, "talk.edit", body, (comment,), texts=("To Quince Road",))
+
+    def erase(*indexes: int) -> list[bytes]:
+        erasure = {"operation": comment, "attachments": list(indexes)}
+        outcome = world.insert(world.draft(ben.device_seed(), "talk.erase", erasure, (comment,)))
+        return [event.operation for event in erasure_events(outcome)]
+
+    assert erase(1) == [comment]
+    assert not world.council.erased(edit)
+    assert erase(0) == [comment, edit]
+    assert world.council.erased(edit) == {0}
+    assert erase(0, 1) == [comment]
+    late = world.draft(ben.device_seed(), "talk.edit", body, (comment,), contents=(attachment("Number 4"),))
+    assert erasure_events(world.insert(late)) == [AttachmentsErased(late.operation.id, frozenset({0}))]
+    assert {event.operation for event in world.council.fold.edit_erasures.list_all()} == {edit, late.operation.id}
+
+
 def test_a_motion_erases_an_attachment_once() -> None:
     world, (ada, ben) = found_with_members("Ben")
     picture = world.draft(
