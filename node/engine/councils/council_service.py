@@ -24,6 +24,7 @@ from node.engine.councils.decoding import IncomingOperation, decode_incoming
 from node.engine.councils.disk_writer import DiskWriter
 from node.engine.councils.event_feed import AttachmentsArrived, EventFeed, EventSubject, Subscription
 from node.engine.councils.join_requests import JoinRequests, find_earlier_request
+from node.engine.councils.lost_devices import list_lost_nodes
 from node.engine.councils.operation_observers import OperationObserver
 from node.engine.councils.own_passes import OwnPasses
 from node.engine.councils.reading_passes import ReadingPasses
@@ -128,16 +129,41 @@ class CouncilService(CouncilReader):
         self.own_passes.load()
         # The node may have stopped right after an epoch granted a request, or may follow another branch now.
         self._settle_join_requests(self._councils)
+        self._delete_leftover_edits()
         return count
+
+    def _delete_leftover_edits(self) -> None:
+        """Delete the edits of erased comments, which an older program and its backups may have kept."""
+        batch = StoreBatch()
+        for stored in self._stored.values():
+            edits = stored.council.fold.edit_erasures.list_all()
+            awaited = stored.select_incomplete(edit.operation for edit in edits)
+            leftovers = [
+                edit
+                for edit in edits
+                if edit.operation in awaited or any(stored.find_attachment(edit.operation, one) for one in edit.indices)
+            ]
+            stored.apply_deletions(leftovers, batch)
+        if batch.erased:
+            self.disk.save(batch)
 
     # Readers
 
     def _read_clock(self) -> int:
         return self.clock()
 
+    def list_locked_out(self, council: Council) -> frozenset[bytes]:
+        """Return the other nodes that get nothing of a group, not even their removal, as a lost device added them."""
+        return list_lost_nodes(self._councils, council) - {self.node}
+
     def list_readers(self, council: Council) -> frozenset[bytes]:
-        """Return the nodes that a council lists, and those with a reading pass. A borrowed log is not lent on."""
+        """Return the nodes that a council lists, and those with a reading pass. A borrowed log is not lent on.
+
+        Those that are locked out of a group are left out.
+        """
         entitled = self.passes.list_entitled(council)
+        if locked_out := self.list_locked_out(council):
+            entitled -= locked_out
         if self.node not in entitled:
             return entitled | {self.node} if self.own_passes.has_pass(council.id) else entitled
         return entitled | holders if (holders := self.passes.list_holders(council)) else entitled

@@ -1,12 +1,35 @@
-"""Find devices that a council has removed, so that this node refuses them in its groups too.
+"""Find devices that a council has removed, so that this node refuses them and their computers in its groups too.
 
 A group's log lists a lost phone until one of the group's members confirms the new one, which can take days.
 """
 
 from collections.abc import Mapping
 from itertools import pairwise
+from typing import Final
+from weakref import WeakKeyDictionary
 
+from node.engine.councils.node_listings import get_node_listings
+from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
+
+_LOST_NODES: Final = WeakKeyDictionary[Council, CachedValue[frozenset[bytes]]]()
+
+
+def list_lost_nodes(councils: Mapping[bytes, Council], group: Council) -> frozenset[bytes]:
+    """Return the personal computers that lost devices added to a group, even if it has removed them since.
+
+    Empty for an ordinary council.
+    """
+    if not group.charter.chooses or not (personal := get_node_listings(group).personal):
+        return frozenset()
+
+    def select_lost() -> frozenset[bytes]:
+        return frozenset(
+            node for node, devices in personal.items() if any(is_lost_in_group(councils, group, one) for one in devices)
+        )
+
+    heads = [council.head for council in councils.values() if not council.charter.chooses]
+    return _LOST_NODES.setdefault(group, CachedValue()).of((group.head, len(heads), *heads), select_lost)
 
 
 def is_lost_in_group(councils: Mapping[bytes, Council], group: Council, device: bytes) -> bool:

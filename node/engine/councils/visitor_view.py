@@ -10,19 +10,21 @@ from node.engine.councils.representation import find_acting_person
 from node.engine.councils.unlisted_keys import UnlistedKeys
 from node.formats.i18n.english import Language
 from protocol.council.council import Council
+from protocol.council.operations.kinds import Choose
 
 ANY_READER: Final = b"any"
-"""The `reader` of a view whose user checks by itself who may see a borrowed log."""
+"""The `reader` of a view whose user checks by itself who may see a borrowed log or a group."""
 
 
 class _VisibleCouncils(Mapping[bytes, Council]):
-    """A node's councils, without the logs that it has borrowed for other people. It changes with them."""
+    """A node's councils, without other people's groups and the logs that it borrowed for them. It stays up to date."""
 
-    def __init__(self, service: CouncilService, home: bytes, reader: bytes | None) -> None:
+    def __init__(self, service: CouncilService, home: bytes, reader: bytes | None, *, with_groups: bool) -> None:
         self._service = service
         self._all = service.councils
         self._home = home
         self._reader = reader
+        self._with_groups = with_groups
         self._hidden_ids_cache: tuple[str, Set[bytes]] = "", frozenset()
 
     def _list_hidden(self) -> Set[bytes]:
@@ -44,17 +46,45 @@ class _VisibleCouncils(Mapping[bytes, Council]):
         people = (find_acting_person(council, membership, now) for membership in council.head.members)
         return self._reader == ANY_READER or self._reader in people
 
+    def _is_hidden_group(self, council: Council) -> bool:
+        """Return whether this is a group that the reader must not see. Anyone can name its id in an operation."""
+        if not _is_private_group(council) or council.id == self._home:
+            return False
+        if self._with_groups and self._reader is not None and _may_know_group(council, self._reader):
+            return False
+        if not self._home and self._reader is None:
+            return not council.head.parents  # The node itself does this group's work in a federation.
+        home = self._all.get(self._home)
+        return home is None or not (home.branch.seats_of(council.id) or council.branch.seats_of(home.id))
+
     def __getitem__(self, id: bytes) -> Council:
-        if id in self._list_hidden():
+        council = self._all[id]
+        if id in self._list_hidden() or self._is_hidden_group(council):
             raise KeyError(id)
-        return self._all[id]
+        return council
 
     def __iter__(self) -> Iterator[bytes]:
         hidden = self._list_hidden()
-        return (id for id in self._all if id not in hidden)
+        return (id for id, council in self._all.items() if id not in hidden and not self._is_hidden_group(council))
 
     def __len__(self) -> int:
-        return len(self._all) - len(self._list_hidden())
+        return sum(1 for _ in self)
+
+
+def _is_private_group(council: Council) -> bool:
+    """Return whether a council began as a group, and has become neither public nor a federation."""
+    is_group = council.charter.chooses and council.charters[0].chooses
+    return is_group and council.charter.visibility != "public" and not council.head.seats
+
+
+def _may_know_group(group: Council, person: bytes) -> bool:
+    """Return whether a person is in a group, or is asked to join it."""
+    if person == ANY_READER or person in group.head.persons():
+        return True
+    choices = {id for id, one in group.invitations.invites.items() if isinstance(one, Choose) and one.person == person}
+    return bool(choices) and any(
+        id in choices and not (one.withdrawn or one.used) for id, one in group.pending().invitations.items()
+    )
 
 
 class VisitorView:
@@ -66,6 +96,7 @@ class VisitorView:
     reader: the visitor's personal key. A log that is here by a reading pass is left out unless she acts in it.
     home: the id of a council to which all readers belong, and whose members they therefore know by name.
         Its log is never left out.
+    with_groups: whether to include the groups that the reader is in, or is asked to join. Others are left out.
     """
 
     def __init__(
@@ -75,13 +106,15 @@ class VisitorView:
         host: str = "",
         home: bytes = b"",
         reader: bytes | None = None,
+        *,
+        with_groups: bool = True,
     ) -> None:
         self._service: Final = service
         self.language: Final = language or Language()
         self.host: Final = host
         self.home: Final = home
         self._reader: Final = reader
-        self.councils: Final[Mapping[bytes, Council]] = _VisibleCouncils(service, home, reader)
+        self.councils: Final[Mapping[bytes, Council]] = _VisibleCouncils(service, home, reader, with_groups=with_groups)
         self.count_new_rivals: Final = service.count_new_rivals
         self.count_until_row: Final = service.count_until_row
         self.faults: Final = service.faults
@@ -111,8 +144,8 @@ class VisitorView:
         self.subscribe: Final = service.subscribe
 
     def with_home(self, home: bytes) -> "VisitorView":
-        """Return this view for the members of the council with this id."""
-        return self if home == self.home else VisitorView(self._service, self.language, self.host, home, self._reader)
+        """Return this view for all members of the council with this id, and so without the reader's other groups."""
+        return VisitorView(self._service, self.language, self.host, home, self._reader, with_groups=False)
 
     # The service replaces these while it runs, so they are looked up each time.
 

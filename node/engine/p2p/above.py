@@ -1,11 +1,12 @@
 """Ask a council's teller about a council above whose log this node lacks: one request and one response."""
 
 import logging
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable
 from typing import Final
 
 import trio
 
+from node.engine.councils.council_service import CouncilService
 from node.engine.transport import MAX_FRAME, Host, HostError, Stream
 from protocol.codec import decode, encode
 from protocol.council.council import Council
@@ -49,7 +50,7 @@ async def ask_teller(host: Host, council: Council, id: bytes | None) -> tuple[by
 
 
 async def answer_member(
-    councils: Mapping[bytes, Council],
+    service: CouncilService,
     build: Callable[[Council, bytes | None], Awaitable[bytes | None]],
     on_violation: Callable[[bytes, Malformed], None],
     stream: Stream,
@@ -64,6 +65,8 @@ async def answer_member(
     except Malformed as error:
         on_violation(stream.peer, error)
         return
-    home = councils.get(council)
-    if home is not None and stream.peer in home.head.listed() and (answer := await build(home, id)) is not None:
+    home = service.councils.get(council)
+    if home is None or stream.peer not in home.head.listed() - service.list_locked_out(home):
+        return
+    if (answer := await build(home, id)) is not None:
         await stream.send(answer)

@@ -165,9 +165,10 @@ class Gossip:
         """
         loaded = self._service.councils[council]
         links = loaded.branch.links
+        peers = unlisted_peers - self._service.list_locked_out(loaded)
         number = len(links) - 1
         while number and (epoch := arrivals.get(links[number].operation)) is not None:
-            for peer in unlisted_peers & loaded.entitled_at(number - 1) - loaded.entitled_at(number):
+            for peer in peers & loaded.entitled_at(number - 1) - loaded.entitled_at(number):
                 self._peer_queues[peer].push_removal(epoch)
             number -= 1
 

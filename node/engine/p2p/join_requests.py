@@ -11,6 +11,7 @@ from typing import Final
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.join_requests import REQUEST_KINDS
+from node.engine.councils.lost_devices import is_lost_in_group
 from node.engine.councils.submission_result import (
     Accepted,
     AlreadyStored,
@@ -105,6 +106,8 @@ async def process_join_request(service: CouncilService, envelope: bytes, peer: b
         council = service.councils.get(operation.council)
         if council is None or not council.entitled(service.node):
             return CLOSED_REFUSAL  # No one would see the request on a node that was removed from the roll.
+        if is_lost_in_group(service.councils, council, operation.author):
+            return CLOSED_REFUSAL
         if not all(dep in council for dep in operation.deps):
             # A dependency is newer than this log, or invented. Do not reveal that the council is here. Requests from
             # strangers are never queued, so the applicant has to ask again.

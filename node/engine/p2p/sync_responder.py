@@ -202,6 +202,8 @@ class SyncResponder(SyncSession):
         council = self._known_council
         if council is None or not peer_hello.epochs or council.id in self._service.own_passes.list_borrowed():
             return
+        if self._peer in self._service.list_locked_out(council):
+            return
         links = council.branch.links
         peer_latest = peer_hello.first + len(peer_hello.epochs) - 1
         # Only a former member can name an epoch. No one else can make us search the chain.

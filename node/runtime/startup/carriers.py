@@ -81,9 +81,7 @@ class Carriers:
             timeout=60,
         )
         report = partial(build_report, VisitorView(service))
-        host.handle(
-            ABOVE_PROTOCOL, partial(answer_member, service.councils, report, connections.handle_violation), timeout=60
-        )
+        host.handle(ABOVE_PROTOCOL, partial(answer_member, service, report, connections.handle_violation), timeout=60)
         self.results = ResultExchange(
             host, ReportExchange(service), intervals, connections.contact, connections.handle_violation
         )

@@ -14,7 +14,7 @@ from typing import Any, Literal, NamedTuple
 from weakref import WeakKeyDictionary
 
 import node.views.pending
-from node.engine.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.views.messages.audience_language import audience_language
 from node.views.pending import hooks
 from node.views.pending.feature import AnswerNote, CouncilSnapshot, Debt, Feature, ItemKind, PendingItem, Responsibility
@@ -153,6 +153,8 @@ def find_open_requests(
 
 
 def _load_items(service: CouncilSource, council: Council, zone: tzinfo | None) -> _CachedItems:
+    if isinstance(service, VisitorView):
+        service = service.with_home(council.id)  # Members of different groups share one entry.
     by_key = _ITEM_CACHE.setdefault(service.changed, {})
     now = service.clock()
     size = len(council)

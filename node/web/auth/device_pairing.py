@@ -65,6 +65,10 @@ def wait_for_owner(hall: HallDependency, data: JSONBody[PairingRequest]) -> Pair
     if any(hall.is_device_removed(council, device) for council in hall.service.councils.values()):
         return PairingStatus(ended=True)
     pending = hall.pending_devices.register(device)
+    if pending.proven.is_set() and hall.list_device_memberships(device):
+        # Its key is in the log now, so any member could ask here for its owner's groups.
+        hall.pending_devices.end(device)
+        pending = hall.pending_devices.register(device)
     if pending.person is None:
         return PairingStatus()
     return PairingStatus(format_did_key(pending.person), _list_memberships(hall, pending.person))

@@ -63,6 +63,10 @@ class PendingDevices:
         self._open[digits] = PendingDevice(device, now + _EXPIRY_SECONDS)
         return self._open[digits]
 
+    def end(self, device: bytes) -> None:
+        """Forget a phone's registration, and who its owner is."""
+        self._open.pop(format_phone_code(device), None)
+
     def find(self, digits: str) -> PendingDevice | None:
         """Return the new phone that shows the pairing code `digits`, or None if the code is unknown or has expired."""
         pending = self._open.get(digits)

@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 from litestar import Response, get
 from litestar.params import FromQuery
 
+from node.engine.councils.node_listings import get_node_listings
 from node.views.messages.members.contact_details import find_contact_details
 from node.views.messages.motions.effect_wording import word_line
 from node.views.messages.operations import own_action_text
@@ -140,7 +141,29 @@ def _render_device(visit: Visit, id: str) -> Response[str]:
         has_subscriptions=bool(visit.hall.calendar_links.find_secret(visit.me) or (mailbox and mailbox.address)),
         export=find_export_command(visit),
         counts=bool(list_owned_tellers(visit.council.head, visit.me)),
+        skipped=_list_skipped_councils(visit, parse_did_key(id)),
+        locked_out=_list_groups_with_computers(visit, parse_did_key(id)),
     )
+
+
+def _list_skipped_councils(visit: Visit, lost: bytes) -> list[str]:
+    """Name the reader's groups and councils that list a lost device, and in which this one cannot sign its removal."""
+    names = []
+    for council, me in visit.hall.list_person_memberships(visit.person):
+        devices = council.head.members[me].devices
+        if lost in devices and visit.device not in devices:
+            names.append(visit.names.council(council.id))
+    return sorted(names, key=str.casefold)
+
+
+def _list_groups_with_computers(visit: Visit, lost: bytes) -> list[str]:
+    """Name the reader's groups that list a personal computer which a lost device added."""
+    names = []
+    for council, me in visit.hall.list_person_memberships(visit.person):
+        nodes = set(council.head.members[me].nodes) - {visit.service.node}
+        if council.charter.chooses and any(lost in get_node_listings(council).personal.get(one, ()) for one in nodes):
+            names.append(visit.names.council(council.id))
+    return sorted(names, key=str.casefold)
 
 
 def _render_computer(visit: Visit, peer: str) -> Response[str]:

@@ -67,7 +67,9 @@ class ReportExchange:
     def write(self, id: bytes, peer: bytes, *, below: bool) -> bytes | None:
         """Return the report on the councils above the council `id`. None if `peer` may not have it."""
         council = self._view.councils.get(id)
-        if council is None or peer not in (self._service.list_readers(council) if below else council.head.listed()):
+        if council is None or peer not in self._service.list_readers(council):
+            return None
+        if not below and peer not in council.head.listed():
             return None
         parts = [
             *(part for one in self._view.councils.values() for part in (one.head, one.box.results)),

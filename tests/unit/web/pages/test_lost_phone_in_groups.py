@@ -1,0 +1,111 @@
+"""A phone that the council has removed reads nothing more in a group, even through a computer that it added."""
+
+import pytest
+import trio
+
+from node.engine.p2p.join_requests import process_join_request
+from node.engine.p2p.sync_messages import Acknowledgement
+from node.engine.p2p.sync_session import CLOSED_REFUSAL
+from protocol.council.operations.kinds import node_message
+from protocol.ids import format_did_key
+from protocol.keys import NODE_DOMAIN, sign
+from tests.support.councils.small_councils import public_key
+from tests.support.pages.group_scenes import ADA, BEN, CYD, DOV, open_street, path
+from tests.support.replication.memory_network import HOUR, play
+
+
+def build_listing(group, who, node_seed):
+    node = public_key(node_seed)
+    proof = sign(node_seed, NODE_DOMAIN, node_message(group.head.persons()[who.key], node))
+    return {"node": node, "possession": proof, "addresses": []}
+
+
+async def add_computer(scene, group, who, node_seed):
+    listing = await scene.say(who, group, "node.enrol", build_listing(group, who, node_seed))
+    await scene.until(lambda: listing in group.settled)
+
+
+@pytest.mark.trio
+async def test_only_personal_computers_of_a_lost_phone_stop_reading_and_it_adds_no_more(tmp_path):
+    async with open_street(tmp_path) as scene:
+        service = scene.service
+        group = await scene.start_group("Mediation", ADA, BEN, CYD)
+        for node_seed in (BEN.node_seed, CYD.node_seed, scene.pages.node.keys.host_seed):
+            await add_computer(scene, group, BEN, node_seed)
+        await add_computer(scene, group, CYD, CYD.node_seed)
+        assert service.list_readers(group) == {service.node, BEN.node, CYD.node}
+        await scene.lose_phone(BEN, carrier=ADA)
+        assert service.list_readers(group) == {service.node, CYD.node}
+        for who, answer in ((BEN, CLOSED_REFUSAL), (ADA, Acknowledgement(1))):
+            request = scene.sign(who, group, "node.enrol", build_listing(group, who, DOV.node_seed))
+            assert await process_join_request(service, request.encode(), DOV.node) == answer
+
+
+async def record_loss(home):
+    """Return a group's id, the council's log after Ben's loss, and three stages of the group's log."""
+    async with open_street(home) as scene:
+        group = await scene.start_group("Mediation", ADA, BEN, CYD, DOV)
+        for who in (ADA, BEN, CYD):
+            await add_computer(scene, group, who, who.node_seed)
+        logs = [list(scene.service.list_envelopes(group.id))]
+        await scene.say(ADA, group, "talk.open", {"title": 0}, "What Cyd told us")
+        await scene.decide(group, {"kind": "office", "office": "lawyer", "members": [group.id]}, ADA, CYD, DOV)
+        logs.append(list(scene.service.list_envelopes(group.id)))
+        await scene.say(BEN, group, "node.revoke", {"node": BEN.node})
+        await scene.until(lambda: BEN.node not in group.head.listed())
+        logs.append(list(scene.service.list_envelopes(group.id)))
+        await scene.lose_phone(BEN, carrier=ADA)
+        return group.id, list(scene.service.list_envelopes(scene.street.id)), logs
+
+
+def test_the_computer_of_a_lost_phone_gets_nothing_by_gossip_or_sync_not_even_its_removal(tmp_path):
+    group, council_log, (first, *later) = trio.run(record_loss, tmp_path / "server")
+
+    async def story(network):
+        ada = await network.start(ADA, [*council_log, *first])
+        ben = await network.start(BEN, first)
+        cyd = await network.start(CYD, first)
+        for other in (ben, cyd):
+            ada.host.connect(other.host)
+        for log in later:
+            await trio.sleep(1)
+            await ada.submit(log)
+            await trio.sleep(1)
+            ben.syncer.sync_soon(group, ada.key)
+            await trio.sleep(HOUR)
+            assert (ben.count(group), cyd.count(group)) == (len(first), len(log))
+            assert not ben.service.is_waiting(log[-1].operation.id)
+
+    play(tmp_path, story)
+
+
+@pytest.mark.trio
+async def test_lost_it_names_the_groups_in_which_this_phone_cannot_sign(tmp_path):
+    async with open_street(tmp_path) as scene:
+        member = scene.street.head.persons()[BEN.key]
+        keys = BEN.enrolment(member, 1)
+        del keys["person"]
+        scene.world.say(BEN, "device.enrol", {"membership": member, **keys})
+        scene.world.epoch()
+        await scene.pages.hears()
+        address = f"/me?show=device&id={format_did_key(BEN.device())}"
+        assert "still open will be cancelled" in await scene.pages.page(BEN, address, device=1)
+        group = await scene.start_group("Mediation", ADA, BEN)
+        await add_computer(scene, group, BEN, BEN.node_seed)
+        before = await scene.pages.page(BEN, address, device=1)
+        await scene.lose_phone(BEN, carrier=ADA)
+        for page in (before, await scene.pages.page(BEN, address, device=1)):
+            assert "cannot remove it from: Mediation. Its votes there still count." in page
+            assert "no more updates of these groups: Mediation." in page
+            assert "still open will be cancelled" not in page
+
+
+@pytest.mark.trio
+async def test_a_removed_phone_gets_no_later_decisions_of_the_group(tmp_path):
+    async with open_street(tmp_path) as scene:
+        group = await scene.start_group("Mediation", ADA, BEN, CYD)
+        await scene.lose_phone(BEN, carrier=ADA)
+        await scene.decide(group, {"kind": "office", "office": "talks to the lawyer", "members": [group.id]}, ADA, CYD)
+        request = {**await scene.prove(BEN.device_seed()), "epoch": 0}
+        _, reply = await scene.pages.post(None, f"{path(group)}/copy/end", request)
+        assert b"talks to the lawyer" not in reply
