@@ -12,6 +12,7 @@ from node.errors import Refused
 from node.views.messages.federation.applicant_codes import find_application_code
 from node.views.messages.json_data import get_reason
 from node.views.queries.discussion.text_changes import list_effects
+from node.views.queries.motions.obsolete_motions import find_misleading_reason
 from node.views.queries.motions.riders import compute_riders_key, confirms_entries
 from node.views.queries.motions.twins import group_twins
 from node.views.schemas import AgreeingAnswer
@@ -48,7 +49,9 @@ def limit_to_seen(visit: Visit, id: bytes, plan: AgreeingAnswer, seen: str | Non
         return plan
     council = visit.council
     held = replace(plan, assent=[], effect=None, needs=[], back=[])
-    if seen is None and confirms_entries(council, _get_version(council, id)):
+    motion = council.pending().motions.get(id)
+    is_misleading = motion is not None and find_misleading_reason(council, motion.effect, visit.service.clock())
+    if is_misleading or (seen is None and confirms_entries(council, _get_version(council, id))):
         if plan.given or plan.crossed:
             return held  # The member can still withdraw.
         raise build_outdated_refusal()
@@ -62,7 +65,7 @@ def limit_to_seen(visit: Visit, id: bytes, plan: AgreeingAnswer, seen: str | Non
 
 
 def build_outdated_refusal() -> Refused:
-    """Return the refusal for a form that does not say what it showed, where that matters."""
+    """Return the refusal for a form that is no longer offered, or does not say what it showed where that matters."""
     return Refused("form-outdated", "This may have changed since you opened the page. Reload it, and read it again.")
 
 

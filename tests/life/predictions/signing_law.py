@@ -49,7 +49,8 @@ def judge_term(claim: Claim, start: int, end: int, limit: int) -> Iterator[Fault
         datetime.strptime(one, "%d %B %Y, %I:%M %p").astimezone().timestamp() * 1000
         for one in _TERM.findall(claim.words)
     ]
-    ends += [start + int(days) * DAY_MS for days in re.findall(r"applies for (\d+) days", claim.words)]
+    if "The length above is counted from a date" not in claim.words:
+        ends += [start + int(days) * DAY_MS for days in re.findall(r"applies for (\d+) days", claim.words)]
     if not ends or any(abs(one - end) > bound for one in ends):
         yield Fault("dates", claim.page, claim.words)
     if end - start > limit + bound:

@@ -1,4 +1,4 @@
-"""Let a person at a terminal read the reasons and riders that her yes signs besides what she named."""
+"""Let a person at a terminal read the reasons, riders and check codes that her yes signs besides what she named."""
 
 from node.cli.actions.discussion.version_output import fetch_changes
 from node.cli.actions.signing import Signer
@@ -12,15 +12,34 @@ from protocol.ids import format_operation_id
 
 def show_reasons(signer: Signer, plan: MotionPlan) -> None:
     """Add the reasons that a plan's motions would record to the command's summary, each with its mover's name."""
-    consent = get_consent()
-    if not consent.is_complete:
+    if not get_consent().is_complete:
         return  # Each motion then gets a summary of its own.
-    effects = [one for summary in consent.shown for one in summary.values() if isinstance(one, ShownEffect)]
+    effects = _list_shown_effects()
     for motion in plan.motions:
         reason = get_reason(motion.effect)
         is_shown = any(one.rows == motion.effect_rows for one in effects)
         if reason and motion.motion in plan.steps.assent and not is_shown:
             signer.show_summary({"You also sign": f"{motion.mover.name}'s reason: “{' '.join(reason.split())}”"})
+
+
+def confirm_code(signer: Signer, plan: MotionPlan) -> None:
+    """Ask about a plan that gives a seat. Raise `Refused` if the check code that was shown has changed by then."""
+    if not (signer.asks and plan.signs):
+        return
+    effect = plan.steps.effect or plan.motions[0].effect
+    if effect["kind"] != "seat":
+        return
+    from node.cli.actions.decision_summary import fetch_effect_words
+
+    signer.confirm()
+    _ = signer.device_key  # The code can also change while she types her passphrase.
+    shown = [row for one in _list_shown_effects() for row in one.rows if row.sort == "code"]
+    for row in fetch_effect_words(signer, {**effect, "application": bytes.fromhex(effect["application"])}).rows:
+        if row not in shown and any(one.label == row.label for one in shown):
+            raise Refused(
+                "seat-code-changed",
+                f"The check code has changed to {row.after}, so your agreement was not signed. Ask that commune for its code. If it is the same, type the command again.",
+            )
 
 
 def confirm_riders(signer: Signer, plan: MotionPlan) -> None:
@@ -43,3 +62,7 @@ def confirm_riders(signer: Signer, plan: MotionPlan) -> None:
             "text-changed",
             "What is decided with this text has changed, so your agreement was not signed. If you still agree, type the command again.",
         )
+
+
+def _list_shown_effects() -> list[ShownEffect]:
+    return [one for summary in get_consent().shown for one in summary.values() if isinstance(one, ShownEffect)]

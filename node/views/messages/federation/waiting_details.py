@@ -55,21 +55,21 @@ def word_asked_effect(asked: AskedEffect, language: Language) -> EffectWording:
 
 def describe_asked_effect(asked: AskedEffect, language: Language) -> str:
     """Describe what a waiting effect does, in one paragraph for each note or row. Terminals get the signed wording."""
+    notes = _list_source_notes(asked, language)
     if language.is_precise:
-        lines = _restate_term(_list_frozen_lines(asked, language), asked, language)
+        lines = [*_list_frozen_lines(asked, language), *notes, *_list_term_dates(asked, language)]
     else:
-        lines = _list_lines_for_people(asked, language)
-    return _format_description([*lines, *_list_source_notes(asked, language)], language)
+        lines = [*_list_lines_for_people(asked, language), *notes]
+    return _format_description(lines, language)
 
 
-def _restate_term(lines: list[str], asked: AskedEffect, language: Language) -> list[str]:
-    """Replace a mandate's length by its dates, since its mover chooses from when that length is counted."""
+def _list_term_dates(asked: AskedEffect, language: Language) -> list[str]:
+    """List the lines that give a mandate's dates, of which the frozen wording has only the length."""
     if not isinstance(asked.sheet.effect, Mandated):
-        return lines
+        return []
     label = word_sentence("Term", language)
     term = [row for row in SheetFormats(asked.sheet, language).word().rows if row.label == label]
-    summary, _, *substitutes = lines
-    return [summary, *list_row_lines(term, language), *substitutes]
+    return ["The length above is counted from a date that its proposer chose.", *list_row_lines(term, language)]
 
 
 def list_asked_notes(asked: AskedEffect, language: Language) -> list[str]:

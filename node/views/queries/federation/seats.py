@@ -194,9 +194,11 @@ def list_applications(
     seated = {link.council for link in council.head.seats.values()}
     groups = group_twins(council)
     motion_ids = dict[bytes, list[str]]()
+    support = dict[str, int]()
     for motion in sorted(groups.pending, key=lambda motion: motion.id):
         if isinstance(motion.effect, SeatChild):
             motion_ids.setdefault(motion.effect.application, []).append(format_operation_id(motion.id))
+            support[format_operation_id(motion.id)] = len(council.count(motion).yes)
     answers = []
     for id in sorted(pending.carried):
         link = find_applicant(pending, id)
@@ -228,9 +230,10 @@ def list_applications(
         )
     answers.sort(key=lambda answer: (answer.time, answer.application))
     # Members who are apart each enter the same council's application. Everyone is led to the best supported one.
+    by_support = sorted(answers, key=lambda answer: -max((support[id] for id in answer.motions), default=0))
     best = {
         answer.council: answer
-        for answer in reversed(answers)
+        for answer in reversed(by_support)
         if answer.belongs and any(not groups.is_variant(parse_operation_id(motion)) for motion in answer.motions)
     }
     believed = (answer for answer in answers if parse_operation_id(answer.application) in pending.believed)

@@ -86,11 +86,11 @@ def find_superseded_reason(council: Council, motion: Motion, now: int = 0) -> st
     return (
         find_obsolete_reason(council, motion.effect, now)
         or _find_unreachable_reason(council, motion)
-        or _find_misleading_reason(council, motion.effect, now)
+        or find_misleading_reason(council, motion.effect, now)
     )
 
 
-def _find_misleading_reason(council: Council, effect: Effect, now: int) -> str | None:
+def find_misleading_reason(council: Council, effect: Effect, now: int) -> str | None:
     """Return a reason if a mandate would appoint someone else, or begin at another time, than it says."""
     if not isinstance(effect, Mandated):
         return None
