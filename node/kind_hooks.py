@@ -12,7 +12,7 @@ class KindRules(NamedTuple):
     repeatable_groups: the groups, such as `quick`, whose operations phones submit again after a restore from backup.
     unrepeatable: the exceptions to that, which are about the exact state at the time when they were signed.
     sorted_groups: the groups whose bodies have lists that are sorted by id, and so change order when they are repeated.
-    always_accepted: the kinds that a hosted council accepts even if its space is used up.
+    always_accepted: the kinds that a hosted council accepts like votes, even if its quota is used up.
     program_work: a word for `moot device program --may` -> the kinds that the program may then sign.
     hidden_by: a kind that `moot hide` accepts -> the kind that asks to hide it.
     """

@@ -8,6 +8,7 @@ from typing import Final
 from node import kind_hooks
 from node.errors import Refused
 from node.support.disk_space import measure_disk_use
+from protocol.council.operations.kinds import OPERATION_KINDS
 
 _MAX_COUNCIL_BYTES: Final = 200_000_000
 """The maximum size of one council with its texts and files, in bytes."""
@@ -17,13 +18,26 @@ _MAX_DISK_USE: Final = 0.9
 """The fraction of the disk in use at which files are no longer accepted."""
 _VOTE_BYTES: Final = 500_000_000
 """The free space on the disk that is reserved for votes and the like, in bytes."""
-_ALWAYS_ACCEPTED: Final = frozenset(
-    {"ballot.cast", "device.revoke", "motion.assent", "node.revoke", "proxy.cast", "proxy.give", "talk.erase"}
+_DECIDING_QUOTAS: Final = 2
+"""A council can decide until it has this many times its quota, so that it cannot use up the reserve of all others."""
+_REMEDY_BYTES: Final = 10_000_000
+"""The space beyond that for `_REMEDY_KINDS`, in bytes."""
+_REMEDY_KINDS: Final = frozenset({"council.uninvite", "device.revoke", "node.revoke", "talk.erase"})
+"""The kinds of operations that free space, or shut out a lost key."""
+_DECIDING_GROUPS: Final = frozenset(
+    {"assembly", "ballot", "member", "motion", "proxy", "replacement", "seat", "teller"}
 )
-"""Kinds of operations that are accepted even if the space is used up: votes, lost phones, and what frees space.
+_DECIDING_KINDS: Final = frozenset(
+    {"council.epoch", "merge", "proposal.withdraw", "trace.bring"}
+    | {"council.accept", "council.choose", "council.invite", "council.request", "device.enrol", "node.enrol"}
+)
+"""What else deciding and moving out need, including new keys and computers. Features add their own."""
 
-Features add their own.
-"""
+
+def _is_for_deciding(kind: str) -> bool:
+    if kind in OPERATION_KINDS and kind.partition(".")[0] in _DECIDING_GROUPS:
+        return True
+    return kind in _DECIDING_KINDS or any(kind in rules.always_accepted for rules in kind_hooks.kind_rules.values)
 
 
 class HostedSpace:
@@ -39,34 +53,38 @@ class HostedSpace:
         self._measure = measure
         self._rescued_bytes = _STORED_PER_LOG_BYTE * rescue_megabytes * 10**6
 
+    @property
+    def _quota(self) -> int:
+        return max(_MAX_COUNCIL_BYTES, self._rescued_bytes)
+
     def check_file(self) -> None:
         """Raise `Refused` if there is no space for another file of this council."""
         if measure_disk_use(self._home) >= _MAX_DISK_USE:
             raise Refused("host-disk", "The server's disk is nearly full, so it accepts no files.")
-        self._check_council_size()
+        self._check_council_size(self._quota)
 
     def measure_room(self) -> int:
         """Return how many more bytes this council can store within its own limit and that of the server's disk.
 
-        Negative if it has too many. Votes and the other kinds in `_ALWAYS_ACCEPTED` are stored even then.
+        Negative if it has too many. It can still decide then: see `check_operation`.
         """
         disk = shutil.disk_usage(self._home)
-        return min(int(_MAX_DISK_USE * disk.total) - (disk.total - disk.free), self._measure_unused_quota())
+        return min(int(_MAX_DISK_USE * disk.total) - (disk.total - disk.free), self._quota - self._measure())
 
     def check_operation(self, kind: str) -> None:
         """Raise `Refused` if there is no space for another operation of this kind, such as `comment.write`.
 
-        The kinds in `_ALWAYS_ACCEPTED` always pass, such as votes, assents, revoking a lost phone and erasing a text.
+        What deciding, moving out and freeing space need may use the disk's reserve, and exceed the quota up to a bound.
         """
-        if kind in _ALWAYS_ACCEPTED or any(kind in rules.always_accepted for rules in kind_hooks.kind_rules.values):
-            return
-        if shutil.disk_usage(self._home).free < _VOTE_BYTES:
+        if kind in _REMEDY_KINDS:
+            self._check_council_size(_DECIDING_QUOTAS * self._quota + _REMEDY_BYTES)
+        elif _is_for_deciding(kind):
+            self._check_council_size(_DECIDING_QUOTAS * self._quota)
+        elif shutil.disk_usage(self._home).free < _VOTE_BYTES:
             raise Refused("host-disk", "The server's disk is full, so it accepts only votes.")
-        self._check_council_size()
+        else:
+            self._check_council_size(self._quota)
 
-    def _measure_unused_quota(self) -> int:
-        return max(_MAX_COUNCIL_BYTES, self._rescued_bytes) - self._measure()
-
-    def _check_council_size(self) -> None:
-        if self._measure_unused_quota() < 0:
+    def _check_council_size(self, limit: int) -> None:
+        if self._measure() > limit:
             raise Refused("host-space", "This council has used all of its space on the server.")

@@ -4,7 +4,7 @@ The administrator can close councils, replace the link for starting new ones, an
 that the clock is right, and that the old server is off after a backup was restored.
 """
 
-from typing import Final, Literal
+from typing import Final
 
 import trio
 
@@ -48,7 +48,7 @@ def list_expired_rooms(registry: RoomRegistry, clock: Clock) -> list[str]:
     labels: list[str] = []
     for label, room in registry.by_label.items():
         if room.moved:
-            keep_until = room.moved + _MOVED_SECONDS
+            keep_until = max(room.moved + _MOVED_SECONDS, room.closed_until)
         elif room.blocked:
             keep_until = room.closed_until
         else:
@@ -149,7 +149,6 @@ class HostAdministration:
         For 30 days, its members can still read the reason and download everything.
         """
         label = self._parse_name(name)
-        self._check_still_here(label)
         self._rooms.registry.close_room(label, _check_reason(reason), self._compute_deadline(_CLOSED_SECONDS))
         return await self._restart(label)
 
@@ -159,7 +158,6 @@ class HostAdministration:
         reason: why the council is blocked.
         """
         label = self._parse_name(name)
-        self._check_still_here(label)
         self._rooms.registry.block_room(label, _check_reason(reason), self._compute_deadline(_BLOCKED_SECONDS))
         return await self._restart(label)
 
@@ -219,12 +217,6 @@ class HostAdministration:
         self._rooms.wake_soon(label)
         return self._build_status(label)
 
-    def _check_still_here(self, label: str) -> None:
-        if (room := self._rooms.registry.by_label.get(label)) is not None and room.moved:
-            raise Refused(
-                "gate-room", f"This council has moved to its own computer. To close its address: moot gate end {label}"
-            )
-
     def _compute_deadline(self, seconds: int) -> int:
         return self._node.clock() // 1000 + seconds
 
@@ -234,22 +226,13 @@ class HostAdministration:
 
     def _build_status(self, label: str) -> HostedCouncilStatus:
         room = self._rooms.registry.by_label[label]
-        state: Literal["open", "closed", "blocked", "moved"]
-        if room.blocked:
-            state = "blocked"
-        elif room.closed:
-            state = "closed"
-        elif room.moved:
-            state = "moved"
-        else:
-            state = "open"
         return HostedCouncilStatus(
             address=self._rooms.get_address(label),
             since=1000 * room.since,
             used=1000 * room.used,
             people=room.people,
             awake=label in self._rooms.awake,
-            state=state,
+            state=room.state,
             reason=room.blocked or room.closed,
             until=1000 * room.closed_until or None,
         )

@@ -61,6 +61,7 @@ class RoomPages:
         links.outside = address.origin
         local = replace(node.build_context(0), hall=links)
         self.hall: Final = Hall(local, address, links)
+        self._is_closed = bool(room.closed)
         self._sessions_path = node.config.hall_path / "sessions.json"
         self._faults = node.arrival_counts.faults
         self._app = build_application(self.hall)
@@ -82,15 +83,16 @@ class RoomPages:
     ) -> None:
         """Serve the council's web pages on the connections from `phones`, until cancelled.
 
-        Meanwhile, send the council's push and chat messages, and keep its caches filled.
+        Meanwhile, send the council's push and chat messages unless it is closed, and keep its caches filled.
 
         certificate: the TLS certificate. If it is None, phones are disconnected without an answer.
         """
         async with trio.open_nursery() as nursery:
             tasks = IsolatedNursery(nursery, "hall", self._faults)
             tasks.keep_running(self._fill_caches)
-            tasks.keep_running(keep_sending_push_messages, self.hall)
-            tasks.keep_running(keep_posting, self.hall)
+            if not self._is_closed:
+                tasks.keep_running(keep_sending_push_messages, self.hall)
+                tasks.keep_running(keep_posting, self.hall)
             limits = ConnectionLimits(
                 _MAX_CONNECTIONS, _MAX_CONNECTIONS * 3 // 4, _MEMBER_CONNECTIONS, _SPARE_CONNECTIONS
             )

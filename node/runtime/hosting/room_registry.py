@@ -8,7 +8,7 @@ import secrets
 import time
 from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import Final
+from typing import Final, Literal
 
 import msgspec
 
@@ -56,6 +56,15 @@ class RegisteredRoom(msgspec.Struct, frozen=True):
     moved: int = 0
     council: str = ""
     is_rescue: bool = False
+
+    @property
+    def state(self) -> Literal["open", "closed", "blocked", "moved"]:
+        """What visitors find at the council's address. A move does not undo closing or blocking."""
+        if self.blocked:
+            return "blocked"
+        if self.closed:
+            return "closed"
+        return "moved" if self.moved else "open"
 
 
 class RoomRegistry:
@@ -122,17 +131,17 @@ class RoomRegistry:
             self._save_room(label, msgspec.structs.replace(room, council=council, is_rescue=is_rescue))
 
     def list_lonely(self) -> list[str]:
-        """Return the rooms with at most one member, in the order in which they give way to new ones.
+        """Return the open rooms with at most one member, in the order in which they give way to new ones.
 
         Rescues that have begun come last, since those who have agreed to one cannot agree to another for a week.
         """
         rooms = self.by_label
-        lonely = (
-            label
-            for label, room in rooms.items()
-            if room.people <= 1 and not (room.closed or room.blocked or room.moved)
-        )
+        lonely = (label for label, room in rooms.items() if room.people <= 1 and room.state == "open")
         return sorted(lonely, key=lambda label: (rooms[label].people, rooms[label].is_rescue))
+
+    def count_places(self) -> int:
+        """Return how many councils count against the server's limit. Blocked ones do not, or spam could fill it."""
+        return sum(room.state != "blocked" for room in self.by_label.values())
 
     def is_refused(self, council: str) -> bool:
         """Return whether the council with this hash is closed or blocked here, or was so when it was deleted."""
@@ -143,25 +152,43 @@ class RoomRegistry:
     def close_room(self, label: str, reason: str, until: int) -> None:
         """Mark a hosted council as closed, so that its members can only read `reason` and download their data.
 
+        Raises `Refused` if it has moved, or is blocked: its files must then be neither offered nor deleted early.
+
         label: the council's subdomain.
         until: when the council will be deleted (s since 1970).
         """
-        self._save_room(label, msgspec.structs.replace(self._get_room(label), closed=reason, closed_until=until))
+        room = self._get_unmoved_room(label)
+        if room.blocked:
+            raise Refused(
+                "gate-room",
+                f"This council is blocked, and closing would let its members download it. If you want that, first type: moot gate reopen {label}",
+            )
+        self._save_room(label, msgspec.structs.replace(room, closed=reason, closed_until=until))
 
     def block_room(self, label: str, reason: str, until: int) -> None:
-        """Block a council, so that no one can read or download anything.
+        """Block a council, so that no one can read or download anything. Raises `Refused` if it has moved.
 
         label: the council's subdomain.
         until: when it will be deleted (s since 1970).
         """
-        self._save_room(label, msgspec.structs.replace(self._get_room(label), blocked=reason, closed_until=until))
+        room = self._get_unmoved_room(label)
+        self._save_room(label, msgspec.structs.replace(room, blocked=reason, closed_until=until))
 
     def reopen_room(self, label: str) -> None:
-        """Reopen a council that was closed or blocked.
+        """Reopen a council that was closed or blocked. Raises `Refused` if it has only moved.
 
         label: the council's subdomain.
         """
-        self._save_room(label, msgspec.structs.replace(self._get_room(label), closed="", closed_until=0, blocked=""))
+        room = self._get_room(label)
+        if room.state == "moved":
+            raise Refused(
+                "gate-room",
+                f"This council has moved to its own computer. If you ended its connection, type: moot gate invite {label}",
+            )
+        if room.state != "open":
+            # No one could use it meanwhile, so it must not be deleted as unused when it starts.
+            used = max(room.used, _get_day(int(self._now())))
+            self._save_room(label, msgspec.structs.replace(room, closed="", closed_until=0, blocked="", used=used))
 
     def allow_move(self, label: str, invitation: str) -> None:
         """Record that a hosted council may move from this server to a computer that its members run themselves.
@@ -195,6 +222,15 @@ class RoomRegistry:
         if room is None:
             raise Refused(
                 "gate-room", f"This host has no council at {label!r}: 'moot gate list' shows those that it has."
+            )
+        return room
+
+    def _get_unmoved_room(self, label: str) -> RegisteredRoom:
+        room = self._get_room(label)
+        if room.moved:
+            raise Refused(
+                "gate-room",
+                f"This council has moved to its own computer. To close its address, also for computers that share it: moot gate end {label} --all",
             )
         return room
 

@@ -145,6 +145,8 @@ class RoomTasks:
         return [at for at in (self._node.teller.next_wake, self.find_next_end()) if at is not None]
 
     def _list_errands(self) -> list[int]:
-        messages = (find_next_message_time(self._hall), find_next_chat_time(self._hall))
         returns = [scheduled.at for scheduled in list_scheduled_returns(self._node.service)]
+        if self._start.about.closed:
+            return returns
+        messages = (find_next_message_time(self._hall), find_next_chat_time(self._hall))
         return [*returns, *(at for at in messages if at is not None)]

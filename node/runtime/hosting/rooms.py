@@ -213,9 +213,9 @@ class Rooms:
         return name == self._domain or bool(self._find_label(name))
 
     def has_moved(self, name: str) -> bool:
-        """Return whether the council with this host name has moved from this server to another computer."""
+        """Return whether the council with this host name has moved elsewhere, and is neither closed nor blocked."""
         record = self.registry.by_label.get(self._find_label(name))
-        return record is not None and bool(record.moved)
+        return record is not None and record.state == "moved"
 
     def _find_label(self, name: str) -> str:
         """Return the label (subdomain) of the hosted council with this host name. Empty if there is none."""
@@ -237,10 +237,9 @@ class Rooms:
         """
         label = self._find_label(name)
         for _ in range(_MAX_ATTEMPTS):
-            record = self.registry.by_label.get(label)
-            if record is None or record.blocked or record.moved or self.paused or self.registry.error:
-                return await self._start_page.accept_phone(phone, token, received)
             room = await self._wake(label)
+            if room is None:
+                return await self._start_page.accept_phone(phone, token, received)
             room.phones += 1
             room.last_phone = trio.current_time()
             try:
@@ -264,7 +263,7 @@ class Rooms:
             raise Refused("host-full", "This server has no room for another council: its disk is nearly full.")
         async with self._creating:  # Otherwise several new councils would replace the same old one.
             await self._replace_lonely_rooms()
-            if len(self.registry.by_label) >= self._max_rooms:
+            if self.registry.count_places() >= self._max_rooms:
                 raise Refused("host-full", f"This server already has {self._max_rooms} councils, which is its limit.")
             label = self.registry.choose_label()
             created = await self._ask(CreateRoom(label), RoomCreated)
@@ -317,14 +316,19 @@ class Rooms:
         """
         rooms = self.registry.by_label
         lonely = self.registry.list_lonely()
-        surplus = max(len(lonely) + 1 - _MAX_LONELY, len(rooms) + 1 - self._max_rooms, 0)
+        missing_places = self.registry.count_places() + 1 - self._max_rooms
+        if missing_places > len(lonely):
+            return  # The new council is refused anyway.
+        surplus = max(len(lonely) + 1 - _MAX_LONELY, missing_places, 0)
         for label in lonely[:surplus]:
-            if label not in self.registry.by_label:
-                continue  # It has been deleted in the meantime.
+            if label not in self.registry.list_lonely():
+                continue  # It has been deleted, closed or blocked in the meantime.
             if label not in self._awake and not rooms[label].people:
                 await self.remove_room(label)  # No council was founded there.
                 continue
             room = await self._wake(label)
+            if room is None or label not in self.registry.list_lonely():
+                continue
             with contextlib.suppress(OSError):  # The process has just ended.
                 room.line.send(GIVE_WAY)
             with trio.move_on_after(_END_SECONDS):
@@ -332,19 +336,26 @@ class Rooms:
             async with self._removing:  # Wait until its data folder is deleted.
                 pass
 
-    async def _wake(self, label: str) -> RoomProcessHandle:
-        """Return the process of a hosted council, after starting it if necessary.
+    def _may_run(self, label: str) -> bool:
+        record = self.registry.by_label.get(label)
+        return record is not None and not (record.blocked or record.moved or self.paused or self.registry.error)
+
+    async def _wake(self, label: str) -> RoomProcessHandle | None:
+        """Return the process of a hosted council, after starting it if necessary. None if it must not run.
 
         label: the council's subdomain.
         """
-        while (room := self._awake.get(label)) is None or room.is_ending:
-            if room is not None:
+        while self._may_run(label):  # It can be blocked during each wait.
+            room = self._awake.get(label)
+            if room is None:
+                await self._free_memory()
+                if label not in self._awake and self._may_run(label):
+                    await self._start(label)
+            elif room.is_ending:
                 await room.ended.wait()
-                continue
-            await self._free_memory()
-            if label not in self._awake:
-                await self._start(label)
-        return room
+            else:
+                return room
+        return None
 
     async def _start(self, label: str) -> None:
         record = self.registry.by_label[label]
@@ -393,7 +404,10 @@ class Rooms:
         """
         while True:
             changed = self._changed
-            for label in [] if self.paused else self._schedule.list_due(self._now()):
+            if self.paused:
+                await changed.wait()
+                continue
+            for label in self._schedule.list_due(self._now()):
                 await self._starts.acquire()
                 self._schedule.remove_room(label)
                 self._tasks.start_isolated(self._wake_for_task, label)
@@ -408,9 +422,8 @@ class Rooms:
         label: the council's subdomain.
         """
         try:
-            record = self.registry.by_label[label]
-            if not (record.blocked or record.moved):
-                room = await self._wake(label)
+            room = await self._wake(label)
+            if room is not None:
                 with trio.move_on_after(_START_SECONDS):
                     await room.answered.wait()
         finally:
@@ -459,6 +472,8 @@ class Rooms:
                 # After a restore from a backup, the council may be unregistered or have another user.
                 self.registry.add_room(label, user)
                 self._schedule_wake(label, wake)
+                if self.registry.by_label[label].state == "closed":
+                    self.wake_soon(label)  # Its plan may date from before it was closed.
             case RoomEnded(label, wake):
                 if (room := self._awake.pop(label, None)) is not None:
                     room.is_ending = True

@@ -1,13 +1,17 @@
 """Tests of the disk space of hosted councils: the last part of it is reserved for votes."""
 
+import re
 from pathlib import Path
 from typing import NamedTuple
 
 import pytest
 
+from node.cli.terminal.consent import is_deciding
 from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from node.errors import Refused
 from node.web.hosted_space import HostedSpace
+from protocol.council.operations.kinds import OPERATION_KINDS
+from tests.support.assemblies.small_assemblies import AssemblyCouncil
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.pages.page_client import open_pages
 
@@ -51,6 +55,50 @@ def test_a_filling_disk_refuses_files_then_comments_but_not_votes(
     assert list_refusals(3) == ["host-space", "host-space", ""]
     assert [find_refusal(space, kind) for kind in ("proxy.give", "proxy.cast")] == ["", ""]
     assert [find_refusal(HostedSpace(tmp_path, lambda: stored, limit)) for limit in (64, 128)] == ["host-space", ""]
+
+
+def list_accepted(home: Path, megabytes: int) -> set[str]:
+    """Return the kinds that a council of this size can still store, among all known ones and a made-up one."""
+    space = HostedSpace(home, lambda: megabytes * 10**6)
+    return {kind for kind in (*OPERATION_KINDS, "ballot.chat") if not find_refusal(space, kind)}
+
+
+@pytest.mark.parametrize(("free", "megabytes"), [(GB // 10, 1), (3 * GB, 400)], ids=["disk", "quota"])
+def test_a_full_host_accepts_every_deciding_kind(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, free: int, megabytes: int
+) -> None:
+    monkeypatch.setattr("shutil.disk_usage", lambda _: DiskUsage(free))
+    script = Path(__file__).parents[3] / "node/web/static/second_opinion/saved_operations.js"
+    table = script.read_text(encoding="utf-8").partition("const DECIDING")[2].partition("\n}))")[0]
+    on_pages = set(re.findall(r'^  "(\w+\.\w+)":', table, re.MULTILINE))
+    assert "seat.apply" in on_pages
+    accepted = list_accepted(tmp_path, megabytes)
+    assert accepted >= on_pages | set(filter(is_deciding, OPERATION_KINDS))
+    assert accepted >= {"council.epoch", "device.enrol", "member.return", "merge", "node.enrol"}
+    assert not accepted & {"app.say", "ballot.chat", "comment.write", "council.found", "proposal.open", "talk.like"}
+
+
+def test_every_kind_has_a_bound_and_freeing_space_stops_last(tmp_path: Path) -> None:
+    assert list_accepted(tmp_path, 401) == {"council.uninvite", "device.revoke", "node.revoke", "talk.erase"}
+    assert list_accepted(tmp_path, 411) == set()
+
+
+@pytest.mark.trio
+async def test_an_assembly_votes_by_proxy_on_a_full_server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    save_hosted_room(tmp_path, HostedRoom("https://abcdefghjk.valley.test", HostNotice("Valley")))
+    monkeypatch.setattr("shutil.disk_usage", lambda _: DiskUsage(GB // 10))
+    ada = Person("Ada")
+    ben = Person("Ben")
+    us = AssemblyCouncil()
+    call = us.call(("Dues", "special", us.world.proposal(ben), None, False))
+    proxy = us.world.say(ben, "proxy.give", {"call": call, "to": us.member(ada), "revision": 0}, (call,))
+    us.reach(call)
+    ballot = us.open(call, 0)
+    async with open_pages(tmp_path, us.world) as pages:
+        vote = {"ballot": ballot, "revision": 0, "choice": "yes", "for": us.member(ben)}
+        us.world.say(ada, "proxy.cast", vote, (ballot, proxy))
+        status, reply = await pages.press(ada, "//operations", wire(us.world.said[-1]))
+    assert (status, reply["state"]) == (200, "accepted")
 
 
 @pytest.mark.trio

@@ -69,6 +69,76 @@ def test_closed_and_blocked_rooms_are_reopened(home: Home) -> None:
         rooms.close_room(label, "Spam.", 5)
 
 
+def change_room(home: Home, label: str, step: str) -> None:
+    rooms = home.rooms()
+    steps = {
+        "found": lambda: rooms.record_use(label, 1, 0),
+        "rescue": lambda: rooms.record_council(label, "hash", is_rescue=True),
+        "allow": lambda: rooms.allow_move(label, "invitation"),
+        "move": lambda: rooms.record_move(label),
+        "close": lambda: rooms.close_room(label, "Spam.", int(home.now) + 30 * DAY),
+        "block": lambda: rooms.block_room(label, "A court.", int(home.now) + 180 * DAY),
+        "reopen": lambda: rooms.reopen_room(label),
+    }
+    steps[step]()
+
+
+COMMANDS = ("close", "block", "reopen")
+OUTCOMES = {
+    "": ("closed", "blocked", "open"),
+    "found": ("closed", "blocked", "open"),
+    "rescue": ("closed", "blocked", "open"),
+    "allow": ("closed", "blocked", "open"),
+    "close": ("closed", "blocked", "open"),
+    "block": ("refused", "blocked", "open"),
+    "close block": ("refused", "blocked", "open"),
+    "move": ("refused", "refused", "refused"),
+    "close move": ("refused", "refused", "moved"),
+    "block move": ("refused", "refused", "moved"),
+}
+"""What has happened to a council -> its state after each of `COMMANDS`."""
+
+
+@pytest.mark.parametrize("command", COMMANDS)
+@pytest.mark.parametrize("history", OUTCOMES)
+def test_each_command_works_or_changes_nothing_in_every_state(home: Home, history: str, command: str) -> None:
+    label = "abcdefghjk"
+    home.rooms().add_room(label, 0)
+    for step in history.split():
+        change_room(home, label, step)
+    expected = OUTCOMES[history][COMMANDS.index(command)]
+    if expected == "refused":
+        before = home.rooms().by_label[label]
+        with pytest.raises(Refused, match=f"moot gate .* {label}"):
+            change_room(home, label, command)
+        assert home.rooms().by_label[label] == before
+        return
+    change_room(home, label, command)
+    rooms = home.rooms()
+    assert rooms.by_label[label].state == expected
+    assert (label in rooms.list_lonely()) == (expected == "open")
+    assert rooms.count_places() == (expected != "blocked")
+
+
+@pytest.mark.parametrize(("days", "is_expired"), [(179, False), (181, True)])
+def test_a_move_does_not_shorten_a_block(home: Home, days: int, is_expired: bool) -> None:
+    home.rooms().add_room("abcdefghjk", 0)
+    for step in ("block", "move"):
+        change_room(home, "abcdefghjk", step)
+    clock = Clock(home.store, lambda: round(1000 * (home.now + days * DAY)), lambda: 0, lambda: False)
+    clock.accept_time()
+    assert bool(list_expired_rooms(home.rooms(), clock)) == is_expired
+
+
+def test_a_reopened_council_does_not_count_as_unused(home: Home) -> None:
+    home.rooms().add_room("abcdefghjk", 0)
+    home.now += 300 * DAY
+    change_room(home, "abcdefghjk", "block")
+    home.now += 100 * DAY
+    change_room(home, "abcdefghjk", "reopen")
+    assert home.rooms().by_label["abcdefghjk"].used == 20_400 * DAY
+
+
 def test_damaged_registry_opens_no_room(home: Home) -> None:
     home.rooms().add_room("abcdefghjk", 0)
     home.file.write_bytes(b"{")
