@@ -175,7 +175,7 @@ def test_the_terminal_does_not_turn_four_tellers_into_one_unannounced(tmp_path):
         council = ana.moot("council", "show", "--json").json["council"]
         with run_in_thread(tmp_path / "lost") as lost:
             offers = [home.moot("node", "teller", council).out.split()[0] for home in (ana, *others, lost.home)]
-        assert "1 becomes 4" in ana.sign("motion", "tellers", *offers, *wait).err
+        assert re.search("(?s)1 becomes 4.*can read all records", ana.sign("motion", "tellers", *offers, *wait).err)
         for home in others:
             assert home.moot("council", "list", *wait).code == 0
         advice = ana.moot("doctor").out

@@ -115,7 +115,6 @@ def app(visit: VisitDependency, proposal: FromPath[str], text: FromQuery[str | N
         told=requested_app is not None
         and (trial_file is not None or requested_app.author.membership == format_operation_id(visit.me)),
         broken=trial_file is not None and _load_trial_html(trial_file) is None,
-        readers=visit.council.charter.visibility,
     )
     # The policy contains the whole path, so that an app cannot replace itself with another one or with a page
     # elsewhere.

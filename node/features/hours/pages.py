@@ -98,7 +98,6 @@ def show_hours(
         took=min(_LENGTHS, key=lambda length: abs(length - minutes)),
         when=(current_day if day is None else min(day, current_day)).isoformat(),
         promise=reader.language.gettext(messages.HOURS_NOTICE),
-        public=visit.council.charter.visibility == "public",
         **_build_common_context(visit),
     )
 

@@ -7,11 +7,14 @@ from msgspec.structs import replace
 from node.engine.context import Network, NodeContext
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.serialization.invitation_ticket import MAX_NODES, select_addresses
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.messages.discussion.attachments import signed_at
 from node.views.messages.effects import build_effects
 from node.views.messages.federation.referrals import find_waiting
 from node.views.messages.people import PeopleNames
+from node.views.messages.readers import describe_other_readers
 from node.views.queries.motions.twins import group_twins
+from node.views.queries.readers import find_readers
 from node.views.queries.tellers.paused_teller import describe_resuming
 from node.views.queries.tellers.seals import compute_council_seal
 from node.views.queries.tellers.teller_alarm import are_epochs_withheld, list_alarming_ballots
@@ -291,6 +294,7 @@ def build_charter_answer(service: CouncilSource, council: Council) -> CharterAns
         words={matter: threshold.words() for matter, threshold in sorted(charter.thresholds.items())},
         reviewer=None if charter.check is None else PeopleNames(service, council).council(charter.check.id),
         coming=None if coming == charter else coming.data(),
+        other_readers=describe_other_readers(find_readers(service, council), TERMINAL_LANGUAGE),
     )
 
 

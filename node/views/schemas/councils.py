@@ -67,6 +67,8 @@ class CharterAnswer(Answer, frozen=True):
     """The name of the council that reviews adopted texts; null if none does."""
     coming: dict[str, Any] | None = None
     """The charter that is decided and waits for the tellers; null if there is none. New changes build on it."""
+    other_readers: str = ""
+    """Who can read the council besides its members, in sentences; empty if no one can."""
 
 
 class OfficeAnswer(Answer, frozen=True):

@@ -24,7 +24,7 @@ from node.web.admin.founding_choices import find_founding_kinds, list_founding_s
 from node.web.admin.start_over import is_founder_alone
 from node.web.components.first_evening import find_rules_vote
 from node.web.cookies import BrowserRequest
-from node.web.rendering import render_public_page
+from node.web.rendering import build_reader_values, render_public_page
 from node.web.static_files import get_static_path
 from node.web.visits import AccessDenied, Hall, HallDependency
 from protocol.council.council import Council
@@ -139,6 +139,7 @@ def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[st
         invitation=summary,
         communes=is_common_council(council),
         depth=envelope.operation.depth,
+        **build_reader_values(hall, request, council),
     )
 
 

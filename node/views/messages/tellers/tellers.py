@@ -5,6 +5,7 @@ from typing import Final
 
 from node.formats.i18n.languages import TERMINAL_LANGUAGE, Language
 from node.views.messages.reader_context import capitalize, join_names
+from node.views.messages.readers import describe_teller_access
 from node.views.schemas import CouncilAnswer, TellerAnswer
 from node.views.schemas.teller_exchange import TellerExchangeAnswer
 from protocol.tellers.teller_profiles import TELLER_PROFILES
@@ -96,7 +97,7 @@ def describe_teller_count(before: int, after: int, language: Language = TERMINAL
 
 
 def describe_handover(before: str, after: str, language: Language = TERMINAL_LANGUAGE) -> list[str]:
-    """Say what an ordinary decision to change the tellers does to their number, and to open votes.
+    """Say what an ordinary decision to change the tellers does to their number and to open votes, and what they see.
 
     before, after: the profiles. The result is empty if one is unknown, since such a change lapses.
     """
@@ -108,7 +109,7 @@ def describe_handover(before: str, after: str, language: Language = TERMINAL_LAN
     lines.append(language.gettext("Open votes go on, if enough of today’s counting computers stay on to count them."))
     if before != after:  # The profile is part of the charter.
         lines.append(language.gettext("Any change of the rules that is not in force by then has to be proposed again."))
-    return lines
+    return [*lines, describe_teller_access(language)]
 
 
 def describe_lost_votes(titles: Iterable[str | None], language: Language = TERMINAL_LANGUAGE) -> str:

@@ -1,0 +1,23 @@
+"""Work out who can read a council, for every page, letter and command that says so."""
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.engine.home.hosted_room import HostedRoom
+from node.views.messages.readers import Readers
+from protocol.council.council import Council
+
+
+def find_readers(service: CouncilSource, council: Council, room: HostedRoom | None = None) -> Readers:
+    """Return who can read a council besides its members.
+
+    room: set if this node runs on a host. To other nodes, the host is a teller like any other.
+    """
+    head = council.head
+    outside = head.listed().difference(*(member.nodes for member in head.members.values()))
+    if room is not None:
+        outside.discard(service.node)
+    return Readers(
+        visibility=head.charter.visibility,
+        host=None if room is None else room.host.name,
+        has_outside_teller=bool(outside),
+        has_seats=bool(head.seats),
+    )
