@@ -35,7 +35,9 @@ def describe_other_readers(readers: Readers, language: Language) -> str:
     sentences = []
     if readers.is_public:
         sentences.append(
-            language.gettext("This council is public: anyone can get its records, with names, comments and open votes.")
+            language.gettext(
+                "This council is public: anyone can get its records, with names, comments and non-secret votes."
+            )
         )
     else:
         if readers.visibility == "seats":
@@ -65,5 +67,5 @@ def describe_other_readers(readers: Readers, language: Language) -> str:
 def describe_teller_access(language: Language) -> str:
     """Say what a proposed teller will see."""
     return language.gettext(
-        "Whoever runs a counting computer, member or not, can read all records: names, texts, comments and open votes, including past ones."
+        "Whoever runs a counting computer, member or not, can read all records, old ones too: names, texts, comments and non-secret votes."
     )
