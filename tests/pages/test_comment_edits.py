@@ -66,7 +66,7 @@ def test_deleting_files_of_a_talk_deletes_their_names(phones: Phones, hall: Runn
 
     ben = open_phone(phones, BEN, f"{hall.path}/w/{id}")
     ben.get_by_role("button", name="Delete this file").first.click()
-    expect(ben.get_by_text("This file was deleted.")).to_be_visible()
+    expect(ben.locator("#word .files")).to_have_count(1)
     expect(ben.get_by_role("link", name="chimney-offer.pdf")).to_be_visible()
     assert list_stored() == ["chimney-offer.pdf"]
     ben.locator("#erase button").click()

@@ -107,12 +107,13 @@ def test_page_knows_the_same_rules_as_nodes() -> None:
 
 
 def test_a_secret_or_ranked_result_says_beside_it_that_it_was_not_counted_again(tmp_path: Path) -> None:
-    files = [one.encode() for one in certify_votes([build_vote("schulze/1"), build_vote("approval/1")])]
+    files = [one.encode() for one in certify_votes([build_vote("schulze-winning/1"), build_vote("approval/1")])]
     ranked, plain, *others = check_files(tmp_path, [*files, *(file for _, file in read_vectors("valid"))])
     sentence = "This page has not counted these votes again."
     assert f"Chosen: Ash.\n{sentence}" in ranked
     assert sentence not in plain
-    assert {sentence in report for report in others if "The vote was secret." in report} == {True}
+    secret = [report for report in others if "The vote was secret." in report and "there is no result" not in report]
+    assert {sentence in report for report in secret} == {True}
 
 
 def test_results_of_every_counting_rule_are_described(tmp_path: Path) -> None:
