@@ -4,6 +4,8 @@ import re
 from typing import Final
 
 _HOST_IN_ADDRESS: Final = re.compile(r"(?:/dns[46]?/|(?:\w+://)?(?:[^/]*@)?)([^/:?#]{1,253})(?=[/:?#]|\Z)")
+_MAX_LABEL: Final = 63
+_MAX_NAME: Final = 253
 _ASCII_NAME: Final = re.compile(r"[a-z0-9_.-]+")
 
 
@@ -25,6 +27,8 @@ def encode_host(address: str) -> str:
         labels = idna.uts46_remap(match[1], std3_rules=False).split(".")
     except idna.IDNAError:
         return address
+    if max(map(len, labels)) > _MAX_LABEL or len(".".join(labels)) > _MAX_NAME:
+        return address  # DNS has no such name, and the cost of encoding is quadratic.
     name = ".".join(label if label.isascii() else f"xn--{label.encode('punycode').decode()}" for label in labels)
     if not _ASCII_NAME.fullmatch(name):  # Some characters become "/" or "@", which would lead to another host.
         return address

@@ -8,6 +8,7 @@ from typing import Final, TypeVar
 
 from node.support.signs import list_signs
 from node.support.spellings import simplify_spelling
+from node.support.unicode_forms import normalize
 
 _T = TypeVar("_T")
 LATEST_WORDS: Final = ("last", "latest", "the last one", "the latest")
@@ -35,8 +36,8 @@ def _normalize(text: str) -> str:
     if text.isascii():
         return " ".join(text.casefold().split())
     text = "".join(letter for letter in text if unicodedata.category(letter) != "Cf")
-    plain = unicodedata.normalize("NFC", text).translate(_PUNCTUATION).casefold()
-    return " ".join(unicodedata.normalize("NFC", plain).split())
+    plain = normalize("NFC", text).translate(_PUNCTUATION).casefold()
+    return " ".join(normalize("NFC", plain).split())
 
 
 _normalize_cached: Final = lru_cache(1 << 14)(_normalize)
@@ -70,7 +71,7 @@ def list_spellings(text: str) -> frozenset[str]:
     """
     normalized = normalized_name(text)
     return frozenset(
-        " ".join(split_words(unicodedata.normalize("NFKD", simplify_spelling(variant))))
+        " ".join(split_words(normalize("NFKD", simplify_spelling(variant))))
         for variant in (normalized, normalized.translate(_DIGRAPHS))
     )
 
@@ -96,10 +97,8 @@ def match_whole_names(items: Sequence[_T], query: str, names: Callable[[_T], Ite
     candidates = [(item, [normalized_name(name or "") for name in names(item)]) for item in items]
     for rank in range(max((len(item_names) for _, item_names in candidates), default=0)):
         matches = [item for item, item_names in candidates if wanted and item_names[rank : rank + 1] == [wanted]]
-        literal = unicodedata.normalize("NFC", query).strip()
-        exact = [
-            item for item in matches if unicodedata.normalize("NFC", list(names(item))[rank] or "").strip() == literal
-        ]
+        literal = normalize("NFC", query).strip()
+        exact = [item for item in matches if normalize("NFC", list(names(item))[rank] or "").strip() == literal]
         if matches:
             return exact or matches
     return []

@@ -4,6 +4,8 @@ import re
 import unicodedata
 from typing import Final
 
+from node.support.unicode_forms import normalize
+
 _DASHES: Final = dict.fromkeys(map(ord, "\u2010\u2011\u2012\u2013\u2014\u2212"), "-")
 _SKIN_TONES: Final = "\U0001f3fb\U0001f3fc\U0001f3fd\U0001f3fe\U0001f3ff"
 _OTHER_SIGNS: Final = frozenset(f"%‰\u066a#*{_SKIN_TONES}")
@@ -30,7 +32,7 @@ def spell_out_signs(text: str) -> str:
 
 
 def _normalize(text: str) -> str:
-    return unicodedata.normalize("NFKC", text).translate(_DASHES)
+    return normalize("NFKC", text).translate(_DASHES)
 
 
 def _find_signs(text: str) -> set[int]:

@@ -3,6 +3,8 @@
 import unicodedata
 from typing import Final
 
+from node.support.unicode_forms import normalize
+
 _OPTIONAL_MARKS: Final = frozenset((1, 7, *range(10, 37), *range(200, 241)))
 """Unicode combining classes of marks that people often omit: accents, the nukta, and Arabic and Hebrew vowels.
 
@@ -37,11 +39,11 @@ class _PlainLetters(dict[int, str]):
     """A table for `str.translate` with the plain form of each character, which is computed when first needed."""
 
     def __missing__(self, code: int) -> str:
-        decomposed = unicodedata.normalize("NFKD", chr(code))
+        decomposed = normalize("NFKD", chr(code))
         kept = "".join(char for char in decomposed if unicodedata.combining(char) not in _OPTIONAL_MARKS)
         digits = "".join(str(unicodedata.decimal(char, char)) for char in kept if unicodedata.category(char) != "Cf")
         # Case folding also turns the Greek final sigma into the ordinary one.
-        folded = unicodedata.normalize("NFC", digits.casefold())
+        folded = normalize("NFC", digits.casefold())
         normalized = " " if folded.isspace() else folded.strip().translate(SIMILAR_LETTERS)
         if len(self) < _MAX_CACHED_LETTERS:
             self[code] = normalized
@@ -53,4 +55,4 @@ PLAIN_LETTERS: Final = _PlainLetters()
 
 def simplify_spelling(text: str) -> str:
     """Return `text` in lower case, with ASCII digits, and without accents and other marks that people leave out."""
-    return text.lower() if text.isascii() else unicodedata.normalize("NFC", text).translate(PLAIN_LETTERS)
+    return text.lower() if text.isascii() else normalize("NFC", text).translate(PLAIN_LETTERS)

@@ -13,6 +13,7 @@ from fractions import Fraction
 from pathlib import Path
 from typing import NoReturn
 
+from node.support.unicode_forms import normalize
 from protocol.errors import Malformed
 
 MAX_BYTES = 256 * 2**20
@@ -52,7 +53,7 @@ def split_lines(data: bytes) -> tuple[list[str], tuple[str, ...]]:
     Raises `Malformed` if the data is not a text.
     """
     text, notes = _decode(data)
-    text = unicodedata.normalize("NFC", text).replace("\u00a0", " ").replace("\u202f", " ")
+    text = normalize("NFC", text).replace("\u00a0", " ").replace("\u202f", " ")
     return _strip_code_fence(_LINE_END.split(text)), notes
 
 

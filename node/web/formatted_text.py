@@ -3,6 +3,7 @@
 import contextlib
 import re
 from collections.abc import Iterable, Sequence
+from functools import lru_cache
 from typing import Final, Literal
 from unicodedata import bidirectional, category
 from urllib.parse import unquote, urlsplit
@@ -10,7 +11,8 @@ from urllib.parse import unquote, urlsplit
 import nh3
 from markupsafe import Markup, escape
 
-from node.formats.texts.invisible import build_revealer, reveal_controls
+from node.formats.texts.direction_marks import CONTROL_OR_MARK
+from node.formats.texts.invisible import build_revealer, format_code_point, reveal_controls
 from node.formats.texts.paragraphs import Paragraph, Style, find_style, list_paragraphs, normalize_line_breaks
 from node.formats.texts.places import shorten
 from node.formats.texts.text_diff import MAX_TEXT_LENGTH, DiffPart
@@ -27,13 +29,11 @@ _LETTER: Final = rf"[^\W{_UNSPACED}]"
 _LABEL: Final = rf"(?>(?:{_LETTER}|-)+)"
 _REST: Final = rf"(?:(?!(?<=[a-z0-9,)])[{_UNSPACED}])[^\s<>\"“”«»…،؛\u3001-\u3003\u3008-\u301f\uff01-\uff0f\uff1a-\uff20\uff3b-\uff40\uff5b-\uff65])"
 """A character of an address, which ends at full-width punctuation, or where such a script follows a Latin letter."""
-_ADDRESS: Final = re.compile(rf"(?<!{_LETTER}|[+.-])https?://{_REST}+", re.IGNORECASE)
-_ADDRESS_WITHOUT_SCHEME: Final = re.compile(
-    rf"(?<!{_LETTER}|[@/.+=&?-])(?:www(?:\.{_LABEL}){{2,}}(?:[/?#:]{_REST}*)?|(?>(?:{_LETTER}|[.+-])+)@{_LABEL}(?:\.{_LABEL})+)",
-    re.IGNORECASE,
-)
+_ADDRESS: Final = rf"(?<!{_LETTER}|[+.-])https?://{_REST}+"
+_ADDRESS_WITHOUT_SCHEME: Final = rf"(?<!{_LETTER}|[@/.+=&?-])(?:www(?:\.{_LABEL}){{2,}}(?:[/?#:]{_REST}*)?|(?>(?:{_LETTER}|[.+-])+)@{_LABEL}(?:\.{_LABEL})+)"
 """Addresses as people write them: without `https://`, or for email."""
-_TRAILING_PUNCTUATION: Final = re.compile(r"[.,;:!?'’*_~،؛؟。，、]$")
+_ANY_ADDRESS: Final = re.compile(f"{_ADDRESS}|{_ADDRESS_WITHOUT_SCHEME}", re.IGNORECASE)
+_TRAILING_PUNCTUATION: Final = ".,;:!?'’*_~،؛؟。，、"
 _UNDIRECTED: Final = re.compile(r"[@＠]\S+(?: [A-ZÀ-Þ]\S*)*|(?:https?://|www\.)\S+|\[U\+\w+\]")
 _RIGHT_TO_LEFT: Final = re.compile(
     "[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\U00010800-\U00010fff\U0001e800-\U0001efff]"
@@ -43,6 +43,27 @@ _WORD_BULLET: Final = re.compile("[\uf020-\uf0ff]")
 _MAX_SWAP: Final = 20
 """The most characters of an old and a new wording that stay together on one line."""
 _BRACKETS: Final = {")": "(", "]": "[", "}": "{"}
+_MAX_AUTHORITY: Final = 900
+"""The most characters of a link's host, with percent signs. The cost of normalizing it is quadratic."""
+_MAX_LINKS: Final = 3_000
+_MAX_MARKS: Final = 10_000
+"""A text with more direction marks and controls shows them all, since judging each of them takes too long."""
+
+
+class _LinkAllowance:
+    """Limits the links of one text, since each costs far more than words do. The others stay plain text."""
+
+    def __init__(self) -> None:
+        self._left = _MAX_LINKS
+
+    def take(self, target: str) -> bool:
+        """Count a link, and return whether it may be one. A host that needs encoding counts once for each character."""
+        authority = _get_authority(target)
+        cost = 1 if unquote(authority).isascii() else len(authority)
+        if len(authority) > _MAX_AUTHORITY or cost > self._left:
+            return False
+        self._left -= cost
+        return True
 
 
 def render_member_text(text: str | None, *own_origins: str) -> Markup:
@@ -62,7 +83,12 @@ def render_paragraphs(text: str | None, *own_origins: str, anchors: bool = False
     anchors: whether its headings are headings of the page, with the id `s` and their index.
     """
     normalized = normalize_line_breaks((text or "")[:MAX_TEXT_LENGTH])
-    blocks = [_render_paragraph(normalized, one, own_origins) for one in list_paragraphs(normalized)]
+    links = _LinkAllowance()
+    blocks = [_render_paragraph(normalized, one, own_origins, links) for one in list_paragraphs(normalized)]
+    marks = CONTROL_OR_MARK.findall(normalized)
+    if len(marks) > _MAX_MARKS:
+        code_points = {ord(mark): format_code_point(mark) for mark in set(marks)}
+        blocks = [Markup(str(block).translate(code_points)) for block in blocks]
     for index, block in enumerate(blocks if anchors else ()):
         if block.startswith('<p class="heading'):
             blocks[index] = Markup(f'<p id="s{index}" role="heading" aria-level="2"') + block[2:]
@@ -82,7 +108,7 @@ def _remove_signs(paragraph: str) -> str:
 
     style, sign = find_style(paragraph)
     rest = paragraph[len(sign) :]
-    pieces = _split_links(rest, _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
+    pieces = _split_links(rest)
     words = "".join(piece if target else _EMPHASIS.sub(remove_stars, piece) for piece, target in pieces)
     return words if _is_sign_hidden(style, rest) else sign + words
 
@@ -130,7 +156,7 @@ def render_marked(parts: Sequence[DiffPart], labels: tuple[str, str] = ("removed
     return Markup("".join(html))
 
 
-def _render_paragraph(text: str, paragraph: Paragraph, own_origins: Iterable[str]) -> Markup:
+def _render_paragraph(text: str, paragraph: Paragraph, own_origins: Iterable[str], links: _LinkAllowance) -> Markup:
     """Render one paragraph of the normalized `text`."""
     style, sign = find_style(paragraph.text)
     reveal = build_revealer(paragraph.text)
@@ -141,10 +167,12 @@ def _render_paragraph(text: str, paragraph: Paragraph, own_origins: Iterable[str
     rest = paragraph.text[len(sign) :]
     hidden = " hidden" if _is_sign_hidden(style, rest) else ""
     html = [f'<span class="sign"{hidden}>{write(_WORD_BULLET.sub("•", sign))}</span>'] if sign else []
-    pieces = _split_links(rest, _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
-    for piece, target in pieces:
+    has_links = False
+    for piece, target in _split_links(rest):
         if target is not None:
-            html.append(_format_link(target, write(piece)))
+            is_link = links.take(target)
+            has_links |= is_link
+            html.append(_format_link(target, write(piece)) if is_link else write(piece))
             continue
         offset = 0
         for match in _EMPHASIS.finditer(piece):
@@ -154,7 +182,7 @@ def _render_paragraph(text: str, paragraph: Paragraph, own_origins: Iterable[str
             offset = match.end()
         html.append(write(piece[offset:]))
     content = "".join(html)
-    return _wrap_paragraph(text, paragraph, _sanitize_html(content, own_origins) if len(pieces) > 1 else content)
+    return _wrap_paragraph(text, paragraph, style, _sanitize_html(content, own_origins) if has_links else content)
 
 
 def _is_around_words(match: re.Match[str]) -> bool:
@@ -166,9 +194,8 @@ def _is_around_words(match: re.Match[str]) -> bool:
     return any(map(str.isalpha, match[0])) and not is_formula and not joins_digits
 
 
-def _wrap_paragraph(text: str, paragraph: Paragraph, html: str) -> Markup:
+def _wrap_paragraph(text: str, paragraph: Paragraph, style: Style, html: str) -> Markup:
     """Put a paragraph's HTML into its element. The class `close` means that no blank line precedes it."""
-    style = find_style(paragraph.text)[0]
     start = paragraph.start
     is_close = start > 0 and bool(text[text.rfind("\n", 0, start - 1) + 1 : start].strip())
     names = " ".join([*[style] * (style != "prose"), *["close"] * is_close])
@@ -187,18 +214,16 @@ def _format_link(target: str, html: str) -> str:
     return f'<a href="{escape(target)}">{html}</a>{escape(reveal_controls(_format_ascii_host(target)))}'
 
 
-def _split_links(text: str, *patterns: re.Pattern[str]) -> list[tuple[str, str | None]]:
+def _split_links(text: str) -> list[tuple[str, str | None]]:
     """Split a text into web or email addresses and the plain text between them.
 
     Returns `(piece, link target)` pairs. The target is None for plain text.
-
-    patterns: patterns that match addresses.
     """
     if "@" not in text and "://" not in text and "www." not in text.lower():  # Much faster than the patterns.
         return [(text, None)]
     pieces = list[tuple[str, str | None]]()
     offset = 0
-    for match in re.finditer("|".join(f"(?:{pattern.pattern})" for pattern in patterns), text, re.IGNORECASE):
+    for match in _ANY_ADDRESS.finditer(text):
         address = _strip_punctuation(match[0])
         if "://" in address:
             target = address
@@ -221,9 +246,8 @@ def _is_undisguised_url(address: str) -> bool:
     It must have no backslashes, no invisible characters, no user name before the host, and a host that can be shown in
     ASCII.
     """
-    rest = address.partition("://")[2]
     is_disguised = "\\" in address or any(category(char) in ("Cc", "Cf") for char in unquote(address))
-    return not is_disguised and "@" not in re.split(r"[/?#]", rest, maxsplit=1)[0] and _get_host(address).isascii()
+    return not is_disguised and "@" not in _get_authority(address) and _get_host(address).isascii()
 
 
 def _format_ascii_host(address: str) -> str:
@@ -255,13 +279,20 @@ def _sanitize_html(html: str, own_origins: Iterable[str]) -> str:
 
 def _strip_punctuation(address: str) -> str:
     """Remove the punctuation or bracket after an address that belongs to the sentence around it."""
-    while _TRAILING_PUNCTUATION.search(address) or (
-        address[-1] in _BRACKETS and address.count(address[-1]) > address.count(_BRACKETS[address[-1]])
-    ):
-        address = address[:-1]
-    return address
+    unopened = {closing: address.count(closing) - address.count(opening) for closing, opening in _BRACKETS.items()}
+    end = len(address)
+    while (last := address[end - 1]) in _TRAILING_PUNCTUATION or unopened.get(last, 0) > 0:
+        unopened[last] = unopened.get(last, 0) - 1
+        end -= 1
+    return address[:end]
 
 
+def _get_authority(address: str) -> str:
+    """Return the user name, host and port of a web address, as typed. Empty for an email address."""
+    return re.split(r"[/?#]", address.partition("://")[2], maxsplit=1)[0]
+
+
+@lru_cache(maxsize=16)  # Each link asks several times.
 def _get_host(address: str) -> str:
     """Return the host of an address as a browser reads it: in lower case, and in ASCII if it can be encoded."""
     return encode_host(_get_typed_host(address)).lower().rstrip(".")

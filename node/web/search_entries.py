@@ -1,10 +1,10 @@
 """The entries of the search: texts that a member reads together, such as the title and the words of a version."""
 
-import unicodedata
 from collections.abc import Iterable, Sequence
 from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.unicode_forms import normalize
 from node.web.formatted_text import remove_formatting
 from node.web.member_texts import CHOICES, TextKey, find_body, find_import, list_texts, read_text
 from node.web.search_text import find_word, normalize_for_search
@@ -91,7 +91,7 @@ def _build_excerpt(text: str, word: str) -> Excerpt:
 
     If there is no match, return the beginning of the text.
     """
-    flat = unicodedata.normalize("NFC", " ".join(text.split()))
+    flat = normalize("NFC", " ".join(text.split()))
     span = find_word(flat, word)
     if span is None:
         return flat[: 2 * _CONTEXT_CHARS], "", "…" if len(flat) > 2 * _CONTEXT_CHARS else ""

@@ -22,7 +22,7 @@ from tests.support.harness.repetitions import covered_by
 ROOT = Path(__file__).parents[2]
 TWO_AGES = ("book", "years")
 """Benchmarks that repeat one measurement for one year and for ten."""
-IN_THIS_PROCESS = ("old_federation", "pages", "secret")
+IN_THIS_PROCESS = ("old_federation", "pages", "secret", "texts")
 """Benchmarks that can use what the tests have loaded. Others change the process, such as the cores that it uses."""
 WITH_PRELOADED_NODES = ("copies", "hall", "heard", "loading", "meeting", "phones")
 USE_PRELOADED_NODES = """

@@ -14,6 +14,7 @@ from node.features.accounts.amounts import format_amount
 from node.features.accounts.entry_lines import NamedAccount, NamedEntry, NamedLine
 from node.features.accounts.period_totals import is_correction
 from node.support.text_files import make_printable
+from node.support.unicode_forms import normalize
 from protocol.council.units import MINUTES, get_decimal_places
 
 _ACCOUNT_ROOTS: Final = {
@@ -158,9 +159,7 @@ def _format_beancount_name(text: str) -> str:
 
     Only letters, digits and hyphens are allowed, and the first character must be a capital or a digit.
     """
-    allowed = "".join(
-        c if unicodedata.category(c)[0] == "L" or c.isdecimal() else " " for c in unicodedata.normalize("NFC", text)
-    )
+    allowed = "".join(c if unicodedata.category(c)[0] == "L" or c.isdecimal() else " " for c in normalize("NFC", text))
     joined = "-".join(allowed.split())[:_MAX_TEXT_LENGTH] or "X"
     first = joined[0].upper()
     return first + joined[1:] if first.isdecimal() or unicodedata.category(first[0]) == "Lu" else f"X{joined}"

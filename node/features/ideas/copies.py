@@ -4,6 +4,7 @@ import unicodedata
 from collections.abc import Mapping
 from typing import Final
 
+from node.support.unicode_forms import normalize
 from protocol.council.operations.quick_questions import AnswerChoice
 from protocol.ids import Membership
 
@@ -13,7 +14,7 @@ _INVISIBLE: Final = "Cf"
 
 def normalize_title(title: str) -> str:
     """Return a title without the differences that readers overlook: case, spaces, a full stop, invisible characters."""
-    visible = (char for char in unicodedata.normalize("NFKC", title) if unicodedata.category(char) != _INVISIBLE)
+    visible = (char for char in normalize("NFKC", title) if unicodedata.category(char) != _INVISIBLE)
     return " ".join("".join(visible).split()).rstrip(" .!").casefold()
 
 

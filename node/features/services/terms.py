@@ -6,10 +6,10 @@ The text is their only record, so members adopt exactly what the program later s
 import re
 from datetime import date
 from typing import Final, NamedTuple
-from unicodedata import normalize
 
 from node.features.accounts.amounts import Money, format_amount, parse_amount
 from node.formats.texts.invisible import is_invisible, reveal_controls
+from node.support.unicode_forms import normalize
 from protocol.tellers.question_fields import BallotQuestion
 
 MAX_PROMISES: Final = 5

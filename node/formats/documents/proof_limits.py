@@ -1,7 +1,6 @@
 """Compare a certificate with the seals that its reader typed, and add the limits that the page `/check` also states."""
 
 import re
-import unicodedata
 from collections.abc import Collection, Iterable, Set
 from dataclasses import replace
 from typing import Final
@@ -9,6 +8,7 @@ from typing import Final
 from node.errors import Refused
 from node.formats.documents.certificate_file import get_title_and_text
 from node.formats.parsing.opened_ballots import list_candidates
+from node.support.unicode_forms import normalize
 from protocol.council.assembly.agenda import AgendaItem
 from protocol.council.assembly.evidence import read_announced_item
 from protocol.council.operations.assemblies import OpenItem
@@ -44,7 +44,7 @@ NO_SEAL: Final = "That this is the council that you mean: anyone can use its nam
 
 def parse_seals(text: str) -> frozenset[str]:
     """Return the one or more seals in a text. Case, spaces and punctuation are ignored. Raise `Refused` otherwise."""
-    letters = re.sub(r"[\W_]", "", unicodedata.normalize("NFKC", text).lower()).translate(_LOOKALIKES)
+    letters = re.sub(r"[\W_]", "", normalize("NFKC", text).lower()).translate(_LOOKALIKES)
     if not letters or len(letters) % SEAL_LENGTH or not set(letters) <= set(SEAL_ALPHABET):
         raise Refused(
             "seal", "This is not a seal. A seal has four groups of five letters or digits. Check your typing."

@@ -9,6 +9,7 @@ from typing import Any, Final, Literal
 from node.formats.i18n.currencies import CURRENCY_SIGNS, to_decimal
 from node.formats.i18n.terminal_texts import TERMINAL_TEXTS, replace_protocol_terms
 from node.support.calendar_time import to_datetime
+from node.support.unicode_forms import normalize
 
 SOURCE_LANGUAGE: Final = "en"
 _NOON: Final = 12
@@ -154,7 +155,7 @@ class Language:
 
         Other languages return the name unchanged, and express this in their texts.
         """
-        return f"{'an' if unicodedata.normalize('NFKD', name)[:1].casefold() in tuple('aeiou') else 'a'} {name}"
+        return f"{'an' if normalize('NFKD', name)[:1].casefold() in tuple('aeiou') else 'a'} {name}"
 
     def format_list(self, names: Sequence[str]) -> str:
         """Join names into `Ana, Ben and Mei`. Returns an empty string if there are none."""

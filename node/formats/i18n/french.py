@@ -1,9 +1,10 @@
 """Rules of French beyond translation: words that are shortened before a vowel, and spaces before punctuation."""
 
 import re
-import unicodedata
 from collections.abc import Mapping
 from typing import Final
+
+from node.support.unicode_forms import normalize
 
 _ELIDABLE: Final = re.compile(r"\b([Dd]|[Qq]u|[Jj]usqu)e (?=%\((\w+)\)s)")
 """The pattern of `de`, `que` or `jusque` before a placeholder for a name."""
@@ -22,4 +23,4 @@ def elide_vowels(text: str, values: Mapping[str, object]) -> str:
 
 
 def _begins_with_vowel(value: object) -> bool:
-    return unicodedata.normalize("NFKD", str(value))[:1].casefold() in tuple("aeiouœ")
+    return normalize("NFKD", str(value))[:1].casefold() in tuple("aeiouœ")

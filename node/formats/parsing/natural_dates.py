@@ -12,6 +12,7 @@ from functools import cache
 from typing import Final
 
 from node.errors import Refused
+from node.support.unicode_forms import normalize
 from protocol.time_units import DAY_SECONDS
 
 EVENING: Final = 20
@@ -328,7 +329,7 @@ def _build_time_error(text: str, now: datetime) -> Refused:
 
 def _fold_text(text: str) -> str:
     """Return `text` without capitals, accents, direction marks and repeated spaces, and with all digits as 0 to 9."""
-    plain = unicodedata.normalize("NFKD", text.casefold().replace("\u2019", "'").replace("\u2212", "-"))
+    plain = normalize("NFKD", text.casefold().replace("\u2019", "'").replace("\u2212", "-"))
     kept = (letter for letter in plain if unicodedata.category(letter) not in ("Mn", "Cf"))
     digits = "".join(str(unicodedata.digit(letter)) if letter.isdecimal() else letter for letter in kept)
     return " ".join(digits.replace("ı", "i").replace("،", ",").split())

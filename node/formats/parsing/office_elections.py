@@ -1,12 +1,12 @@
 """Build the question and the effect of a ballot that fills an office, for the command and for programs."""
 
-import unicodedata
 from collections.abc import Sequence
 
 from node.errors import Refused
 from node.formats.parsing.ballot_question import get_rule, parse_question
 from node.formats.parsing.elections import NO_ONE
 from node.support.name_matching import normalized_name
+from node.support.unicode_forms import normalize
 from protocol.council.assembly.elections import ELECTION_RULE
 from protocol.council.operations.kinds import Elect
 from protocol.counting.elections import BudgetElection
@@ -35,7 +35,7 @@ def build_election_effect(office: str, offices: Sequence[str], memberships: Sequ
     offices: the names of those that exist. Their spelling is used, since two spellings would make two offices.
     memberships: the candidate of each option, or None for the option that stands for no one.
     """
-    name = unicodedata.normalize("NFC", " ".join(office.split()))
+    name = normalize("NFC", " ".join(office.split()))
     if not normalized_name(name) or len(name) > 80:
         raise Refused("ballot-election", "The name of the role must be 1 to 80 characters long.")
     if len(set(memberships)) < len(memberships):

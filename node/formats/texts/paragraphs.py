@@ -8,6 +8,8 @@ from unicodedata import category
 
 MAX_QUOTE_LENGTH: Final = 200
 """The most characters of a paragraph that a comment on it quotes."""
+MAX_PARAGRAPHS: Final = 4_000
+"""The last paragraph has all the rest of a text, since pages spend far more on a paragraph than on its words."""
 _PARAGRAPH_ENDS: Final = tuple(".!?:;。！？：；؟।")
 _NUMBER: Final = r"(?:\d{1,3}|[a-zA-Zа-яα-ωא-תأ-ي]|[ivx]{2,5}|[IVX]{2,5})"
 _ITEM: Final = re.compile(
@@ -82,7 +84,7 @@ def list_paragraphs(text: str) -> list[Paragraph]:
         end = offset + len(line)
         if not line or line.isspace():
             line = ""
-        elif previous and is_continued(previous, line):
+        elif len(spans) == MAX_PARAGRAPHS or (previous and is_continued(previous, line)):
             spans[-1][1] = end
         else:
             spans.append([offset, end, number])

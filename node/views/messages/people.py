@@ -17,6 +17,7 @@ from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.engine.federation.parent_councils import list_parent_addresses
 from node.engine.serialization.key_offers import CouncilAddress
 from node.formats.i18n.languages import gettext_noop
+from node.support.unicode_forms import normalize
 from node.views.messages.audience_language import audience_language
 from node.views.messages.discussion.attachments import signed_at
 from node.views.schemas import MemberAnswer, PersonAnswer
@@ -80,7 +81,7 @@ def normalize_appearance(name: str) -> str:
 def _normalize(name: str) -> str:
     letters = (
         letter
-        for letter in unicodedata.normalize("NFKD", name.casefold())
+        for letter in normalize("NFKD", name.casefold())
         if letter not in _INVISIBLE_LETTERS
         and not "\ufe00" <= letter <= "\ufe0f"
         and unicodedata.category(letter) not in ("Cc", "Cf", "Cs")

@@ -1,6 +1,5 @@
 """The page for searching the people, rules, decisions and texts of the reader's councils."""
 
-import unicodedata
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
@@ -9,6 +8,7 @@ from itertools import chain
 from litestar import Response, get
 from litestar.params import FromQuery
 
+from node.support.unicode_forms import normalize
 from node.web.components import search_rows
 from node.web.components.search_rows import DECIDED, IN_FORCE, PEOPLE, TOPICS, SearchRow
 from node.web.rendering import render_page
@@ -59,7 +59,7 @@ def show_search(visit: VisitDependency, q: FromQuery[str] = "") -> Response[str]
 
 def _split_at_match(terms: Sequence[str], title: str) -> tuple[str, str, str]:
     """Return a whole title in three parts, of which the second is the first term that it has, if any."""
-    title = unicodedata.normalize("NFC", title)
+    title = normalize("NFC", title)
     start, end = next(filter(None, (find_word(title, term) for term in terms)), (0, 0))
     return title[:start], title[start:end], title[end:]
 

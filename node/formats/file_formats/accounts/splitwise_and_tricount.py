@@ -4,7 +4,6 @@ These are exports of the apps Splitwise and Tricount, and spreadsheets that peop
 """
 
 import re
-import unicodedata
 from collections import defaultdict
 from collections.abc import Sequence
 from fractions import Fraction
@@ -17,6 +16,7 @@ from node.formats.file_formats.spreadsheets.amounts import AmountReader
 from node.formats.file_formats.spreadsheets.text_tables import Row
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.support.text_files import raise_file_error, shorten_text
+from node.support.unicode_forms import normalize
 from protocol.council.units import is_money
 
 _FIRST_CURRENCY_COLUMN: Final = 2
@@ -110,7 +110,7 @@ def _find_currency_column(row: Sequence[str]) -> int:
 
 def _normalize_currency(cell: str) -> str:
     """Normalize a currency code to capitals without surrounding spaces or dots: `eur.` becomes `EUR`."""
-    return unicodedata.normalize("NFKC", cell).strip(" .").upper()
+    return normalize("NFKC", cell).strip(" .").upper()
 
 
 def _read_balance(reader: AmountReader, cell: str, line: int) -> Fraction:

@@ -6,7 +6,6 @@ They can be exports of Loomio, tables of decisions, documents, and ZIP files wit
 import contextlib
 import gzip
 import re
-import unicodedata
 import zlib
 from collections.abc import Iterator, Sequence
 from io import BytesIO
@@ -19,6 +18,7 @@ from node.formats.file_formats.spreadsheets.text_tables import parse_rows
 from node.formats.file_formats.spreadsheets.workbook import read_sheets
 from node.formats.file_formats.spreadsheets.zip_files import read_parts
 from node.support.text_files import split_lines
+from node.support.unicode_forms import normalize
 from node.support.zip_errors import ZIP_ERRORS
 from protocol.errors import Malformed
 
@@ -155,7 +155,7 @@ def _get_name(part: ZipInfo) -> str:
     if not part.flag_bits & 0x800:
         with contextlib.suppress(UnicodeError):
             name = name.encode("cp437").decode()
-    return unicodedata.normalize("NFC", name)
+    return normalize("NFC", name)
 
 
 def _is_workbook(name: str, data: bytes) -> bool:

@@ -7,6 +7,7 @@ from functools import lru_cache
 
 from node.support.name_matching import split_words
 from node.support.spellings import SIMILAR_LETTERS, simplify_spelling
+from node.support.unicode_forms import normalize
 
 _ACCENTS = frozenset((*range(27, 36), 202, 220, 230))
 """Unicode combining classes of accents on Latin, Greek and Cyrillic letters, and of Arabic vowels and hamza."""
@@ -15,7 +16,7 @@ _ACCENTS = frozenset((*range(27, 36), 202, 220, 230))
 @lru_cache(20_000)
 def normalize_words(text: str) -> str:
     """Return ``text`` in lower case, without accents and punctuation: ``E-Mail-Adresse`` becomes ``e mail adresse``."""
-    return " ".join(split_words(unicodedata.normalize("NFKD", simplify_spelling(text))))
+    return " ".join(split_words(normalize("NFKD", simplify_spelling(text))))
 
 
 def remove_accents(text: str) -> str:
@@ -23,8 +24,8 @@ def remove_accents(text: str) -> str:
 
     Marks that turn a letter into a different one are kept.
     """
-    letters = unicodedata.normalize("NFD", text.casefold().translate(SIMILAR_LETTERS))
-    return unicodedata.normalize("NFC", "".join(c for c in letters if unicodedata.combining(c) not in _ACCENTS))
+    letters = normalize("NFD", text.casefold().translate(SIMILAR_LETTERS))
+    return normalize("NFC", "".join(c for c in letters if unicodedata.combining(c) not in _ACCENTS))
 
 
 def split_joined_words(text: str) -> str:

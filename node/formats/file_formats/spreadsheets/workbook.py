@@ -6,7 +6,6 @@ far end of a sheet, so both are measured before the library that reads cells get
 
 from __future__ import annotations
 
-import unicodedata
 from collections.abc import Iterator
 from datetime import date, datetime, time
 from io import BytesIO
@@ -14,6 +13,7 @@ from typing import Any, NoReturn
 from xml.parsers import expat
 from zipfile import ZipFile
 
+from node.support.unicode_forms import normalize
 from node.support.zip_errors import ZIP_ERRORS
 from protocol.errors import Malformed
 
@@ -74,7 +74,7 @@ def _format_cell(cell: object) -> str:
         return format(cell, ".15g")
     if isinstance(cell, datetime | date | time):
         return cell.isoformat()
-    return clean_cell(unicodedata.normalize("NFC", str(cell)))
+    return clean_cell(normalize("NFC", str(cell)))
 
 
 def _raise_damaged() -> NoReturn:

@@ -4,9 +4,10 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from typing import Final, NamedTuple
-from unicodedata import category, east_asian_width, normalize
+from unicodedata import category, east_asian_width
 
 from node.support.spellings import simplify_spelling
+from node.support.unicode_forms import normalize
 from node.views.messages.people import PeopleNames
 from protocol.council.council import Council
 

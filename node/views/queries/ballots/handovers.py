@@ -3,7 +3,6 @@
 No operation links the two, and a committee's vote cannot adopt a text.
 """
 
-import unicodedata
 from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
@@ -11,6 +10,7 @@ from typing import NamedTuple
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
 from node.formats.parsing.opened_ballots import opens_election
+from node.support.unicode_forms import normalize
 from node.views.messages.discussion.attachments import load_title, proposal_title
 from node.views.messages.discussion.current_text import find_current_text
 from node.views.queries.ballots.ballot_states import find_standing, is_undecided
@@ -184,7 +184,7 @@ def _list_titles(service: CouncilSource, council: Council, proposal: Proposal) -
 
 
 def _normalize(text: str) -> str:
-    return unicodedata.normalize("NFC", " ".join(text.split()))
+    return normalize("NFC", " ".join(text.split()))
 
 
 @cached_by_proposals_and_ballots

@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Sequence
 from hashlib import sha256
 from typing import Final, Literal, NamedTuple
-from unicodedata import normalize
 from weakref import WeakKeyDictionary
 
 import trio
@@ -12,6 +11,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.formats.texts.changes import Differences, compare_texts, compare_titles
 from node.formats.texts.paragraphs import list_paragraphs
 from node.formats.texts.text_diff import MAX_TEXT_LENGTH
+from node.support.unicode_forms import normalize
 from node.views.messages.discussion.attachments import attachment_text, list_attached_files, load_title, proposal_title
 from node.views.messages.motions.objections import list_objections
 from node.views.messages.people import PeopleNames

@@ -4,6 +4,8 @@ import unicodedata
 from collections.abc import Sequence
 from typing import Final
 
+from node.support.unicode_forms import normalize
+
 _FONTS: Final = ((14, ""), (12, "small"), (11, "tiny"))
 """Font sizes in pixels, with their classes in 9-federation.css."""
 _SHORT_BEGINNING: Final = 4
@@ -12,7 +14,7 @@ _SHORT_BEGINNING: Final = 4
 
 def estimate_width(text: str, size: float) -> float:
     """Return about how wide a text is in a bold system font of this size, erring on the wide side."""
-    return size * sum(map(_estimate_letter, unicodedata.normalize("NFKD", text)))
+    return size * sum(map(_estimate_letter, normalize("NFKD", text)))
 
 
 def _estimate_letter(letter: str) -> float:

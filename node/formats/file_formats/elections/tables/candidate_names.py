@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import re
-import unicodedata
 from collections import Counter
 from collections.abc import Iterable
 from functools import lru_cache
 
 from node.formats.file_formats.spreadsheets.word_matching import remove_accents
 from node.support.text_files import raise_file_error, shorten_text
+from node.support.unicode_forms import normalize
 
 from ..election_file import MAX_CANDIDATES
 
@@ -113,7 +113,7 @@ def _normalize_name(name: str) -> str:
     For example, ``ANN.`` and ``Ann`` both become ``ann``.
     """
     # Turkish has an i without a dot, and a capital one with a dot.
-    folded = unicodedata.normalize("NFKC", name).replace("İ", "i").casefold().replace("ı", "i")
+    folded = normalize("NFKC", name).replace("İ", "i").casefold().replace("ı", "i")
     return folded.rstrip(" .,;:!") or folded
 
 

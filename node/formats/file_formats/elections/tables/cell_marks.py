@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import unicodedata
 from collections import Counter
 from collections.abc import Sequence
 from fractions import Fraction
@@ -12,6 +11,7 @@ from math import ceil
 from typing import Literal, NamedTuple
 
 from node.support.text_files import normalize_digits, parse_number, raise_file_error, shorten_text
+from node.support.unicode_forms import normalize
 from protocol.counting.elections import ApprovalElection, Election, RankedElection, Ranking, ScoreElection, Weight
 
 from ..election_file import cut_at_gaps, skip_gaps
@@ -79,9 +79,7 @@ def parse_mark(text: str, candidate: str = "") -> Mark | None:
         return len(text) - text.count("☆")
     if text.endswith("%"):
         return parse_mark(text[:-1].rstrip())
-    if (
-        number := parse_number(text if text.isascii() else normalize_digits(unicodedata.normalize("NFKC", text)))
-    ) is not None:
+    if (number := parse_number(text if text.isascii() else normalize_digits(normalize("NFKC", text)))) is not None:
         return number
     if is_negative(text):
         return -1

@@ -1,0 +1,47 @@
+"""What is costly in a text has a limit, beyond which no word is lost. `python -m bench texts` measures the time."""
+
+import unicodedata
+from random import Random
+
+import pytest
+
+from node.formats.texts.paragraphs import MAX_PARAGRAPHS
+from node.support.unicode_forms import normalize
+from node.web.formatted_text import render_member_text, render_paragraphs
+
+
+@pytest.mark.parametrize("sign", ".)")
+def test_any_number_of_signs_after_a_link_stay_outside_it(sign):
+    assert render_member_text("https://a.test/(x)" + sign * 100_000).endswith(f"(x)</a>{sign * 100_000}</p>")
+
+
+@pytest.mark.parametrize(("host", "links"), [("a.test", 3000), ("mühle.test", 300), ("m%C3%BChle.test", 200)])
+def test_surplus_links_stay_as_text(host, links):
+    html = render_member_text(f"https://{host} " * (links + 5))
+    assert html.count("href=") == links
+    assert html.endswith(f"https://{host} " * 5 + "</p>")
+
+
+@pytest.mark.parametrize("host", ["ü" * 64, "a" + "\u0301\u0316" * 500], ids=["label", "accents"])
+def test_a_host_that_cannot_exist_gets_no_link(host):
+    html = render_member_text(f"https://{host}")
+    assert ("href" in html, host in html) == (False, True)
+
+
+def test_surplus_paragraphs_become_lines_of_the_last_one():
+    blocks = render_paragraphs("A.\n" * MAX_PARAGRAPHS + "B.\n\n# C")
+    assert len(blocks) == MAX_PARAGRAPHS
+    assert blocks[-1].endswith(">A.<br>B.<br><br># C</p>")
+
+
+@pytest.mark.parametrize(("marks", "shown"), [(10_000, 0), (10_001, 10_001)])
+def test_a_text_with_too_many_direction_marks_shows_them_all(marks, shown):
+    assert render_member_text("א\u200f" * marks).count("[U+200F]") == shown
+
+
+@pytest.mark.parametrize("form", ["NFC", "NFD", "NFKC", "NFKD"])
+def test_long_runs_of_accents_are_normalized_as_python_does(form):
+    chance = Random(form)
+    for _ in range(100):
+        text = "".join(chance.choices("\u0301\u0316\u0323\u0344\u0f73\uff9e" * 20 + "aéか≠™\u09c7\u09be", k=200))
+        assert normalize(form, text) == unicodedata.normalize(form, text)
