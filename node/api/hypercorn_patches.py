@@ -1,6 +1,6 @@
 """Fixes for the HTTP/1.1 and HTTP/2 handling of the web server Hypercorn 0.18. Slow to import.
 
-`apply_patches` replaces the two classes that `hypercorn.protocol` looks up by name for each connection.
+`apply_patches` replaces the classes that Hypercorn looks up by name for each connection.
 """
 
 import functools
@@ -12,10 +12,13 @@ from typing import TYPE_CHECKING, Any, Final, cast
 import h2.events
 import h11
 import hypercorn.protocol
+import hypercorn.trio.task_group
+import hypercorn.trio.tcp_server
 import trio
-from hypercorn.events import RawData
+from hypercorn.events import Closed, Event, RawData
 from hypercorn.protocol.h2 import H2Protocol
 from hypercorn.protocol.h11 import H11Protocol
+from hypercorn.trio.task_group import _handle
 from hypercorn.trio.tcp_server import TCPServer
 from hypercorn.typing import ConnectionState
 
@@ -73,6 +76,14 @@ def _without_upgrade(request: h11.Request) -> h11.Request:
 
 
 class _Http2(H2Protocol):
+    async def handle(self, event: Event) -> None:
+        """Handle an event of the connection. Unpatched, a response waits for ever once the connection has ended."""
+        if isinstance(event, Closed):
+            self.closed = True
+            for buffer in list(self.stream_buffers.values()):
+                await buffer.close()
+        await super().handle(event)
+
     async def _handle_events(self, events: list[h2.events.Event]) -> None:
         """Handle HTTP/2 events, but ignore body data for a request that was already answered.
 
@@ -85,6 +96,51 @@ class _Http2(H2Protocol):
             else:
                 await super()._handle_events([event])
         await self._flush()
+
+
+class _RequestQueue:
+    """The ASGI events of one request, on their way to the application. Its response discards the unread body.
+
+    Unpatched, Hypercorn waits for ever for room in the queue of a request that was refused unread. That keeps its
+    memory, and stops all other requests on the connection.
+    """
+
+    def __init__(self, size: int) -> None:
+        self._sender, self.receiver = trio.open_memory_channel[Any](size)
+        self._is_answered = False
+
+    async def put(self, event: Any) -> None:
+        """Pass an event on to the application, and wait if the queue is full."""
+        if not (self._is_answered and event.get("more_body")):
+            await self._sender.send(event)
+
+    async def respond(self, send: Callable[[Any], Awaitable[None]], message: Any) -> None:
+        """Send a part of the response.
+
+        send: not stored, since that cycle of references would keep the body until the garbage collector runs.
+        """
+        if not self._is_answered:
+            self._is_answered = True
+            queue = self.receiver.statistics()
+            unread = [
+                self.receiver.receive_nowait() for _ in range(queue.current_buffer_used + queue.tasks_waiting_send)
+            ]
+            for event in unread:
+                if not event.get("more_body"):
+                    self._sender.send_nowait(event)
+        await send(message)
+
+
+class _RequestTasks(hypercorn.trio.task_group.TaskGroup):
+    async def spawn_app(
+        self, app: "AppWrapper", config: "Config", scope: Any, send: Callable[[Any], Awaitable[None]]
+    ) -> Callable[[Any], Awaitable[None]]:
+        """Start to answer a request, as Hypercorn does, but with a `_RequestQueue`."""
+        queue = _RequestQueue(config.max_app_queue_size)
+        respond = functools.partial(queue.respond, send)
+        threads = (trio.to_thread.run_sync, trio.from_thread.run)
+        self.spawn(_handle, app, config, scope, queue.receiver.receive, respond, *threads)
+        return queue.put
 
 
 class _SafeStream:
@@ -188,3 +244,4 @@ class Connection(TCPServer):
 def apply_patches() -> None:
     """Replace Hypercorn's HTTP/1.1 and HTTP/2 classes with this module's fixed ones. Further calls do nothing."""
     vars(hypercorn.protocol).update(H11Protocol=_Http1, H2Protocol=_Http2)
+    vars(hypercorn.trio.tcp_server).update(TaskGroup=_RequestTasks)

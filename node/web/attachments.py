@@ -16,6 +16,7 @@ from node.errors import Refused
 from node.views.messages.discussion.attachments import list_operation_files
 from node.views.schemas import Accepted
 from node.web.cookies import BrowserRequest
+from node.web.upload_limits import check_value_count
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import decode
 from protocol.errors import Malformed
@@ -59,9 +60,10 @@ async def upload_attachment(
     """
     if visit.hall.space is not None:
         visit.hall.space.check_file()
-    # Read the body only now that the sender is known to be a member.
     with visit.hall.upload_slots.reserve(visit.me):
-        match decode(await request.body(), _MAX_BODY_BYTES):
+        body = await request.body()
+        check_value_count(body)
+        match decode(body, _MAX_BODY_BYTES):
             case [bytes(salt), bytes(data)]:
                 content = Content(salt, data)
             case _:

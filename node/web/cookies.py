@@ -137,7 +137,11 @@ class HallCookies:
 
     def get_entered_code(self, browser: BrowserRequest) -> str:
         """Return the invitation code that this browser has entered, or an empty string."""
-        return str(browser.cookies.get(self._invitation_cookie, ""))
+        return str(browser.cookies.get(self._invitation_cookie, "")).partition(".")[0]
+
+    def get_code_receipt(self, browser: BrowserRequest) -> str:
+        """Return the `InvitationCode.receipt` for that code. Empty if version 0.3.0 or older set the cookie."""
+        return str(browser.cookies.get(self._invitation_cookie, "")).partition(".")[2]
 
     def get_chosen_language_code(self, browser: BrowserRequest) -> str:
         """Return the code of the language that someone chose in this browser. Empty if they have not chosen one."""
@@ -151,12 +155,14 @@ class HallCookies:
         """Return the session cookie with the value `cookie`. An empty value deletes it from the browser."""
         return self._build_cookie(self.session_name, cookie, None if cookie else 0)
 
-    def build_invitation_cookie(self, digits: str, seconds: int) -> Cookie:
+    def build_invitation_cookie(self, digits: str, seconds: int, receipt: str = "") -> Cookie:
         """Return the cookie that stores an invitation code (`digits`) for a number of seconds.
 
         When the page is added to the home screen, an iPhone copies cookies, but not the stored keys.
+
+        receipt: the code's `InvitationCode.receipt`.
         """
-        return self._build_cookie(self._invitation_cookie, digits, seconds)
+        return self._build_cookie(self._invitation_cookie, f"{digits}.{receipt}" if receipt else digits, seconds)
 
     def _read_cookie(self, browser: BrowserRequest, name: str) -> str:
         """Return the value of the request's cookie `name`, or an empty string if there is none.

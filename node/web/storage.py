@@ -20,6 +20,7 @@ from node.web.notifications.push_subscriptions import PushSubscriptions
 from node.web.open_rescue import OpenRescue
 from node.web.search_engines import SearchEngineConsents
 from node.web.search_index import SearchIndex
+from node.web.server.body_memory import LargeBodies, SmallBodies
 from node.web.server.reload_turns import ReloadTurns
 from node.web.upload_limits import UploadSlots
 
@@ -47,6 +48,12 @@ class HallStorage:
         self.rescue: Final = OpenRescue(folder)
         self.pending_devices: Final = PendingDevices()
         self.upload_slots: Final = UploadSlots()
+        """Held while a file of any size is processed, since a small one can unpack to a large one."""
+        self.large_body_slots: Final = UploadSlots()
+        """Held while a large body waits or is in memory."""
+        self.large_bodies: Final = LargeBodies()
+        self.member_bodies: Final = SmallBodies()
+        self.stranger_bodies: Final = SmallBodies()
         self.reload_turns: Final = ReloadTurns()
         self.search_index: Final = SearchIndex()
         self.calendar_links: Final = CalendarLinks(folder / "calendars.json")

@@ -510,3 +510,14 @@ def test_two_windows_send_waiting_answers_once_and_keep_drafts(
         expect(page.locator("#talk > li", has_text="I can drive")).to_have_count(1)
     expect(other.get_by_label("Your comment")).to_have_value("From half past")
     assert len(hall.node.ask("GET", comments)) == before + 1
+
+
+def test_members_words_do_not_choose_what_a_phone_stores(hall: RunningHall, phones: Phones) -> None:
+    phone = phone_with_worker(phones, BEN)
+    letters = f"{hall.path}/letters"
+    text = f'See www.a.test and src="/static/0123456789ab/../..{letters.removeprefix(hall.url)}"'
+    address = hall.proposes(CLEO, "See /static/0123456789ab/plan.pdf", text)
+    phone.goto(address)
+    for stored in (address, f"{hall.url}/rescue"):
+        wait_until(phone, f"() => ({KEPT})().then((found) => found.includes({stored!r}))")
+    assert letters not in phone.evaluate(KEPT)

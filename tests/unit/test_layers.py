@@ -151,6 +151,7 @@ SUBLAYERS: dict[str, list[str]] = {
         "web_server",  # ports and certificates, and the application behind them
         "hosting",  # the pages of a server that hosts councils
         "app",  # puts together all pages and calls
+        "route_access",  # who may reach a route
         "pages",  # one module a page
         "closed_council",  # what members of a hosted council see after its server has closed it
         "saved_pages",  # everything that a member can read, in one file
@@ -195,6 +196,7 @@ SUBLAYERS: dict[str, list[str]] = {
         "effect_index",  # the same for decided effects
         "search_entries",  # which texts are searched together
         "formatted_text",  # the formatting of user text
+        "page_marks",  # direction marks in a finished page
         "member_texts",  # all texts that members wrote
         "operation_hooks",  # the texts and pages of the operations of features
         "search_text",  # which spellings a search treats as equal

@@ -28,6 +28,7 @@ from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.parsing.dates import today
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
+from node.web.upload_limits import check_value_count
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import decode
 from protocol.council.units import MINUTES
@@ -112,6 +113,7 @@ async def preview_import(visit: VisitDependency, sort: FromPath[Sort], body: Raw
 
 def _parse_request(body: bytes) -> tuple[bytes, str, list[str], dict[str, str]]:
     try:
+        check_value_count(body)
         return msgspec.convert(decode(body, MAX_BANK_FILE_SIZE), tuple[bytes, str, list[str], dict[str, str]])
     except msgspec.ValidationError:
         raise Malformed("book.before", "The body must be [bytes, currency, names, people].") from None

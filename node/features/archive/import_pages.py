@@ -20,6 +20,7 @@ from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.i18n.languages import Language
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
+from node.web.upload_limits import check_value_count
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import decode
 from protocol.errors import Malformed
@@ -148,6 +149,7 @@ async def read_archive_files(visit: VisitDependency, body: RawBody) -> Response[
 
 
 def _parse_files(body: bytes) -> list[File]:
+    check_value_count(body)
     items = decode(body, _MAX_BODY_BYTES)
     if not isinstance(items, list) or not items:
         raise Malformed("archive.files", "The body must be a list of files.")

@@ -37,6 +37,7 @@ class AttemptLimit:
         self._steady = clock
         self._window_start = clock()
         self._failures: Counter[str] = Counter()
+        self._stale_cookies: set[int] = set()
         self._short_code_failures = 0
 
     def check(self, address: str, digits: str = "") -> None:
@@ -50,12 +51,19 @@ class AttemptLimit:
         if now - self._window_start >= _HOUR:
             self._window_start = now
             self._failures.clear()
+            self._stale_cookies.clear()
             self._short_code_failures = 0
         limit = _MAX_PER_CLIENT_TOKEN if address.startswith(CLIENT_TOKEN_PREFIX) else _MAX_PER_ADDRESS
         if self._failures[address] >= limit or (
             len(digits) < _LONG_CODE_DIGITS and self._short_code_failures >= _MAX_SHORT_CODE_FAILURES
         ):
             raise Refused("tries", "Too many wrong codes were entered from here. Try again in an hour.")
+
+    def record_stale_cookie(self, address: str, digits: str) -> None:
+        """Count a wrong code in a cookie, but only once, since a browser sends an expired one again and again."""
+        if hash(digits) not in self._stale_cookies:
+            self._stale_cookies.add(hash(digits))
+            self.record_failure(address, digits)
 
     def record_failure(self, address: str, digits: str = "") -> None:
         """Count a wrong invitation, sign-in or pairing code towards the hourly limits for the client at `address`.

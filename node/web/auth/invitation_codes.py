@@ -10,6 +10,7 @@ import secrets
 import time
 import unicodedata
 from collections.abc import Callable
+from hashlib import sha256
 from pathlib import Path
 from typing import Final
 
@@ -42,6 +43,12 @@ class InvitationCode(msgspec.Struct, frozen=True):
     """The person whom the code is for, as its author wrote. Empty if the author did not say."""
     by: bytes = b""
     """The membership of the author. Empty on codes from before this was stored."""
+
+    @property
+    def receipt(self) -> str:
+        """An unguessable text, which shows that a browser has typed this code."""
+        # A code for new keys has no seed. There, a guesser lacks the exact time in `until`.
+        return sha256(msgspec.json.encode(self)).hexdigest()[:32]
 
 
 def parse_digits(text: str) -> str:

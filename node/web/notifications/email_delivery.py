@@ -98,7 +98,7 @@ class Mailboxes:
         Raises `Refused` if the address is invalid, or if the member has already tried three on this day.
         """
         address = encode_host(address)
-        if len(address) > 254 or not _ADDRESS.fullmatch(address):
+        if len(address) > 254 or "=?" in address or not _ADDRESS.fullmatch(address):
             raise Refused("mail-address", "That is not an email address.")
         previous = self.find_mailbox(member)
         now = self._now()
@@ -338,7 +338,7 @@ def build_email(sender: str, to: str, subject: str, body: str) -> EmailMessage:
     message = EmailMessage(_HeaderPolicy(cte_type="7bit"))  # Not every server accepts 8bit (RFC 6152).
     message["From"] = sender
     message["To"] = to
-    message["Subject"] = subject
+    message["Subject"] = subject.replace("=?", "=\u200b?")  # Python would decode what follows, even line breaks.
     message["Date"] = formatdate()
     message["Message-ID"] = make_msgid(domain=sender.rpartition("@")[2].rstrip(">"))
     message.set_content(body)

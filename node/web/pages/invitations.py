@@ -126,10 +126,9 @@ def show_own_invitations(visit: VisitDependency) -> Response[str]:
 def show_invitation(visit: VisitDependency, digits: FromPath[str]) -> Response[str] | Redirect:
     """Show one invitation for printing. Redirect to the home page once its code is no longer valid."""
     code = visit.hall.find_invitation(parse_digits(digits))
-    if code is None:
+    # Guesses are not counted here, so another council's code must look like a wrong one.
+    if code is None or code.council != visit.council.id:
         return Redirect(visit.path)
-    if code.council != visit.council.id:
-        raise AccessDenied
     return _render_sheets(visit, [(digits, code)])
 
 

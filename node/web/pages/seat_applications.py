@@ -31,6 +31,7 @@ from node.web.components.federation.start_overview import build_start_overview, 
 from node.web.components.qr_codes import render_qr_code
 from node.web.rendering import get_reader, render_page
 from node.web.seen_terms import build_outdated_refusal, describe_new_code, is_seen
+from node.web.upload_limits import check_value_count
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.operations.seats import SeatChild
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
@@ -236,6 +237,7 @@ def _has_several_codes(visit: Visit, child: str) -> bool:
 def upload_application(visit: VisitDependency, body: RawBody) -> ApplicationReceipt:
     """Verify and store another council's application to join this one, which a member uploads as a file or as text."""
     service = visit.hall.local.service
+    check_value_count(body)
     received = verify_application(service, visit.council, body)
     state = keep_application(service, visit.council, received)
     return ApplicationReceipt(council=format_operation_id(received.link.council), name=received.name, state=state)

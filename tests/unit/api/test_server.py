@@ -1,6 +1,8 @@
 """Tests of the API's server: what its connections can do to the node."""
 
+import gc
 import os
+import weakref
 from functools import partial
 from typing import Final
 
@@ -173,3 +175,76 @@ async def test_an_error_caused_by_a_connection_ends_only_that_one(monkeypatch: p
             assert (await stream.receive_some(12)) == b"HTTP/1.1 401"
         nursery.cancel_scope.cancel()
     assert faults.counts == {"api": 1}
+
+
+async def test_a_body_that_is_refused_unread_does_not_stop_its_connection() -> None:
+    async def app(scope: Scope, receive: Receive, send: Send) -> None:
+        await wait_all_tasks_blocked()  # The parts of the body fill the queue.
+        await send({"type": "http.response.start", "status": 403, "headers": []})
+        await send({"type": "http.response.body", "body": b"no"})
+
+    client = H2Connection()
+    client.initiate_connection()
+    headers = [(":method", "POST"), (":path", "/"), (":scheme", "http"), (":authority", "localhost")]
+    client.send_headers(1, headers)
+    for _ in range(30):
+        client.send_data(1, b"part")
+    client.send_headers(3, headers, end_stream=True)
+    async with trio.open_nursery() as nursery:
+        port = await nursery.start(serve, app, open_listener(0))
+        async with await trio.open_tcp_stream(HOST, port) as stream:
+            await stream.send_all(client.data_to_send())
+            ended = set()
+            with trio.fail_after(60):
+                while ended != {1, 3}:
+                    events = client.receive_data(await stream.receive_some())
+                    ended |= {event.stream_id for event in events if isinstance(event, StreamEnded)}
+        nursery.cancel_scope.cancel()
+
+
+async def test_what_a_request_holds_is_freed_without_the_garbage_collector() -> None:
+    held = weakref.WeakSet()
+
+    class Body:
+        pass
+
+    async def app(scope: Scope, receive: Receive, send: Send) -> None:
+        held.add(scope["state"].setdefault("body", Body()))
+        await send({"type": "http.response.start", "status": 200, "headers": []})
+        await send({"type": "http.response.body", "body": b"yes"})
+
+    gc.disable()
+    try:
+        async with trio.open_nursery() as nursery:
+            port = await nursery.start(serve, app, open_listener(0))
+            async with await trio.open_tcp_stream(HOST, port) as stream:
+                await stream.send_all(b"GET / HTTP/1.1\r\nhost: localhost\r\n\r\n")
+                assert b"200" in await stream.receive_some()
+                await wait_all_tasks_blocked()
+                assert not held
+            nursery.cancel_scope.cancel()
+    finally:
+        gc.enable()
+
+
+async def test_a_request_ends_when_its_http2_connection_breaks() -> None:
+    ended = trio.Event()
+
+    async def app(scope: Scope, receive: Receive, send: Send) -> None:
+        assert (await receive())["type"] == "http.disconnect"
+        await wait_all_tasks_blocked()
+        await send({"type": "http.response.start", "status": 400, "headers": []})
+        await send({"type": "http.response.body", "body": b"no"})
+        ended.set()
+
+    client = H2Connection()
+    client.initiate_connection()
+    client.send_headers(1, [(":method", "PUT"), (":path", "/"), (":scheme", "http"), (":authority", "localhost")])
+    async with trio.open_nursery() as nursery:
+        port = await nursery.start(serve, app, open_listener(0))
+        async with await trio.open_tcp_stream(HOST, port) as stream:
+            await stream.send_all(client.data_to_send())
+            await stream.send_eof()
+            with trio.fail_after(60):
+                await ended.wait()
+        nursery.cancel_scope.cancel()
