@@ -162,7 +162,9 @@ class SyncResponder(SyncSession):
             self._on_greeting(self._council)  # Otherwise this node would fetch the same once an epoch lists the peer.
             await self._send(EpochsRequest(after))
             # Send nothing more until the peer has sent the epochs that may put it on the roll.
-            await self._take_to_end(await self._expect())
+            if (answer := await self._receive()) is None:
+                return None  # The peer's log no longer lists this node.
+            await self._take_to_end(answer)
 
     def _find_latest_known_epoch(self, peer_hello: Hello) -> int | None:
         """Return the number of the last shared epoch if the peer has later ones, otherwise None."""

@@ -2,7 +2,17 @@
 
 import trio
 
-from tests.support.replication.log_writing import ADA, BARN, BEN, add_epochs, comment, council_of, replace_teller
+from tests.support.replication.log_writing import (
+    ADA,
+    BARN,
+    BEN,
+    CLEO,
+    add_epochs,
+    comment,
+    council_of,
+    decide,
+    replace_teller,
+)
 from tests.support.replication.memory_network import MINUTE, play
 from tests.support.replication.small_caps import BYTES_BEFORE_GREETING, lower_caps
 
@@ -35,3 +45,25 @@ def test_it_may_lack_more_bytes_than_a_stranger_may_send(tmp_path):
     replace_teller(world, BARN, ADA, BEN)
     with lower_caps({BYTES_BEFORE_GREETING: 100_000}):
         assert_laptop_catches_up(tmp_path, world, before)
+
+
+def test_a_removed_laptop_does_not_block_the_hall_that_withholds_the_log(tmp_path):
+    world = council_of(ADA, BEN, CLEO)
+    id = world.council.id
+    before = list(world.said)
+    replace_teller(world, BARN, ADA, BEN, CLEO)
+    known = len(world.said)
+    decide(world, {"kind": "remove", "membership": world.council.head.persons()[BEN.key]}, ADA, CLEO)
+
+    async def story(net):
+        hall = await net.start(BARN, world.said[:known])
+        ben = await net.start(BEN, before)
+        ben.host.delay = 8  # The removal arrives between the hall's greeting and his answer.
+        hall.host.connect(ben.host)
+        await trio.sleep(5)
+        await hall.submit(world.said[known:])
+        await trio.sleep(MINUTE)
+        assert ben.count(id) == len(before)
+        assert not ben.violations
+
+    play(tmp_path, story)
