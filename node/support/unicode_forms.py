@@ -18,8 +18,12 @@ def normalize(form: Literal["NFC", "NFD", "NFKC", "NFKD"], text: str) -> str:
         return text
 
     def sort_marks(run: re.Match[str]) -> str:
-        decomposed = "".join(unicodedata.normalize("NFKD" if "K" in form else "NFD", char) for char in run[0])
-        groups = groupby(decomposed, key=lambda char: unicodedata.combining(char) > 0)
-        return "".join(char for _, group in groups for char in sorted(group, key=unicodedata.combining))
+        parts = {ord(char): unicodedata.normalize("NFKD" if "K" in form else "NFD", char) for char in set(run[0])}
+        decomposed = run[0].translate(parts)
+        marks = set(filter(unicodedata.combining, set(decomposed)))
+        if not marks:
+            return decomposed
+        groups = groupby(decomposed, key=marks.__contains__)
+        return "".join("".join(sorted(group, key=unicodedata.combining)) for _, group in groups)
 
     return unicodedata.normalize(form, _LONG_RUN.sub(sort_marks, text))

@@ -134,12 +134,15 @@ async def test_neither_a_turn_nor_an_unread_response_is_awaited_for_ever(autojum
     async def app(scope, receive, send):
         await send({"status": 200})
 
+    async def never_take(message):
+        await trio.sleep_forever()
+
     async def take(message):
         sent.append(message.get("status"))
 
     serve = partial(LargeBodies().serve, app, {"headers": []}, None, size=64 << 20)
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(serve, lambda _: trio.sleep_forever())
+        nursery.start_soon(serve, never_take)
         await wait_all_tasks_blocked()
         await serve(take)
     await serve(take)
