@@ -9,7 +9,7 @@ from node.views.schemas.ways import WaysAnswer, WaysAsked
 
 def show_single_points(client: Client, council: str, change: WaysAsked) -> None:
     """Test a council's ways in, and print to stderr what would stop it after `change`."""
-    from node.views.messages.ways import advise_on_ways, describe_failed_ways, describe_single_points
+    from node.views.messages.ways import advise_on_ways, describe_failed_ways, describe_single_points, describe_untried
 
     if is_dry_run():
         return
@@ -18,7 +18,9 @@ def show_single_points(client: Client, council: str, change: WaysAsked) -> None:
     except UnknownPath:
         print_notes("The ways in were not tested, because an older version of the node is still running.")
         return
-    if answer.state != "local":
+    if answer.untried:
+        print_notes(clean_text(describe_untried(answer)))
+    elif answer.state != "local":
         lead = "After this change," if (change.tellers or change.leaving) and answer.state != "stopped" else ""
         parts = (lead, describe_single_points(answer), describe_failed_ways(answer), advise_on_ways(answer))
         print_notes(clean_text(" ".join(filter(None, parts))))

@@ -4,7 +4,7 @@ import click
 
 from node.cli.actions.discussion.proposals import get_named_version, sign_file_names
 from node.cli.actions.federation.asked import find_asked
-from node.cli.actions.federation.passed_arguments import ensure_anchor, pass_comment, pass_option, pick_question_to_pass
+from node.cli.actions.federation.passed_arguments import pass_comment, pass_option, pick_question_to_pass
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
@@ -13,6 +13,7 @@ from node.cli.terminal.photo_metadata import read_attachment
 from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.cli.terminal.titles import check_one_title
+from node.client.anchors import ensure_anchor
 from node.client.signer import build_body
 from node.errors import Refused
 from node.formats.texts.quotes import QuotedText

@@ -211,8 +211,8 @@ def _instruct(question: OpenQuestion, answer: str, params: dict[str, Any]) -> No
     from node.cli.commands.mandate import instruct
 
     is_by_vote = question.kind == "tier vote"
-    if is_by_vote and (params["reason"] or params["wait"]):
-        raise click.UsageError("Leave out --reason and --wait: the delegates' answer to this question takes neither.")
+    if is_by_vote and params["reason"]:
+        raise click.UsageError("Leave out --reason: the delegates' answer to this question takes none.")
     click.get_current_context().invoke(
         instruct, ballot=question.id, choice=answer, parent=question.parent, votes=is_by_vote, **params
     )

@@ -15,7 +15,7 @@ from node.formats.charts.svg import (
     mix_colour,
     shorten_to_width,
 )
-from node.formats.documents.trace_text import TraceSummary, TraceSummaryStep
+from node.formats.documents.trace_text import TraceSummary, TraceSummaryStep, describe_indirect_answer
 
 _WIDTH = 1000.0
 _MARGIN = 40.0
@@ -60,8 +60,7 @@ def draw_trace(trace: TraceSummary) -> Drawing:
         if below is not None:
             is_last = index + 1 == len(trace.steps)
             drawing.line(x, y - 22, x, y + _CARD_GAP - (18 if is_last else 0), TEXT_COLOUR)
-            own_label = "one assent" if step.people is None else f"one vote: {below}"
-            label = own_label if is_last else f"{trace.steps[index + 1].name} said {below}"
+            label = _label_answer(trace, index, below)
             drawing.text(x + 12, y + 22, shorten_to_width(label, 15, _WIDTH - _MARGIN - x - 12), size=15, bold=True)
         y += _CARD_GAP
     if trace.choice is not None:
@@ -69,6 +68,18 @@ def draw_trace(trace: TraceSummary) -> Drawing:
         _draw_dot(drawing, x, y - 8, _ANSWER_COLOURS.get(trace.choice, OTHER_COLOUR), chosen=True)
         drawing.text(x + 22, y - 2, "counted", size=15, colour=HINT_COLOUR)
     return drawing
+
+
+def _label_answer(trace: TraceSummary, index: int, choice: str) -> str:
+    """Say who gave the answer `choice` in the step with this index, and what it meant."""
+    action = describe_indirect_answer(choice, trace.steps[: index + 1])
+    if index + 1 < len(trace.steps):
+        below = trace.steps[index + 1]
+        who = below.name if below.delegate is None else f"The delegate of {below.name}"
+        return f"{who} {action}" if action else f"{who} said {choice}"
+    if action:
+        return f"one member {action}"
+    return "one assent" if trace.steps[index].people is None else f"one vote: {choice}"
 
 
 def _draw_card(drawing: Drawing, y: float, step: TraceSummaryStep, below: str | None) -> float:

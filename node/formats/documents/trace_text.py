@@ -22,14 +22,29 @@ from node.formats.documents.signed_results import (
 )
 from node.formats.parsing.choice import format_choice
 from node.formats.parsing.opened_ballots import classify_question, list_candidates, wins_only_by_chosen_weights
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import parse_body
-from protocol.council.voting.decision_record import get_required_result_by_heads, read_decision
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.decision_record import get_required_result_by_heads, is_decision_adopted, read_decision
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_operation_id
 from protocol.light_client.trace import TraceStep, VerifiedTrace
 from protocol.tellers.question_fields import BallotQuestion
 from protocol.tellers.teller_profiles import TELLER_PROFILES
+
+_ON_ANSWER: Final = {
+    "yes": "supported",
+    "agree": "supported",
+    "no": "opposed",
+    "disagree": "opposed",
+    "abstain": "abstained on",
+}
+_ON_DELEGATE: Final = {
+    "yes": "approved that delegate",
+    "no": "opposed that delegate",
+    "abstain": "abstained on that delegate",
+}
 
 
 class TraceSummaryStep(msgspec.Struct, frozen=True):
@@ -64,6 +79,8 @@ class TraceSummaryStep(msgspec.Struct, frozen=True):
     """True if a single dishonest teller could have said anything in the council's name."""
     replaced: bool
     """True if the council's members once replaced its tellers without the tellers' signatures."""
+    by_rejection: bool = False
+    """True if the ballot did not propose `said`, which instead follows from its failure."""
 
 
 class TraceSummary(msgspec.Struct, frozen=True):
@@ -154,7 +171,18 @@ def _summarize_step(
         tellers=TELLER_PROFILES[step.deciding_link.profile].n,
         sole=any(link.sole for link in step.history),
         replaced=any(link.by_members for link in step.history),
+        by_rejection=_follows_from_rejection(step),
     )
+
+
+def _follows_from_rejection(step: TraceStep) -> bool:
+    """Return whether a council answered as it did because its ballot failed, as one that passes a question on can."""
+    if step.word is None or step.shown is None:
+        return False
+    effect = read_effect(_read_opening(step).effect)
+    if isinstance(effect, Instruct):
+        return [choice for _, _, choice in effect.split] != [choice for _, choice in step.word.parts]
+    return not is_decision_adopted(read_decision(step.shown.record))
 
 
 def _format_choices(question: BallotQuestion | None, parts: Sequence[tuple[Fraction, Any]]) -> str:
@@ -181,7 +209,7 @@ def describe_trace(summary: TraceSummary, mine: bool, names: Mapping[str, str] |
     names: `did:key` -> name, for the people that this node knows.
     summary: the trace, which leads from the decision down to a vote.
     """
-    lines = [_describe_step(step, parent) for step, parent in zip(summary.steps, [None, *summary.steps], strict=False)]
+    lines = [_describe_step(step, summary.steps[:index]) for index, step in enumerate(summary.steps)]
     if summary.choice is None:
         return [*lines, f"None of the votes that counted in {summary.steps[-1].name} is yours."]
     subject = "You" if mine else "The owner of this trace"
@@ -189,12 +217,36 @@ def describe_trace(summary: TraceSummary, mine: bool, names: Mapping[str, str] |
     if last.people is None and last.delegate is not None:
         delegate = (names or {}).get(last.delegate, f"{last.name}'s delegate")
         return [*lines, f"{subject} agreed that {delegate} should represent {last.name}, and this was counted."]
+    if action := describe_indirect_answer(summary.choice, summary.steps):
+        return [*lines, f"{subject} {action}, and this was counted."]
     if last.people is None:
         return [*lines, f"{subject} agreed, and this was counted."]
     return [*lines, f"{subject} voted {summary.choice}, and this was counted."]
 
 
-def _describe_step(step: TraceSummaryStep, parent: TraceSummaryStep | None) -> str:
+def describe_indirect_answer(choice: str, above: Sequence[TraceSummaryStep]) -> str | None:
+    """Say what a vote meant, such as `approved that delegate`. None if it reads rightly as one on the first question.
+
+    above: the steps from the first council down to the one in which the vote was cast.
+    """
+    _, *between = above
+    mandates = [step for step in between if step.delegate is not None]
+    if not mandates and all(step.said == "yes" or step.by_rejection for step in between):
+        return None
+    parent = between[-1]
+    if parent.delegate is not None:
+        return _ON_DELEGATE.get(choice, f"voted {choice} in the choice of that delegate")
+    if parent.by_rejection:  # The parent passed its own question on.
+        return describe_indirect_answer(choice, above[:-1])
+    verb = _ON_ANSWER.get(choice, f"voted {choice} on")
+    if mandates:
+        return f"{verb} that answer about the delegate of {mandates[-1].name}"
+    if describe_indirect_answer(parent.said or "", above[:-1]):
+        return f"{verb} that decision of {parent.name}"
+    return f"{verb} that answer ({parent.said})"
+
+
+def _describe_step(step: TraceSummaryStep, above: Sequence[TraceSummaryStep]) -> str:
     title = "something" if step.title is None else f"“{step.title}”"
     if step.people is None:
         count = f"{step.voted} agreed to a motion"
@@ -204,11 +256,12 @@ def _describe_step(step: TraceSummaryStep, parent: TraceSummaryStep | None) -> s
     if step.said is None:
         verb = "voted on" if (step.words or "").startswith("Without effect") else "decided"
         return f"{step.name} {verb} {title}: {step.words} {count[0].upper()}{count[1:]}."
+    action = describe_indirect_answer(step.said, above)
+    if action is None:
+        action = "agreed to that" if above[-1].people is None else f"voted {step.said} there"
     if step.delegate is None:
         suffix = "" if step.people is None else f" (asked {title})"
-        return f"{step.name} voted {step.said} there, because its members had decided that: {count}{suffix}."
-    # The parent council may have said no to its own parent.
-    action = "agreed to that" if parent is not None and parent.people is None else f"voted {step.said} there"
+        return f"{step.name} {action}, because its members had decided that: {count}{suffix}."
     return f"The delegate of {step.name} {action}, with a mandate from its members: {count}."
 
 

@@ -20,6 +20,7 @@ from node.formats.i18n.languages import gettext_noop
 from node.support.unicode_forms import normalize
 from node.views.messages.audience_language import audience_language
 from node.views.messages.discussion.attachments import signed_at
+from node.views.messages.tellers.peer_ids import shorten_peer_id
 from node.views.schemas import MemberAnswer, PersonAnswer
 from protocol.council.council import Council
 from protocol.council.epoch.record import EpochState
@@ -347,6 +348,11 @@ class PeopleNames:
         others = self.language.ngettext("%(number)s other", "%(number)s others", rest, number=rest)
         owners = names if len(names) <= _MAX_NAMED_OWNERS else [*names[: _MAX_NAMED_OWNERS - 1], others]
         return self.language.gettext("the computer that %(people)s share", people=self.language.format_list(owners))
+
+    def name_computer_briefly(self, node: bytes) -> str:
+        """Return `computer` with only the end of an id. That is enough to find a computer, but not to appoint one."""
+        id = format_node_key(node)
+        return self.computer(node).replace(id, shorten_peer_id(id))
 
     def node(self, node: bytes) -> str:
         """Return a name for a node: who runs it, or else its key."""

@@ -44,6 +44,16 @@ def describe_single_points(answer: WaysAnswer, language: Language = TERMINAL_LAN
     return " ".join(sentences)
 
 
+def describe_untried(answer: WaysAnswer) -> str:
+    """Say which proposed tellers were not tested, so that nothing is known of the outages that would stop a council."""
+    sentences = [f"Not tested yet: {join_names(answer.untried, TERMINAL_LANGUAGE)}."]
+    if absent := [home for home in answer.absent if home not in answer.untried]:
+        sentences.append(f"Not reached from here: {join_names(absent, TERMINAL_LANGUAGE)}.")
+    sentences.append(f"{answer.name} stops if too few of its counting computers are on and reach each other.")
+    sentences.append("After the decision, check with: moot doctor")
+    return " ".join(sentences)
+
+
 def describe_failed_ways(answer: WaysAnswer, language: Language = TERMINAL_LANGUAGE) -> str:
     """Say which ways in failed. Empty if none did, or if none is missed: former addresses stay in the log."""
     if answer.state == "works" and not has_avoidable_points(answer):

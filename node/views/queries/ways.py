@@ -31,6 +31,8 @@ async def survey_ways(local: NodeContext, council: Council, names: PeopleNames, 
     ways = [way for way in survey.ways if way.node in homes]
     await wait_for_tellers(local, council)
     absent = tellers - {own, *(list_reachable_nodes(local) - survey.silent), *(way.node for way in ways)}
+    # The addresses of a node that no one has listed are only learnt from the decision.
+    untried = {node for node in absent - present if homes[node] == node} - {way.node for way in survey.failed}
     newcomers = {_NEWCOMER: _NEWCOMER} if asked.newcomer and ways else {}
     layout = Layout(homes | newcomers, tellers, quorum, ways, survey.nearby, survey.declining).without(absent)
 
@@ -60,6 +62,7 @@ async def survey_ways(local: NodeContext, council: Council, names: PeopleNames, 
         single_points=sorted(points, key=lambda point: (point.kind == "gate", point.name)),
         ways=sorted(lines, key=lambda line: (line.host, line.home)),
         absent=sorted({labels[homes[node]] for node in absent}),
+        untried=sorted({labels[node] for node in untried}),
     )
 
 
@@ -80,4 +83,4 @@ def _group_nodes(council: Council, tellers: Set[bytes], leaving: bytes | None) -
 
 
 def _name_home(council: Council, names: PeopleNames, home: bytes, node: bytes) -> str:
-    return names.person(home).name if home in council.head.seats else names.computer(node)
+    return names.person(home).name if home in council.head.seats else names.name_computer_briefly(node)

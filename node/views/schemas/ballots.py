@@ -367,6 +367,22 @@ class ShareTurnout(Answer, frozen=True):
     """The shares that have to take part."""
 
 
+class UnwantedLine(Answer, frozen=True):
+    """What the winners of a vote among options do not show. It counts voters, whatever their weights."""
+
+    voters: int
+    """The number of voters who ticked nothing, ranked nothing, or rated nothing above 0."""
+    outnumber: bool
+    """True if they are more than those who chose any one winner."""
+    winners: list[str]
+    """The winning options that no one chose."""
+
+    @property
+    def is_prominent(self) -> bool:
+        """Whether naming the winners alone would misrepresent the voters."""
+        return self.outnumber or bool(self.winners)
+
+
 class ResultLine(Answer, frozen=True):
     """A ballot's result in short: the votes for each answer, the winners, the turnout, and whether it is in force."""
 
@@ -435,6 +451,8 @@ class ResultLine(Answer, frozen=True):
     """True if the opener chose weights, and the result does not count because it differs with one vote each."""
     dropped: list[str] | msgspec.UnsetType = msgspec.UNSET
     """The winners of the count who do not take office, because too few votes were for them. Otherwise left out."""
+    unwanted: UnwantedLine | msgspec.UnsetType = msgspec.UNSET
+    """Left out unless a voter chose none of the options, or an option won that no one chose."""
 
     @property
     def is_decision(self) -> bool:

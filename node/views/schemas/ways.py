@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from msgspec import field
+
 from node.views.schemas.base import Answer
 
 
@@ -55,3 +57,5 @@ class WaysAnswer(Answer, frozen=True):
     ways: list[WayLine]
     absent: list[str]
     """The homes of the tellers that cannot be reached. They count as off."""
+    untried: list[str] = field(default_factory=list)
+    """The proposed tellers in `absent` that were not tried. They may work, although the other fields assume not."""

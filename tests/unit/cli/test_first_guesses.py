@@ -16,6 +16,7 @@ from node.client.voting import read_answer
 from node.engine.home.recovery_words import seed_to_words
 from node.formats.parsing.ballot_question import describe_answer_format, parse_question
 from node.formats.parsing.choice import list_ambiguous_numbers, read_choice
+from node.formats.parsing.yes_no_options import are_yes_and_no
 from node.views.schemas.ballots import BallotAnswer
 from tests.support.nodes.homes import PASSPHRASE, Home, run_in_thread
 from tests.support.nodes.two_computers import WAIT, wait_until
@@ -219,3 +220,26 @@ def test_recovery_words_can_be_corrected_and_leave_the_screen(lines) -> None:
             shown += os.read(keyboard, 4096)
     os.close(keyboard)
     assert shown.index(b"\x1b[?1049h") < shown.index(b"Your 24") < shown.index(b"\x1b[J\x1b[?1049lEND")
+
+
+def test_yes_and_no_are_recognized_in_every_language() -> None:
+    for typed in (
+        "✅ Yes,no!,Abstain",
+        "Ja,Nein,Enthaltung",
+        "Si,No",
+        "Oui,Non,S'abstenir",
+        "EVET,HAYIR",
+        "نعم,لا,امتناع",
+    ):
+        assert are_yes_and_no(typed.split(",")), typed
+    for typed in ("Yes,No,Later", "Yes,Abstain", "Yes,No 2", "Oak,Ash"):
+        assert not are_yes_and_no(typed.split(",")), typed
+
+
+@pytest.mark.slow
+def test_a_script_is_only_warned_of_yes_and_no_as_options_and_of_a_repeated_title(mill) -> None:
+    first = mill.sign("ballot", "open", "Sell the van?", "--option=Yes", "--option=No", "--json")
+    assert "leave out --option" in first.err
+    assert "already running" not in first.err
+    assert first.json["question"]["options"] == ["Yes", "No"]
+    assert "is already running" in mill.sign("ballot", "open", "sell the van").err

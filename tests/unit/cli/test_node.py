@@ -231,7 +231,7 @@ def test_a_client_that_waits_for_a_stopping_node_is_informed(tmp_path: Path, war
     assert (watching.returncode, out) == (1, "")
     assert (
         err
-        == "moot: The node stopped while this command was waiting for it. Start it (moot node start), and try again.\n"
+        == "moot: The node stopped while this command was waiting for it. Start it (moot node start). What you have signed is saved, so check before you repeat it.\n"
     )
 
 

@@ -175,7 +175,7 @@ def test_a_parents_motion_is_traced_to_the_assenting_delegate() -> None:
     assert (word.parts, word.delegate) == ((), south.people[1].key)
     # The motion proposed to vote no, so a text that she said yes would read as if she had opposed it.
     assert (
-        "The delegate of The south agreed to that, with a mandate"
+        "The delegate of The south supported that answer (no), with a mandate"
         in describe_trace(summarize_trace(verified), mine=False)[2]
     )
     # Instructions to a seat apply only to ballots. A motion counts only assents.

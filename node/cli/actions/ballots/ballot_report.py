@@ -56,5 +56,8 @@ def describe_answer_at_home(caller: CommandContext, client: Client, query: str) 
         turns = (turn for member in members for turn in client.get(path, list[TurnAnswer], membership=member))
         if turn := next((one for one in turns if one.id == item.id and "answer" in one.can), None):
             return f"To answer as a member of {one_line(line.name)}: {suggest_command(turn, option)}"
-        return f"To see it as a member of {one_line(line.name)}: moot show {short_id(item.id)}{option}"
+        hint = f"To see it as a member of {one_line(line.name)}: moot show {short_id(item.id)}{option}"
+        if item.binds is None and item.reported_by is None:
+            return f"Your time to answer is over, or your commune has not been asked. {hint}"
+        return hint
     return None

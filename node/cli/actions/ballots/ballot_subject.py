@@ -5,19 +5,22 @@ An effect is the change that a decision makes, such as a new rule or an adopted 
 
 from typing import Any
 
-from node.cli.actions.ballots.ballots import quoted_title
+from node.cli.actions.ballots.ballots import list_running_ballots, quoted_title
 from node.cli.actions.discussion.proposals import check_not_reserved, get_latest_version, get_named_version
 from node.cli.actions.discussion.version_output import describe_author, fetch_changes, format_for_signing
 from node.cli.actions.signing import Signer
+from node.cli.terminal.advice import name_council
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.consent import get_consent, is_typed_by_person
-from node.cli.terminal.formatting import print_notes
+from node.cli.terminal.formatting import print_notes, short_id
 from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_member, pick_operation, pick_request
 from node.client.motions import build_admission
 from node.errors import Refused
+from node.formats.parsing.yes_no_options import YES_NO_WARNING, are_yes_and_no
 from node.support.name_matching import is_whole_title
-from node.views.schemas import ProposalAnswer, Resolved
+from node.views.schemas import CharterAnswer, ProposalAnswer, Resolved
 from node.views.schemas.ballots import SupportAnswer
+from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id, parse_operation_id
 
 
@@ -41,31 +44,69 @@ def find_proposal(signer: Signer, query: str | None, *, adopts: bool) -> tuple[P
     return proposal, version.version
 
 
-def warn_of_same_title(signer: Signer, title: str, params: dict[str, Any]) -> None:
-    """Warn if a new ballot has the title of an open proposal, but the command's options give it no subject.
+def warn_before_opening(signer: Signer, title: str, params: dict[str, Any]) -> None:
+    """Warn if a new ballot looks like a mistake, and say if it could not be withdrawn.
 
-    A person at a terminal is then asked whether she means a separate vote. A script only gets the warning.
+    A person at a terminal is then asked whether she means it. A script only gets the warnings.
     """
+    doubts = {
+        "Open a second vote?": _describe_same_vote(signer, title),
+        "Open a separate vote?": _describe_same_proposal(signer, title, params),
+        "Open it with these options anyway?": _describe_yes_and_no(params),
+    }
+    questions = [question for question, notes in doubts.items() if notes]
+    for question in questions:
+        print_notes(doubts[question])
+    if (questions or is_typed_by_person()) and params["committee"] is None and _asks_communes(signer):
+        print_notes(["A vote that asks the communes cannot be withdrawn."])
+    if questions and is_typed_by_person():
+        get_consent().set_question(questions[0])
+
+
+def _asks_communes(signer: Signer) -> bool:
+    """Predict `Ballot.asks_councils` for a vote of the whole council."""
+    if not any(member.sits for member in signer.roll):
+        return False
+    charter = signer.client.get(f"{signer.path}/charter", CharterAnswer).charter
+    return parse_charter(charter).behaviour.delegates_only_propose
+
+
+def _describe_yes_and_no(params: dict[str, Any]) -> list[str]:
+    if params["elect"] is not None or not are_yes_and_no(params["options"]):
+        return []
+    return [
+        f"Warning: {YES_NO_WARNING}",
+        "For a yes-or-no vote, in which members can also abstain, leave out --option.",
+    ]
+
+
+def _describe_same_vote(signer: Signer, title: str) -> list[str]:
+    for line in list_running_ballots(signer.client, signer.council.council):
+        if line.is_undecided and is_whole_title(line.title, title):
+            return [
+                f"Warning: a vote called {quoted_title(line.title)} is already running. Each would have its own result.",
+                name_council(f"To see it: moot ballot show {short_id(line.ballot)}"),
+            ]
+    return []
+
+
+def _describe_same_proposal(signer: Signer, title: str, params: dict[str, Any]) -> list[str]:
+    """Return the warning that an open proposal has this title, unless the options give the ballot a subject."""
     if params["adopt"] or any(params[name] is not None for name in ("proposal", "motion", "admit", "remove", "elect")):
-        return
+        return []
     council = signer.council.council
     matches = signer.client.get("/v1/resolve", list[Resolved], what=title, council=council, kind="proposal")
     same = [one for one in matches if one.open and one.kind in PROPOSAL_KINDS and is_whole_title(one.title, title)]
     if not same:
-        return
+        return []
     label = command_argument(signer.client, council, same[0].id, same[0].title, "proposal")
     is_yes_or_no = not (params["options"] or params["need"] or params["everybody"])
-    notes = [
+    return [
         f"Warning: there is a proposal called {quoted_title(same[0].title)}. This vote is separate, and does not adopt it.",
         f"To decide on the proposal, add: --proposal {label} --adopt"
         if is_yes_or_no and params["committee"] is None
         else f"To show its text with the vote, add: --proposal {label}",
     ]
-    if params["committee"] is None and any(member.sits for member in signer.roll):
-        notes.append("A vote that asks the communes cannot be withdrawn.")
-    print_notes(notes)
-    if is_typed_by_person():
-        get_consent().set_question("Open a separate vote?")
 
 
 def load_adopted_proposal(signer: Signer, id: bytes, named: ProposalAnswer | None) -> ProposalAnswer:

@@ -7,6 +7,7 @@ from typing import Final
 from node.cli.actions.ballots.ballots import list_running_ballots
 from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.actions.signing import is_node_stopped
+from node.cli.actions.tellers.own_teller import describe_counting, list_counted_councils
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, one_line, print_notes
 from node.cli.terminal.reader_language import format_moment, terminal_reader
@@ -41,13 +42,14 @@ def show_unconfirmed_votes(client: Client, councils: _Councils) -> None:
 
 
 def describe_votes_before_stop(config: Config) -> list[str]:
-    """Return the warnings to print once the running node has stopped. A node that cannot be asked is one too."""
+    """Say whose votes the running node counts, and which of its own are in doubt, or that it cannot be asked."""
     try:
-        if not (people := Keystore(config.keys_dir).people()):
-            return []
+        people = Keystore(config.keys_dir).people()
         client = _ImpatientClient(config)
-        warnings = _list_warnings(client, list_relevant_councils(client, people), is_stopped=True)
-        return [line for warning in warnings for line in ("", *warning)]
+        lines = describe_counting(list_counted_councils(client), is_stopped=True)
+        for warning in _list_warnings(client, list_relevant_councils(client, people), is_stopped=True):
+            lines += ["", *warning]
+        return lines
     except (Refused, OSError):
         return ["Could not check whether the counting computers have your votes. To check, type: moot"]
 

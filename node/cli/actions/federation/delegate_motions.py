@@ -26,7 +26,7 @@ from node.errors import Refused
 from node.support.name_matching import find_by_name
 from node.support.system.shell import quote_argument
 from node.views.schemas import MotionAnswer
-from node.views.schemas.mandates import MandateAnswer
+from node.views.schemas.mandates import MandateAnswer, VoiceAnswer
 from protocol.council.operations.seats import Mandated
 from protocol.ids import format_did_key, format_operation_id
 
@@ -130,6 +130,9 @@ def _list_steps_to_seat(signer: Signer, parent: str, joining: str, delegates: Ma
     if motion.state != "open" or motion.met:
         return ["To follow the application, and to get the code that a founder asks for: moot federation show"]
     names = fetch_eligible_names(signer)
+    # Other communes' computers may know a delegate only by the commune that she represents.
+    voices = signer.client.get(f"{signer.path}/voices", list[VoiceAnswer])
+    names |= {voice.person: voice.council_name for voice in voices if voice.state == "speaks"}
     words = [fetch_mandate(signer, parent).parent_name]
     for delegate in delegates.delegates:
         words += ["--delegate", names[format_did_key(delegate.person)]]

@@ -1,15 +1,13 @@
 """Comment at home on a question of a council above, and pass the comment on to it."""
 
-from typing import Any
-
 import click
 
 from node.cli.actions.federation.asked import find_asked
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, short_id
+from node.client.anchors import name_subject
 from node.errors import Refused
 from node.views.schemas.asked import AskedItem
-from protocol.ids import parse_operation_id
 
 pass_option = click.option(
     "--pass",
@@ -42,14 +40,9 @@ def pick_question_to_pass(signer: Signer, query: str, words: str) -> AskedItem:
     return question
 
 
-def ensure_anchor(signer: Signer, question: AskedItem) -> str:
-    """Return the id of the anchor on which to comment about a question, signing one if there is none."""
-    return question.anchor or signer.sign("talk.about", **_name_subject(question))
-
-
 def pass_comment(signer: Signer, question: AskedItem, comment: str, words: str) -> list[str]:
     """Sign the pass of the signer's comment, and return the lines that say who will read it."""
-    signer.sign("talk.pass", **_name_subject(question), source=comment, text=words)
+    signer.sign("talk.pass", **name_subject(question), source=comment, text=words)
     return [
         clean_text(
             f"Your counting computer will pass this on to {question.council_name}, from 'A member of {signer.council.name}'."
@@ -58,8 +51,3 @@ def pass_comment(signer: Signer, question: AskedItem, comment: str, words: str) 
         *(["Anyone else can read it too, because one of these is public."] if question.public else []),
         f"To take it back: moot erase {short_id(comment)}",
     ]
-
-
-def _name_subject(question: AskedItem) -> dict[str, Any]:
-    # As text, these ids would become deps, but they are in another log.
-    return {"council": parse_operation_id(question.council), "on": parse_operation_id(question.on)}

@@ -67,13 +67,17 @@ def format_stages(progress: QuestionProgress) -> str:
     return " ─ ".join(["✓ Proposed", *steps])
 
 
-def show_stages(progress: QuestionProgress) -> None:
-    """Print the stages, and what the present one waits for."""
+def show_stages(progress: QuestionProgress, home: str | None = None) -> None:
+    """Print the stages, and what the present one waits for.
+
+    home: the name of the council whose deadline this is, if the ballot's own was printed too.
+    """
     print_lines(["", f"  {format_stages(progress)}"])
     if progress.all_answered:
         print_lines(f"  {describe_early_end(terminal_language(), endorsing=progress.stage == 'communes')}")
     elif progress.deadline is not None:
-        print_lines(f"  Open {format_end(progress)}", dim=True)
+        lead = "Open" if home is None else f"{one_line(home)} can answer"
+        print_lines(f"  {lead} {format_end(progress)}", dim=True)
     if progress.stage == "delegates":
         agreed = ", ".join(map(one_line, progress.agreed)) or "no one"
         print_lines(f"  Agreed so far: {agreed}. It takes {progress.needed}.", dim=True)

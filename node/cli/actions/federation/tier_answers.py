@@ -1,11 +1,15 @@
 """The steps of `moot mandate instruct` for a vote above a middle tier, whose delegates answer by ballots."""
 
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
+from node.cli.actions.ballots.ballots import check_result_possible
 from node.cli.actions.federation.instructions import pick_parent_ballot
 from node.cli.actions.motions.motions import confirm_and_sign
 from node.cli.actions.signing import Signer
-from node.cli.terminal.formatting import one_line, print_notes
+from node.cli.actions.wait_for_effect import wait_until
+from node.cli.terminal.dry_run import is_dry_run
+from node.cli.terminal.formatting import clean_text, one_line, print_notes
 from node.client import Client
 from node.client.answer_votes import build_tier_instructions, sign_tier_votes
 from node.client.motions import plan_motion
@@ -13,6 +17,7 @@ from node.errors import Refused
 from node.views.schemas import CharterAnswer
 from node.views.schemas.ballot_drafts import TierAnswerAsked, TierVotes, VotedBallotsAnswer
 from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.log import ProgressAnswer
 from node.views.schemas.mandates import MandateAnswer
 from node.views.schemas.seats import SeatsAnswer
 from protocol.ids import format_operation_id
@@ -52,15 +57,44 @@ def warn_of_waiting_motion(signer: Signer) -> None:
         print_notes(["This motion may have to wait for the communes until after that vote. To avoid that, use --vote."])
 
 
-def vote_as_delegate(signer: Signer, effect: "Instruct", plan: TierVotes, description: str) -> None:
-    """Open the planned ballots, cast the votes, and print what they mean."""
+def vote_as_delegate(
+    signer: Signer, effect: "Instruct", plan: TierVotes, description: str, params: Mapping[str, Any]
+) -> None:
+    """Open the planned ballots, cast the votes, and print what they mean.
+
+    params: the options of the command: wait, seconds.
+    """
     ballots = sign_tier_votes(signer, plan, effect.split[0][2])
+    if params["wait"] and not is_dry_run():
+        _wait_for_receipts(signer, ballots, params["seconds"])
     words = (
         f"You answered {description}. If more than half of the delegates do, it is the vote of {one_line(signer.council.name)}."
         if plan.offered
         else "You cannot start a vote on this answer now. Your vote counts against the other answers."
     )
     signer.caller.print_answer(VotedBallotsAnswer(ballots), [words])
+
+
+def _wait_for_receipts(signer: Signer, ballots: list[str], seconds: float | None) -> None:
+    """Wait until the tellers have the signer's votes in these ballots. Raise `Refused` if one cannot count."""
+    me = signer.me.membership
+
+    def is_received(ballot: str) -> bool:
+        answer = signer.client.get(f"{signer.path}/ballots/{ballot}", BallotAnswer, voter=me)
+        check_result_possible(answer)
+        last = next((vote.last for vote in answer.votes if vote.voter.membership == me), None)
+        if last is None:
+            return False
+        progress = signer.client.get(f"{signer.path}/operations/{last.operation}/progress", ProgressAnswer)
+        if progress.state == "failed":
+            raise Refused(progress.rule or "failed", clean_text(progress.words))
+        return progress.state == "done"
+
+    def poll() -> bool | None:
+        return all(map(is_received, ballots)) or None
+
+    reason = "too few counting computers have confirmed your answer"
+    wait_until(signer.client, signer.council.council, poll, seconds, reason, counted=True)
 
 
 def instruct_as_member(signer: Signer, effect: "Instruct", plan: TierVotes) -> list[str]:

@@ -15,6 +15,7 @@ from node.cli.terminal.formatting import clean_text
 from node.cli.terminal.selection import council_option, wait_options
 from node.client.motions import get_concerned_membership, refuse_sole_decision
 from node.errors import Refused
+from node.views.schemas import CharterAnswer
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 _ALONE_KEY = "folkmoot.alone"
@@ -72,3 +73,10 @@ def explain_missing_say(signer: Signer, effect: Mapping[str, Any] | None = None)
     if effect is not None and get_concerned_membership(effect) == signer.me.membership:
         return "This is about you, so your agreement does not count."
     return None
+
+
+def needs_communes(signer: Signer) -> bool:
+    """Return whether the signer's council is a federation whose texts need the approval of its communes."""
+    if not any(member.sits for member in signer.roll):
+        return False
+    return bool(signer.client.get(f"{signer.path}/charter", CharterAnswer).charter.get("endorsement"))

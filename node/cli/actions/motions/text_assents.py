@@ -19,7 +19,7 @@ from node.cli.actions.discussion.version_output import (
     format_for_signing,
     format_version_changes,
 )
-from node.cli.actions.motions.sole_decisions import explain_missing_say
+from node.cli.actions.motions.sole_decisions import explain_missing_say, needs_communes
 from node.cli.actions.signing import Signer
 from node.cli.terminal.confirmation import is_at_terminal, yes_option
 from node.cli.terminal.consent import get_consent
@@ -170,6 +170,8 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
         and len({*version.agree, me}) >= standing.needed
     )
     question = choose_question(proposal, version.version)
+    if decides and needs_communes(signer):
+        return get_consent().set_question(f"With your agreement, this goes to the communes. {question}")
     return get_consent().set_question(f"Your agreement decides this. {question}" if decides else question)
 
 

@@ -64,7 +64,7 @@ def _prepare_vote(caller: CommandContext, query: str) -> tuple[Signer, BallotAns
     except Refused as refused:
         if refused.rule == "no-node" or (hint := _suggest_other_answer(caller, query, refused.rule)) is None:
             raise
-        reason = "This is a question of a federation, in which you have no vote of your own."
+        reason = "This is a question of a federation."
         message = reason if refused.rule in (*_MISSING_RULES, "cast-endorsement") else refused.message
         raise Refused(refused.rule, f"{message} {make_pasteable(hint)}") from None
     return signer, answer, draft

@@ -159,7 +159,7 @@ def open_(
     JSON: the BallotAnswer.
     """
     from node.cli.actions.ballots.ballot_opening import open_ballot
-    from node.cli.actions.ballots.ballot_subject import warn_of_same_title
+    from node.cli.actions.ballots.ballot_subject import warn_before_opening
     from node.formats.parsing.ballot_question import list_unaffordable
     from node.views.schemas.ballot_drafts import SHORT_NOTICE
 
@@ -175,7 +175,7 @@ def open_(
     if not title.strip():
         raise Refused("title", "A vote needs a title. Enter the question.")
     signer = unlock_signer(caller, about=params["proposal"] or params["motion"])
-    warn_of_same_title(signer, title, params)
+    warn_before_opening(signer, title, params)
     ballot = open_ballot(signer, title, text, params)
     if params["early"]:
         signer.sign("ballot.early", ballot=ballot)  # at once, since it has no effect after another member's vote

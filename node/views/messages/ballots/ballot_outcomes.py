@@ -18,9 +18,44 @@ def describe_result(result: ResultLine, language: Language) -> StatusText:
     A note is added if voters left the council before the end, and so were not counted.
     """
     status = _describe_outcome(result, language)
+    if result.unwanted and status.name in ("elected", "rejected"):
+        unwanted = describe_unwanted(result, language)
+        if result.unwanted.is_prominent:
+            status = status._replace(words=f"{unwanted} {status.words}")
+        else:
+            status = status._replace(more=(unwanted, *status.more))
     if result.dropped:
         status = status._replace(words=f"{status.words} {describe_dropped_winners(result.dropped, language)}")
     return status._replace(more=(*status.more, _describe_departures(result, language))) if result.left else status
+
+
+def describe_unwanted(result: ResultLine, language: Language) -> str:
+    """Say how many voters chose none of the options, and which winners no one chose. Empty if neither happened."""
+    if not (unwanted := result.unwanted):
+        return ""
+    if unwanted.voters == result.voted:
+        return language.gettext("No one chose any of the options.")
+    sentences = []
+    if unwanted.voters:
+        sentences.append(
+            language.ngettext(
+                "%(number)s of %(voted)s chose none of the options.",
+                "%(number)s of %(voted)s chose none of the options.",
+                unwanted.voters,
+                number=unwanted.voters,
+                voted=result.voted,
+            )
+        )
+    if unwanted.winners:
+        sentences.append(language.gettext("No one chose %(options)s.", options=language.format_list(unwanted.winners)))
+    return " ".join(sentences)
+
+
+def describe_chosen(result: ResultLine, options: str, language: Language) -> str:
+    """Name the winning options. They are only called chosen if someone chose each of them."""
+    if result.unwanted and result.unwanted.winners:
+        return language.gettext("The result is still: %(options)s.", options=options)
+    return language.gettext("Chosen: %(options)s.", options=options)
 
 
 def _describe_departures(result: ResultLine, language: Language) -> str:
@@ -164,7 +199,7 @@ def _describe_elected(result: ResultLine, language: Language) -> str:
             "Chosen by lot: %(people)s.", "Chosen by lot: %(people)s.", len(result.elected), people=names
         )
     elif not result.persons:
-        text = language.gettext("Chosen: %(options)s.", options=names)
+        text = describe_chosen(result, names, language)
     else:
         text = language.ngettext("%(people)s is elected.", "%(people)s are elected.", len(result.elected), people=names)
     return f"{text} {describe_departed_winners(result.departed, language)}" if result.departed else text

@@ -9,7 +9,7 @@ from node.formats.parsing.elections import is_election, read_ticks
 from node.formats.parsing.pledges import read_pledge_question, restore_question
 from node.views.messages.ballots.budget_results import get_money_left
 from node.views.messages.ballots.pledges import format_amounts
-from node.views.schemas.ballots import QuestionAnswer
+from node.views.schemas.ballots import QuestionAnswer, ResultLine
 from protocol.tellers.question_fields import BallotQuestion
 
 ANSWER_LABELS: Final = {
@@ -77,12 +77,15 @@ def describe_medians(medians: Mapping[str, str], language: Language) -> str:
     )
 
 
-def describe_count_chart(question: QuestionAnswer, result: dict[str, Any] | None, language: Language) -> str | None:
+def describe_count_chart(
+    question: QuestionAnswer, result: dict[str, Any] | None, language: Language, brief: ResultLine | None = None
+) -> str | None:
     """Return the caption for the chart of a ballot's result, such as `In the last round, Ali had the most votes.`
 
     None if there is no chart.
 
     result: the count as plain data; None if there is none.
+    brief: its summary. If that shows that the winners were not wanted, the caption does not praise them.
     """
     from node.formats.documents.result_explanation import get_median_marks, list_tied_options
     from protocol.counting.elections import ApprovalElection, BudgetElection, QuestionElection, ScoreElection
@@ -110,6 +113,8 @@ def describe_count_chart(question: QuestionAnswer, result: dict[str, Any] | None
         )
     if not names:
         return language.gettext("Nothing was chosen.")
+    if brief is not None and brief.unwanted and brief.unwanted.is_prominent:
+        return language.gettext("The votes for each option")
     if tied := list_tied_options(question, result):
         return language.gettext("%(options)s did equally well.", options=language.format_list(tied))
     listed = language.format_list(names)

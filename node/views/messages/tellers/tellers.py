@@ -31,7 +31,7 @@ def describe_alarm(language: Language, *, is_withheld: bool) -> str:
 
 def format_administrator(teller: TellerAnswer) -> str:
     """Return the name of a teller's administrator, or a phrase such as `the administrator of hall.example.org`."""
-    return teller.name or f"the administrator of {teller.computer or teller.peer}"
+    return teller.name or teller.formerly or f"the administrator of {teller.computer or teller.peer}"
 
 
 def describe_teller(teller: TellerAnswer, *, only: bool) -> str:

@@ -38,6 +38,7 @@ from node.views.messages.json_data import to_json_value
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import COUNTED, capitalize
 from node.views.queries.ballots.turnout import count_needed_voters, count_share_turnout, format_needed_turnout
+from node.views.queries.ballots.unwanted_options import count_unwanted
 from node.views.queries.motions.decision_status import (
     NOT_IN_FORCE_YET,
     describe_not_in_force,
@@ -369,7 +370,16 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         shares=count_share_turnout(ballot, _list_voters(ballot)) or UNSET,
         only_by_weights=wins_only_by_chosen_weights(ballot.body, fields),
         lacks_heads=bool(data.get("elected") and heads is not None and not heads["elected"]),
+        unwanted=count_unwanted(question, data, _read_counted_choices(ballot, certified)) or UNSET,
     )
+
+
+def _read_counted_choices(ballot: Ballot, certified: VerifiedDecision) -> Iterator[Any]:
+    if ballot.secret:
+        yield from ballot.choices(certified) or ()
+    else:
+        fields = _get_record_fields(certified)
+        yield from (cast.choice for cast in ballot.counted(ballot.instances[fields["instance"]], fields["value"]))
 
 
 def _list_departed_winners(

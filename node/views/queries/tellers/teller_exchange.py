@@ -141,7 +141,9 @@ def describe_exchange(council: Council, exchange: TellerExchange, names: PeopleN
     lines = [(_REASONS[reason], node) for node, reason in exchange.leaving.items()]
     lines += [(gettext_noop("%(computer)s is ready to count."), node) for node in exchange.joining]
     language = names.language
-    sentences = [capitalize(language.gettext(text, computer=names.computer(node)), language) for text, node in lines]
+    sentences = [
+        capitalize(language.gettext(text, computer=names.name_computer_briefly(node)), language) for text, node in lines
+    ]
     doubled = _list_newly_doubled(council, exchange)
     return sentences + [describe_doubled_tellers(language, names.council(id)).message for id in doubled]
 

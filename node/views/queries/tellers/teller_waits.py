@@ -94,7 +94,9 @@ def _describe_waits(local: NodeContext, service: CouncilSource, council: Council
             )
         if text == _STUCK:
             advice.append(language.gettext("If that does not help, open the vote again."))
-        message = language.gettext(text, computers=language.format_list(sorted(map(names.computer, nodes))))
+        message = language.gettext(
+            text, computers=language.format_list(sorted(map(names.name_computer_briefly, nodes)))
+        )
         yield TellerWait(
             format_operation_id(council.id), names.council(council.id), message, " ".join(advice), is_overdue
         )

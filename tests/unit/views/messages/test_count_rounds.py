@@ -1,6 +1,7 @@
 """Tests of the texts about a count under every voting rule: a member's vote, the bar chart, and its summary."""
 
 import re
+from fractions import Fraction
 from typing import Any
 
 import pytest
@@ -10,7 +11,10 @@ from node.formats.i18n.languages import load_language
 from node.views.messages.ballots.count_rounds import describe_count
 from node.views.messages.ballots.vote_counts import describe_count_chart, format_choice
 from node.views.queries.ballots.ballots import build_question
+from node.views.queries.ballots.unwanted_options import count_unwanted
+from node.views.schemas.ballots import UnwantedLine
 from node.web.components.ballots.ballot_form import build_ballot_form
+from protocol.council.federation.seat_votes import SplitChoice
 from protocol.counting.rules import COUNTING_RULES
 from protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from tests.support.harness.table_tests import for_each_row
@@ -195,3 +199,22 @@ def test_lots_are_explained_with_the_reason_to_trust_them() -> None:
     assert re.fullmatch(r"Chosen by lot: (Ali|Mei|Tom)\.", first)
     assert others.startswith("If someone cannot do it, the next in line are: ")
     assert "before anyone voted" in why
+
+
+@for_each_row("rule", [name for name, rule in COUNTING_RULES.items() if not rule.answers and "sortition" not in name])
+def test_every_rule_counts_those_who_chose_no_option(rule: str) -> None:
+    question, (vote, *_) = build_sample_vote(rule)
+    empty = [0, None, 0] if "best" in question.settings else []
+
+    def count(*choices: Any) -> UnwantedLine | None:
+        return count_unwanted(question, {"elected": [0]}, choices)
+
+    assert count(vote, SplitChoice(((Fraction(1, 2), vote), (Fraction(1, 2), empty)))) is None
+    assert count(vote, empty) == UnwantedLine(1, False, [])
+    assert count(vote, empty, empty) == UnwantedLine(2, True, [])
+    assert count(empty) == UnwantedLine(1, True, ["Ali"])
+
+
+def test_options_that_share_the_last_place_are_not_chosen() -> None:
+    question = BallotQuestion("schulze-winning/1", WHO)
+    assert count_unwanted(question, {"elected": [0]}, [[[0], [1, 2]], [[0, 1, 2]]]) == UnwantedLine(1, False, [])

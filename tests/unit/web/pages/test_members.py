@@ -157,7 +157,8 @@ async def test_a_founder_is_asked_to_invite_and_newcomers_are_welcomed_once(tmp_
         assert "Welcome" not in await hall.page(ADA)
         first = await hall.page(BEN)
         assert "Welcome, Ben." in first
-        assert "There are 3 of us. Nothing has been decided yet" in first
+        assert "There are 3 of us." in first
+        assert "Nothing has been decided" not in first  # A federation may have decided something.
         assert "Welcome" not in await hall.page(BEN, **hall.given)  # With the cookies from the first visit.
         await adopt_proposal(hall, world, world.proposal(BEN, "A bench"))
         assert "<summary>Our latest decisions</summary>" in (page := await hall.page(CLEO))

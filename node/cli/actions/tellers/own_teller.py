@@ -1,0 +1,49 @@
+"""Say for which councils this computer counts."""
+
+from node.cli.actions.signing import connect_to_node, is_node_stopped
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.formatting import one_line, print_lines
+from node.client import Client
+from node.views.messages.rule_versions import join_english_names
+from node.views.messages.tellers.peer_ids import shorten_peer_id
+from node.views.schemas import CouncilAnswer, CouncilLine
+
+
+def list_counted_councils(client: Client) -> list[CouncilAnswer]:
+    """Return the councils that have a teller on this node, except those that everyone has left."""
+    lines = client.get("/v1/councils", list[CouncilLine])
+    councils = (
+        client.get(f"/v1/councils/{one.council}", CouncilAnswer, digest="false") for one in lines if one.members
+    )
+    return [one for one in councils if any(teller.here for teller in one.tellers)]
+
+
+def describe_counting(councils: list[CouncilAnswer], *, is_stopped: bool) -> list[str]:
+    """Name the councils for which this computer counts, and those that cannot do without it if it `is_stopped`."""
+    if not councils:
+        return []
+    lines = [f"This computer counts the votes of {_join_names(councils)}."]
+    if is_stopped and (halted := [one for one in councils if len(one.tellers) == one.quorum]):
+        lines.append(f"No decision takes effect in {_join_names(halted)} until you type: moot node start")
+    elif is_stopped:
+        lines.append(
+            "Decisions wait if too many of the other counting computers are off too. To count again: moot node start"
+        )
+    return lines
+
+
+def show_teller_overview(caller: CommandContext) -> bool:
+    """Print what a computer without members' keys counts for. Return False, and print nothing, if it does not count."""
+    if not caller.config_or_defaults().database_path.exists():
+        return False
+    councils = list_counted_councils(connect_to_node(caller))
+    if not councils:
+        return False
+    peer = next(teller.peer for teller in councils[0].tellers if teller.here)
+    print_lines(describe_counting(councils, is_stopped=is_node_stopped()))
+    print_lines([f"Its id is {shorten_peer_id(peer)}. To check it: moot doctor", "For all commands: moot --help"])
+    return True
+
+
+def _join_names(councils: list[CouncilAnswer]) -> str:
+    return join_english_names(sorted(one_line(one.name) for one in councils))

@@ -1,0 +1,82 @@
+"""Tests that results and traces say what the voters said."""
+
+import re
+
+import pytest
+
+from protocol.ids import format_operation_id
+from tests.life.busy.phones import sign
+from tests.life.predictions.terminal import build_listing, read_commands
+from tests.life.tiers.district_answers import FERRY, answer_as_delegate, open_vote
+from tests.life.tiers.region import open_region
+from tests.support.councils.real_charters import DAY
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+
+@pytest.fixture
+async def region(tmp_path):
+    async with open_region(tmp_path) as region:
+        barn = region.communes[1]
+        member = barn.people[1]
+        sign(barn, member, "node.enrol", build_listing(barn.council.head.persons()[member.key], region.top.name))
+        yield region
+
+
+async def read_trace(region):
+    await region.wait(9 * DAY)
+    await region.sync()
+    (output,) = await read_commands(region.hall, region.communes[1].people[1], FERRY, [("trace", FERRY)])
+    return output.words.partition("This computer has checked")[0]
+
+
+async def test_the_lines_below_a_free_vote_are_about_the_delegate(region):
+    vote = open_vote(region.top, 8)
+    await region.wait()
+    sign(
+        region.top, region.top.below[0].term.who, "ballot.cast", {"ballot": vote, "revision": 0, "choice": "yes"}, vote
+    )
+    words = await read_trace(region)
+    assert "Barn approved that delegate" in words
+    assert "You supported that answer about the delegate of North" in words
+
+
+async def test_a_trace_does_not_turn_a_no_into_a_yes(region):
+    vote = open_vote(region.top, 8)
+    for who in region.top.below[0].list_acting():
+        await answer_as_delegate(region, who, vote, "no")
+    words = await read_trace(region)
+    assert "Barn supported that answer (no)" in words
+    assert not re.search(r"\byes\b", words)
+
+
+async def test_a_result_shows_those_who_chose_no_option(region):
+    barn = region.communes[1]
+    cases = [
+        ([[], [], []], "No one chose any of the options. The result is still:", False),
+        ([[1], [], []], "2 of 3 chose none of the options. Chosen: Ash.", False),
+        ([[1], [1], []], "1 of 3 chose none of the options.", True),
+    ]
+    for choices, expected, is_praised in cases:
+        vote = open_vote(barn, 3, question={"rule": "approval/1", "options": ["Oak", "Ash"]})
+        await region.wait()
+        for who, choice in zip(barn.people, choices, strict=True):
+            sign(barn, who, "ballot.cast", {"ballot": vote, "revision": 0, "choice": choice}, vote)
+        await region.wait()
+        await region.wait(4 * DAY)
+        words = " ".join((await region.read(barn.people[1], f"/b/{format_operation_id(vote)}")).read())
+        assert expected in words
+        assert bool(re.search("suits more|equally well", words)) == is_praised
+
+
+async def test_a_member_is_told_her_deadline_and_that_it_has_passed(region):
+    member = region.communes[1].people[1]
+    open_vote(region.top, 8)
+    await region.wait()
+    await region.sync()
+    (shown,) = await read_commands(region.hall, member, FERRY, [("show", FERRY, "-c", "Barn")])
+    assert "You can answer until" in shown.words
+    await region.wait(7 * DAY)
+    await region.sync()
+    (shown,) = await read_commands(region.hall, member, FERRY, [("show", FERRY)])
+    assert "Your time to answer is over" in shown.words
