@@ -35,6 +35,13 @@ _WAIT_FOR_NOTIFICATIONS = """async () => {
     await new Promise((done) => setTimeout(done, 20));
   }
 }"""
+_PREPARE_PASTE = """async (text) => {
+  await Promise.all([...document.querySelectorAll("link[data-part]")].map(({ href }) => import(href)));
+  document.activeElement.value = text;
+  // A page that inserts without end then fails the test, instead of freezing the browser.
+  let edits = 0;
+  addEventListener("beforeinput", (event) => ++edits > 30 && event.stopImmediatePropagation(), true);
+}"""
 _FEW_PROCESSES = {
     "fission.webContentIsolationStrategy": 0,
     "dom.ipc.processCount": 1,
@@ -157,6 +164,22 @@ while (await say("note", `Word ${(await list()).length + 1}`));</script>"""
     expect(question.locator("#words")).to_contain_text("Word 2")
     question.get_by_role("button", name="No").click()
     expect(question).to_be_hidden()
+
+
+@pytest.mark.engines
+def test_a_pasted_list_loses_its_bullets_once_and_gets_them_back(phones: Phones, hall: RunningHall) -> None:
+    """Only WebKit sends `beforeinput` for the text that the page itself inserts."""
+    ben = phones.of(BEN)
+    ben.goto(f"{hall.path}/quick")
+    ben.get_by_text("Answers", exact=True).click()
+    field = ben.locator("[name=answers]")
+    field.click()
+    ben.evaluate(_PREPARE_PASTE, "- Pizza\n- Soup")
+    for key in "axv":
+        ben.keyboard.press(f"ControlOrMeta+{key}")
+    expect(field).to_have_value("Pizza\nSoup")
+    ben.get_by_role("button", name="Put them back").click()
+    expect(field).to_have_value("- Pizza\n- Soup")
 
 
 @pytest.mark.engines

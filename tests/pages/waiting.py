@@ -19,7 +19,7 @@ _POLL = """async () => {
   const end = performance.now() + %d;
   while (!(await (%s)())) {
     if (performance.now() > end) return false;
-    await new Promise((then) => (self.later ?? setTimeout)(then, 20));
+    await new Promise((then) => (self.realSetTimeout ?? setTimeout)(then, 20));
   }
   return true;
 }"""
