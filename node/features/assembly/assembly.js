@@ -6,7 +6,8 @@ import { chooseOffice, ELECTION_RULE, findOffice, isSameOffice } from "./electio
 import { helped, keysFor } from "./helped_voters.js";
 import { parseOperation, unhex } from "./ids.js";
 import { findLetter, keyOfCode, unlockCode } from "./letter_keys.js";
-import { cleanList, offerUndo } from "./pasted_lists.js";
+import { cleanAgenda } from "./pasted_agendas.js";
+import { offerUndo } from "./pasted_lists.js";
 import { call } from "./submit_operation.js";
 import { oneLine, splitList } from "./typed_text.js";
 
@@ -94,7 +95,7 @@ function joinLines(field, following) {
     const before = field.value.slice(0, field.selectionStart);
     const after = field.value.slice(field.selectionEnd);
     const fill = ([first, ...others]) => fillLines(fields, [before + first + after, ...others]);
-    const entries = cleanList(text, true);
+    const entries = cleanAgenda(text);
     fill(entries ?? lines);
     if (entries) offerUndo(field.closest(".agenda"), () => fill(lines));
   });

@@ -27,7 +27,8 @@ UNCHANGED = [
 
 def apply_to_each(function: str, texts: list[str]) -> dict[str, list[str] | None]:
     """Return the result of a JavaScript function for each text."""
-    source = "".join((STATIC / name).read_text("utf-8") for name in ("base/typed_text.js", "talk/pasted_lists.js"))
+    names = ("base/typed_text.js", "talk/pasted_lists.js", "talk/pasted_agendas.js")
+    source = "".join((STATIC / name).read_text("utf-8") for name in names)
     program = (
         re.sub(r"(?m)^import .*", "", source) + f"console.log(JSON.stringify({json.dumps(texts)}.map({function})));"
     )
@@ -48,3 +49,21 @@ def test_numbering_stays_without_a_paste() -> None:
 def test_reading_a_field_changes_only_white_space() -> None:
     for text, entries in apply_to_each("splitList", [*BULLETED, *NUMBERED, *UNCHANGED]).items():
         assert entries == [" ".join(line.split()) for line in text.splitlines() if line]
+
+
+def test_an_agenda_loses_the_numbering_of_its_items_and_sub_items() -> None:
+    items = ["Welcome", "Reports", "The chair", "The treasurer", "Accounts"]
+    numberings = [
+        "1.|2.|a.|b.|3.", "1)|2)|(a)|(b)|3)", "1.|2.|2.1|2.2|3.", "1|2|2.1|2.1.1|3", "1.|2.|2a)|2 b)|3.",
+        "1.|2.|-|•|3.", "1.|2.|||3.", "1.|2.|1.|2.|3.", "1.|2.|i.|ii.|3.", "I.|II.|1.|2.|III.", "|1.|2.|4.|7.",
+        "0.|1.|2.|2.|3.", "7.|8.|9.|10.|11.", "TOP 1|TOP 2:|TOP 2a|TOP 2b|TOP 3 –", "١.|٢.|٢.١|٢.٢|٣.",
+    ]  # fmt: skip
+    texts = ["\n".join(map("\t".join, zip(marks.split("|"), items, strict=True))) for marks in numberings]
+    assert apply_to_each("cleanAgenda", texts) == dict.fromkeys(texts, items)
+
+
+def test_an_agenda_keeps_dates_amounts_and_initials() -> None:
+    kept = ["15. Mai", "2 benches", "4.5 tonnes", "1.500 €", "19:30 Dinner", "- 5 %", "A. Smith", "I. Roe", "v. Arnim"]
+    expected = {f"1. Welcome\n{line}\n2. Accounts": ["Welcome", line, "Accounts"] for line in kept}
+    expected |= BULLETED | NUMBERED | dict.fromkeys([*UNCHANGED, "1. Mai\n3. Oktober"])
+    assert apply_to_each("cleanAgenda", [*expected]) == expected

@@ -10,26 +10,29 @@ const SIGNED_NUMBER = /^[-–—*·][^\p{L}\p{N}]*(?:\p{Lu}{3}[^\p{L}\p{N}]*|(?:
 // "A. Smith" is a name, so a capital needs a bracket.
 const COUNTER = /^\(?([0-9٠-٩]{1,2}(?=[.)])|[a-z](?=[.)])|[A-Z](?=\)))[.)](?: |(?=\p{Lu}))/u;
 
-/** @type {(line: string) => number} */
-const readCounter = (line) => {
-  const counter = COUNTER.exec(line)?.[1] ?? "";
+// Return 2 for "2", "٢" or "b", and 0 for "".
+/** @type {(counter: string) => number} */
+export const readOrdinal = (counter) => {
   if (/[a-z]/i.test(counter)) return parseInt(counter, 36) - 9;
   return Number([...counter].map((digit) => digit.charCodeAt(0) & 15).join(""));
 };
+
+/** @type {(line: string) => string} */
+export const removeBullet = (line) => (SIGNED_NUMBER.test(line) ? line : line.replace(BULLET, ""));
 
 /** @type {(lines: string[]) => string[]} */
 function removeBullets(lines) {
   // A selection often begins after the first bullet.
   const lacksFirst = lines.length > 2 && /^[\p{L}\p{N}]/u.test(lines[0]);
   if (!lines.slice(lacksFirst ? 1 : 0).every((line) => BULLET.test(line))) return lines;
-  return lines.map((line) => (SIGNED_NUMBER.test(line) ? line : line.replace(BULLET, ""))).filter(Boolean);
+  return lines.map(removeBullet).filter(Boolean);
 }
 
 /** @type {(lines: string[]) => string[]} */
 function removeNumbering(lines) {
   // Dates such as "1. Mai" and "8. Mai" do not count up, and "1. Stock" and "2. Stock" differ only in their numbers.
   const entries = lines.map((line) => line.replace(COUNTER, ""));
-  const isNumbered = lines.length > 1 && lines.every((line, index) => readCounter(line) === index + 1);
+  const isNumbered = lines.length > 1 && lines.every((line, index) => readOrdinal(COUNTER.exec(line)?.[1] ?? "") === index + 1);
   return isNumbered && new Set(entries).size === entries.length ? entries : lines;
 }
 
