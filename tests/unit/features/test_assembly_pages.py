@@ -16,7 +16,7 @@ from protocol.council.assembly.assembly_file import read_assembly_file, verify_a
 from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal
 from protocol.ids import format_operation_id
-from tests.attacks.councils import revoke
+from tests.attacks.councils import leave, revoke
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.federations.federations import decide
 from tests.support.pages.page_client import open_pages
@@ -362,6 +362,25 @@ async def test_proxy_and_vote_from_a_revoked_phone_can_be_signed_again(tmp_path:
         page = await hall.page(DOV, build_assembly_path(call))
         assert "0 of 4 voted." in plain_page_text(page)
         assert 'value="yes" checked' not in page, "an answer that is already ticked would not be sent"
+
+
+async def test_a_member_whose_proxy_has_left_is_asked_until_she_chooses_again(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = us.call(ROOF)
+    appointments = [appoint_proxy(us, call, who, BEN) for who in (CYD, DOV)]
+    warning = "The person you chose is no longer a member. No one votes for you."
+    async with open_pages(tmp_path, us.world) as hall:
+        assert warning not in await hall.page(DOV, "")
+        leave(us.world, BEN)
+        us.world.epoch()
+        await hall.hears()
+        assert warning not in await hall.page(ADA, "")
+        for who, proxy, replaced in zip((CYD, DOV), (ADA, None), appointments, strict=True):
+            assert f"{warning} Confirm that, or change it." in plain_page_text(await hall.page(who, ""))
+            assert warning in await hall.page(who, f"{build_assembly_path(call)}/proxy")
+            appoint_proxy(us, call, who, proxy, replaced)
+            await hall.hears()
+            assert warning not in await hall.page(who, "")
 
 
 async def test_votes_beyond_the_limit_for_proxies_are_not_shown_as_answers(tmp_path: Path) -> None:

@@ -18,11 +18,13 @@ class LastAppointment(NamedTuple):
     fate: `crossed`, `void`, or else `sent`, since tellers give no receipts for appointments.
     proxy: who votes for her as things stand.
     asked: whether she should choose once more.
+    is_proxy_gone: whether the choice that stands names someone who has left or was removed.
     """
 
     fate: Fate
     proxy: Membership | None
     asked: bool = False
+    is_proxy_gone: bool = False
 
 
 def find_last_appointment(council: Council, assembly: Assembly, member: Membership) -> LastAppointment | None:
@@ -35,12 +37,14 @@ def find_last_appointment(council: Council, assembly: Assembly, member: Membersh
     devices = council.head.members[member].devices
     chosen = None if standing is None else standing.choice
     proxy = find_present_member(council, chosen) if isinstance(chosen, bytes) else None
+    is_proxy_gone = chosen is not None and proxy is None
+    needs_another = is_proxy_gone and _can_appoint(council, member)
     last = list_last_votes(council, [one for one in given if not (standing and _is_disowned(council, one, standing))])
     if not (rivals := [one for one in last if one.choice != chosen]):
-        return LastAppointment("sent", proxy)
+        return LastAppointment("sent", proxy, needs_another, is_proxy_gone)
     is_clear = standing and standing in last and is_clearly_later(council, standing.id, (one.id for one in rivals))
     fate: Fate = "crossed" if any(one.device in devices for one in rivals) else "void"
-    return LastAppointment(fate, proxy, not is_clear)
+    return LastAppointment(fate, proxy, needs_another or not is_clear, is_proxy_gone)
 
 
 def find_appointment_fate(council: Council, assembly: Assembly, member: Membership, now: int) -> Fate | None:
@@ -68,10 +72,12 @@ def list_appointment_needs(council: Council, assembly: Assembly, member: Members
 
 def describe_last_appointment(last: LastAppointment | None, names: PeopleNames) -> str:
     """Tell a member that her last choice of a proxy may not stand, and which does. Empty if all is well."""
-    if last is None or last.fate == "sent":
+    if last is None or (last.fate == "sent" and not last.is_proxy_gone):
         return ""
     language = names.language
-    if last.fate == "crossed":
+    if last.fate == "sent":
+        problem = language.gettext("The person you chose is no longer a member.")
+    elif last.fate == "crossed":
         problem = language.gettext("You also chose on another device who votes for you.")
     else:
         problem = language.gettext("Your choice of who votes for you does not count: its device was removed.")
@@ -80,6 +86,11 @@ def describe_last_appointment(last: LastAppointment | None, names: PeopleNames) 
     else:
         standing = language.gettext("%(name)s votes for you.", name=names.person(last.proxy).name)
     return f"{problem} {standing}"
+
+
+def _can_appoint(council: Council, member: Membership) -> bool:
+    rules = council.charter.assembly
+    return rules is not None and rules.proxies > 0 and council.head.members[member].has_vote
 
 
 def _list_given(assembly: Assembly, member: Membership) -> list[CastVote]:
