@@ -1,6 +1,6 @@
 """Write stand-ins for libraries that libp2p requires: `python3 scripts/stand_ins.py FOLDER`.
 
-With `--find-links FOLDER --only-binary miniupnpc`, pip and uv then install Folkmoot without a compiler. Its
+With `--find-links FOLDER --only-binary miniupnpc`, pip then installs Folkmoot without a compiler. Its
 dependencies count as satisfied, so installing a plug-in later compiles nothing either. This script runs before anything
 is installed, and uses only the standard library.
 """

@@ -56,6 +56,12 @@ def test_every_documented_installation_takes_the_pins() -> None:
     assert [line for line in lines if not re.search(r"-c \S*scripts/constraints\.txt", line)] == []
 
 
+def test_the_documented_pipx_line_installs_with_pip() -> None:
+    """Otherwise pipx prefers uv, which has to build the folder in `tool.uv.sources`. `--only-binary` forbids that."""
+    guide = (ROOT / "docs/guides/install.md").read_text()
+    assert set(re.findall(r"(?m)^(.*)pipx install ", guide)) == {"PIPX_DEFAULT_BACKEND=pip "}
+
+
 def test_uv_leaves_out_what_would_need_a_compiler() -> None:
     assert EXCLUDES.read_text().splitlines()[1:] == list(EXCLUDED), "run: python -m scripts.libraries"
     required = {Requirement(text).name for text in requires("libp2p")}
