@@ -1,16 +1,16 @@
 """The exceptions that `zipfile` raises for a file that is damaged, incomplete or encrypted."""
 
 import zlib
+from importlib import import_module
 from typing import Final
 from zipfile import BadZipFile
 
 
-def _list_lzma_errors() -> list[type[Exception]]:
+def _list_optional_error(module: str, name: str) -> list[type[Exception]]:
     try:
-        from lzma import LZMAError
+        return [getattr(import_module(module), name)]
     except ImportError:  # Python can be built without it, and `zipfile` then raises `RuntimeError`.
         return []
-    return [LZMAError]
 
 
 ZIP_ERRORS: Final[tuple[type[Exception], ...]] = (
@@ -22,5 +22,6 @@ ZIP_ERRORS: Final[tuple[type[Exception], ...]] = (
     OverflowError,
     ValueError,
     zlib.error,
-    *_list_lzma_errors(),
+    *_list_optional_error("lzma", "LZMAError"),
+    *_list_optional_error("compression.zstd", "ZstdError"),  # From Python 3.14 on.
 )

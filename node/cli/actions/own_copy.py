@@ -55,7 +55,8 @@ def compare_with_own_copy(caller: CommandContext, checked: CheckedFile) -> Compa
         config = locate_home()
         if not config.home.exists():
             return Comparison([], [])
-        if not config.database_path.exists():
+        # From Python 3.14 on, `Path.exists` returns False in a folder that cannot be read.
+        if config.database_path not in config.home.iterdir():
             return Comparison([], ["This computer has no copy of any council, so nothing was compared."])
         asked = ComparisonAsked(list_claims(checked), [one.person for one in caller.keystore().people()])
         councils = connect_to_node(caller).post("/v1/comparisons", asked, list[CouncilComparison])

@@ -324,7 +324,7 @@ def test_every_file_says_that_only_a_committee_voted(tmp_path, monkeypatch) -> N
         assert "Garden" in home.moot("verify", str(file), "--details").out
 
 
-@pytest.mark.parametrize("method", [zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED, zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA])
+@pytest.mark.parametrize("method", [getattr(zipfile, name) for name in zipfile.__all__ if name.startswith("ZIP_")])
 def test_a_damaged_zip_file_gives_its_whole_log_or_a_refusal(method: int) -> None:
     random = Random(method)
     log = random.randbytes(300) * 3
