@@ -247,7 +247,7 @@ def _describe_open_proposal(
     if status.lapsed:
         return StatusText("forgotten", language.gettext("Too few people agreed in time."), ("agree-anew",))
     if not agree and not status.comments:
-        text = language.gettext("%(name)s proposed this. No one has said anything yet.", name=answer.author.name)
+        text = language.gettext("%(name)s proposed this. No one has agreed yet.", name=answer.author.name)
         return StatusText("new", text, ("say", "agree"))
     return StatusText("open", _describe_support(agree, needed, language, status.forming), ("agree", "disagree", "ask"))
 

@@ -357,7 +357,7 @@ PROPOSALS: list[tuple[str, ProposalAnswer, str, tuple[str, ...]]] = [
     ("agreed", make_proposal(**NINA), "You and 1 other agree. It is decided once 13 agree.", ("take-back",)),
     ("agreed", make_proposal(agree=["nina"]), "You agree. It is decided once 13 agree.", ("take-back",)),
     ("forgotten", make_proposal(agree=[], lapsed=True), "Too few people agreed in time.", ("agree-anew",)),
-    ("new", make_proposal(agree=[], comments=0), "Ben proposed this. No one has said anything yet.", ("say", "agree")),
+    ("new", make_proposal(agree=[], comments=0), "Ben proposed this. No one has agreed yet.", ("say", "agree")),
     ("open", make_proposal(agree=[]), "No one has agreed yet. It is decided once 13 agree.", ("agree", "disagree", "ask")),
     ("open", make_proposal(), "9 of us agree. It is decided once 13 agree.", ("agree", "disagree", "ask")),
 ]  # fmt: skip
