@@ -1,7 +1,7 @@
 """Recognize the people in a register of members who have left or died."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from datetime import date
 from typing import Final
 
@@ -17,6 +17,18 @@ _GONE_WORDS: Final = parse_phrases("""
     overleden | uitgeschreven | oud leden | oud lid | ayrıldı | vefat | متوفى | عضو سابق
 """)
 """Words with which a cell, a heading or the name of a sheet begins if it is about people who are gone."""
+_FORMER_WORDS: Final = parse_phrases("former | ehemalig | ehemalige | ehemaliges | anciens | antiguos")
+"""Those of `_GONE_WORDS` that can describe anything, as in `former teacher`."""
+_MEMBER_WORDS: Final = parse_phrases("""
+    member | members | owner | owners | resident | residents | tenant | tenants | holder | shareholder |
+    mitglied | mitglieder | vereinsmitglied | eigentümer | eigentümerin | bewohner | bewohnerin | mieter | mieterin | pächter |
+    pächterin | membres | adhérents | propriétaires | locataires | miembros | socios | propietarios
+""")
+_TIME_WORDS: Final = parse_phrases("since | until | from | as | seit | ab | bis | depuis | desde")
+_OFFICE_WORDS: Final = parse_phrases("""
+    board | committee | chair | chairman | chairwoman | president | secretary | treasurer | trustee | director | vorstand |
+    vorstands | vorstandes | beirat | beirats | kassenwart | kassierer | kassiererin | bureau | comité | junta | bestuur
+""")
 _END_HEADINGS: Final = _GONE_WORDS | parse_phrases("""
     left | leaving | leave | exit | end | ended | until | death | resignation | termination | terminated | cancelled | archived | move out |
     austritt | austritte | austrittsdatum | sterbetag | sterbedatum | todestag | kündigung | auszug | ende | bis | sortie | départ | décès |
@@ -39,6 +51,7 @@ _EMPTY_WORDS: Final = _NO_WORDS | parse_phrases(
 _SPREADSHEET_EPOCH: Final = date(1899, 12, 30)
 """The day from which a spreadsheet counts, in a cell that has lost its format as a date."""
 _REMARK_START: Final = re.compile(r"[(\[]|\s[-–—]\s")
+_CLAUSE_END: Final = re.compile(r"[,;:./(\[]|\s[-–—]\s")
 _YEAR: Final = re.compile(r"(?<!\d)\d{4}(?!\d)")
 
 
@@ -68,6 +81,32 @@ def is_status_heading(heading: str) -> bool:
     return words in _END_HEADINGS or words in _ACTIVE_HEADINGS or words in _STATUS_HEADINGS
 
 
+def is_placeholder(cell: str) -> bool:
+    """Return whether a cell stands for no one, as `-`, `n/a` and `deceased` do."""
+    return not any(map(str.isalpha, cell)) or normalize_words(cell) in _EMPTY_WORDS or is_about_former_members(cell)
+
+
+def _says_gone(cell: str, marks: frozenset[str]) -> bool:
+    """Return whether a cell begins with one of `marks`, which is about the membership.
+
+    `Former treasurer` and `Resigned from the board` are not. The next clause then decides, if there is one.
+    """
+    for clause in filter(None, map(normalize_words, _CLAUSE_END.split(cell))):
+        first, *rest = clause.split()
+        if first not in marks and " ".join([first, *rest[:1]]) not in marks:
+            return False
+        if not _OFFICE_WORDS.isdisjoint(rest):
+            continue
+        if first not in _FORMER_WORDS or all(map(str.isdecimal, rest)) or _is_membership(rest):
+            return True
+    return False
+
+
+def _is_membership(words: list[str]) -> bool:
+    """Return whether the words after `former` begin like `member`, `plot holder` or `since 2020`."""
+    return words[0] in _TIME_WORDS or not _MEMBER_WORDS.isdisjoint(words[:2])
+
+
 def _normalize_heading(heading: str) -> str:
     return " ".join(word for word in normalize_words(split_joined_words(heading)).split() if word not in _FILLER_WORDS)
 
@@ -79,12 +118,12 @@ class FormerMembers:
         self._today = today
         self._headings = list(map(_normalize_heading, headings))
 
-    def is_gone(self, cells: Sequence[str], name_columns: Sequence[int]) -> bool:
-        """Return whether a row marks its person as gone. Someone who leaves on a later day is still a member."""
+    def is_gone(self, cells: Sequence[str], name_columns: Container[int]) -> bool:
+        """Return whether the cells beside the names mark a row as gone. Someone who leaves later is still a member."""
         return any(
-            has_gone_remark(cell) or (column not in name_columns and self._is_mark(heading, cell))
+            has_gone_remark(cell) or self._is_mark(heading, cell)
             for column, (heading, cell) in enumerate(zip(self._headings, cells, strict=True))
-            if cell
+            if cell and column not in name_columns
         )
 
     def _is_mark(self, heading: str, cell: str) -> bool:
@@ -95,7 +134,7 @@ class FormerMembers:
             is_empty = words in _EMPTY_WORDS or not cell.strip("0-–—./: ")
             return not is_empty and not self._is_later(cell)
         marks = _END_HEADINGS if heading in _STATUS_HEADINGS else _GONE_WORDS
-        return any(" ".join(words.split()[:count]) in marks for count in (1, 2)) and not self._is_later(cell)
+        return _says_gone(cell, marks) and not self._is_later(cell)
 
     def _is_later(self, cell: str) -> bool:
         """Return whether a cell has a day that is not over yet. If the day is unclear, its year decides."""

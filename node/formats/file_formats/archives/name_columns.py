@@ -1,12 +1,13 @@
 """Suggest which row of a table of members has the headings, and which columns have the names."""
 
 import re
+from collections import Counter
 from collections.abc import Sequence
 from typing import Final
 
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases, split_joined_words
 
-from .former_members import is_status_heading
+from .former_members import is_placeholder, is_status_heading
 
 Cells = Sequence[Sequence[str]]
 """The rows of a table, all with the same number of cells."""
@@ -54,6 +55,12 @@ _GIVEN_NAMES: Final = parse_phrases("ad | adi | ime")
 """Headings that are also people's names."""
 _MAX_HEADING_ROWS: Final = 20
 """The number of first rows in which the headings are searched, since titles can be above them."""
+_PERSON_NUMBER: Final = re.compile(
+    r"\d(?:st|nd|rd|th|er|e|eme|o)?\b"
+    r"|^(?:first(?! name)|second|third|co|joint|erste[rs]?|zweite[rs]?|premier|deuxieme|primer|segundo) "
+    r"|^mit(?=eigent|bewohn)"
+)
+"""What tells the people of one row apart in a normalized heading, as in `owner 2` or `co owner`."""
 _DATA_CHARACTER: Final = re.compile(r"[\d@]")
 
 
@@ -75,13 +82,50 @@ def is_name_heading(cell: str) -> bool:
     return _classify(cell) not in (None, "other") and normalize_words(cell) not in _GIVEN_NAMES
 
 
+def remove_person_numbers(headings: Sequence[str]) -> list[str]:
+    """Return the headings with `owner` for both `Owner 1` and `Owner 2`. A heading without such a twin stays."""
+    stems = list(map(_read_stem, headings))
+    spellings = Counter(stem for stem, _ in set(zip(stems, headings, strict=True)))
+    return [
+        stem if spellings[stem] > 1 and is_name_heading(stem) else heading
+        for stem, heading in zip(stems, headings, strict=True)
+    ]
+
+
+def _read_stem(heading: str) -> str:
+    words = normalize_words(split_joined_words(heading))
+    # `Apellido 2` is the second surname of the same person.
+    return words if words in _KINDS else " ".join(_PERSON_NUMBER.sub("", words).split())
+
+
+def find_further_people(headings: Sequence[str], rows: Cells, known: list[int]) -> list[list[int]]:
+    """Return the columns of the name of each further person in a row, such as `Owner 2` beside `Owner 1`.
+
+    known: the columns of the first person's name.
+    """
+    stems = remove_person_numbers(headings)
+    twins = [
+        [other for other, stem in enumerate(stems) if stem == stems[column] and headings[other] != headings[column]]
+        for column in known
+    ]
+    people = list[list[int]]()
+    for columns in zip(*twins, strict=False):
+        joined = (" ".join(row[column] for column in columns) for row in rows)
+        names = [name for name in joined if not is_placeholder(name)]
+        # `Name 1` and `Name 2` can also be the two parts of one name.
+        are_whole = sum(" " in name for name in names) * 2 > len(names)
+        if names and (are_whole or _classify(stems[columns[0]]) == "role"):
+            people.append(list(columns))
+    return people
+
+
 def find_heading_row(rows: Cells) -> int | None:
     """Return the index of the row with the headings, or None if the table seems to have none.
 
     Titles above it are narrower than the table. If its words are not known, it has to have only words where the rows
     below have numbers or addresses.
     """
-    top = rows[:_MAX_HEADING_ROWS]
+    top = list(map(remove_person_numbers, rows[:_MAX_HEADING_ROWS]))
     known = [sum(_classify(cell) is not None for cell in row) * ("@" not in "".join(row)) for row in top]
     if max(known) > 1:
         return known.index(max(known))
@@ -133,6 +177,8 @@ def find_name_columns(headings: Sequence[str], rows: Cells) -> list[int]:
 def guess_name_columns(headings: Sequence[str], rows: Cells, known: list[int]) -> list[int]:
     """Return the column whose cells look most like names, with its neighbour if each has only a part of them.
 
+    Email addresses are preferred to a guess that tells far fewer people apart, such as a column of roles.
+
     known: the result of `find_name_columns`. Only a neighbour with an unknown heading is added to it.
     """
     if len(known) > 1:
@@ -149,7 +195,13 @@ def guess_name_columns(headings: Sequence[str], rows: Cells, known: list[int]) -
         return _has_names(rows, column) and sum(not word.islower() for word in words) * 2 > len(rows)
 
     neighbours = [column for column in (best + 1, best - 1) if column in unknown and has_parts(column)]
-    return sorted([best, *neighbours[:1]]) if has_parts(best) else [best]
+    guess = sorted([best, *neighbours[:1]]) if has_parts(best) else [best]
+    if known:
+        return guess
+    addresses = [len({row[column] for row in rows if "@" in row[column]}) for column in range(len(headings))]
+    texts = {" ".join(row[column] for column in guess) for row in rows}
+    names = [text for text in texts if any(map(str.isalpha, text)) and not is_name_heading(text)]
+    return [addresses.index(max(addresses))] if len(names) * 3 <= max(addresses) * 2 and any(addresses) else guess
 
 
 def _has_names(rows: Cells, column: int) -> bool:

@@ -17,9 +17,17 @@ from node.formats.file_formats.spreadsheets.workbook import read_sheets
 from protocol.errors import Malformed
 
 from .contacts import is_contacts, read_contacts
-from .former_members import FormerMembers, has_gone_remark, is_about_former_members
+from .former_members import FormerMembers, has_gone_remark, is_about_former_members, is_placeholder
 from .loomio import is_loomio_export, read_loomio_export
-from .name_columns import find_heading_row, find_name_columns, guess_name_columns, is_name, is_name_heading
+from .name_columns import (
+    find_further_people,
+    find_heading_row,
+    find_name_columns,
+    guess_name_columns,
+    is_name,
+    is_name_heading,
+    remove_person_numbers,
+)
 from .total_rows import is_total_row
 
 MAX_NAME: Final = 60
@@ -54,7 +62,7 @@ class MemberRow(msgspec.Struct, frozen=True):
 class MemberTable(msgspec.Struct, frozen=True):
     """A list of members as it was read.
 
-    title: the name of its sheet. Empty if the file has only one table.
+    title: the name of its sheet, if the file has several. A table of further people, such as `Owner 2`, adds that.
     headings: one for each column, empty if it has none.
     columns: the indexes of the columns that make up the name, in its order.
     is_guess: whether any of these was chosen among several columns by its cells alone.
@@ -84,10 +92,14 @@ def read_member_tables(data: bytes, today: date) -> list[MemberTable]:
             return [_build_list(read_contacts(lines))]
         sheets = [("", _parse_text(lines))]
     sheets = _trim_sheets(sheets)
-    tables = [_build_table(title if len(sheets) > 1 else "", rows, today) for title, rows in sheets]
-    if not any(map(_has_name_heading, tables)):
-        return tables
-    return [table if _has_name_heading(table) else _leave_out_sheet(table) for table in tables]
+    by_sheet = [_build_tables(title if len(sheets) > 1 else "", rows, today) for title, rows in sheets]
+    _check_size(sum(len(table.rows) for _, *further in by_sheet for table in further), 0)
+    has_headings = any(_has_name_heading(main) for main, *_ in by_sheet)
+    tables = list[MemberTable]()
+    for main, *further in by_sheet:
+        tables.append(_leave_out_sheet(main) if has_headings and not _has_name_heading(main) else main)
+        tables.extend(further)
+    return tables
 
 
 def list_names(tables: Sequence[MemberTable]) -> list[str]:
@@ -200,28 +212,55 @@ def _build_list(rows: list[Row], gone_from: int = MAX_ROWS) -> MemberTable:
     return MemberTable("", [""] * len(rows[0][1]), members, [0])
 
 
-def _build_table(title: str, rows: list[Row], today: date) -> MemberTable:
+def _build_tables(title: str, rows: list[Row], today: date) -> list[MemberTable]:
+    """Return the table of a sheet, and then one for each further person that its rows have, such as `Owner 2`."""
     cells = [row for _, row in rows]
     heading_row = find_heading_row(cells)
     headings = [""] * len(cells[0]) if heading_row is None else cells[heading_row]
     start = 0 if heading_row is None else heading_row + 1
     parts = [list(map(clean_name, row)) for row in cells]
-    known = find_name_columns(headings, parts[start:])
-    columns = guess_name_columns(headings, parts[start:], known)
+    known = find_name_columns(remove_person_numbers(headings), parts[start:])
+    further = find_further_people(headings, parts[start:], known)
+    columns = known if further else guess_name_columns(headings, parts[start:], known)
     reasons: list[Reason | None] = ["heading"] * start
     is_gone = any(map(is_about_former_members, (title, *(row[0] for row in cells[: max(0, start - 1)]))))
-    reasons += _list_reasons(cells[start:], headings, columns, today, is_gone=is_gone)
+    name_columns = {column for person in (columns, *further) for column in person}
+    reasons += _list_reasons(cells[start:], headings, name_columns, today, is_gone=is_gone)
     members = [
         MemberRow(number, row, parts[index], reasons[index])
         for index, (number, row) in enumerate(rows)
         # Unknown or single headings may be a person after all.
         if index != heading_row or not known or len(headings) == 1
     ]
-    return MemberTable(title, headings, members, columns, is_guess=columns != known and len(headings) > 1)
+    main = MemberTable(title, headings, members, columns, is_guess=columns != known and len(headings) > 1)
+    tables = [main, *(_select_person(main, person) for person in further)]
+    return list(map(_leave_out_marked_names, tables))
+
+
+def _select_person(table: MemberTable, columns: list[int]) -> MemberTable:
+    """Return a table with only these columns of a name, and the rows that have someone in them."""
+    rows = list[MemberRow]()
+    for row in table.rows:
+        cells = [row.cells[column] for column in columns]
+        if not all(map(is_placeholder, cells)):
+            rows.append(MemberRow(row.number, cells, [row.parts[column] for column in columns], row.left_out))
+    headings = [table.headings[column] for column in columns]
+    title = ", ".join(filter(None, (table.title, *headings)))
+    return MemberTable(title, headings, rows, list(range(len(columns))))
+
+
+def _leave_out_marked_names(table: MemberTable) -> MemberTable:
+    """Leave out the names with a remark such as `(deceased)`. It says nothing about other people in the same row."""
+    rows = list[MemberRow]()
+    for row in table.rows:
+        is_person = row.left_out not in ("heading", "total")
+        is_marked = any(has_gone_remark(row.cells[column]) for column in table.columns)
+        rows.append(msgspec.structs.replace(row, left_out="gone") if is_person and is_marked else row)
+    return msgspec.structs.replace(table, rows=rows)
 
 
 def _list_reasons(
-    rows: list[list[str]], headings: list[str], columns: list[int], today: date, *, is_gone: bool
+    rows: list[list[str]], headings: list[str], name_columns: set[int], today: date, *, is_gone: bool
 ) -> Iterator[Reason | None]:
     """Yield for each row below the headings why it is left out, or None.
 
@@ -239,7 +278,7 @@ def _list_reasons(
             yield "heading"
         elif is_total_row(row):
             yield "total"
-        elif is_gone or former.is_gone(row, columns):
+        elif is_gone or former.is_gone(row, name_columns):
             yield "gone"
         else:
             yield "repeated" if key in seen else None
@@ -247,7 +286,8 @@ def _list_reasons(
 
 
 def _has_name_heading(table: MemberTable) -> bool:
-    return any(is_name_heading(table.headings[column]) for column in table.columns)
+    headings = remove_person_numbers(table.headings)
+    return any(is_name_heading(headings[column]) for column in table.columns)
 
 
 def _leave_out_sheet(table: MemberTable) -> MemberTable:

@@ -64,6 +64,37 @@ def test_names_are_found(text: str | bytes, names: list[str]) -> None:
     assert read_names(text) == names
 
 
+@for_each_row(
+    "text, names",
+    [
+        ["Flat,Owner 1,Owner 2\n1,Uma Lind,Wen Moss\n2,Vic Roe,", [*BOTH, "Wen Moss"]],
+        ["Owner1,Owner2,Owner3\nUma,Wen,Xia\nVic,n/a,-", ["Uma", "Vic", "Wen", "Xia"]],
+        ["Flat,Owner 1,Owner 2\n1,Uma Lind,\n2,Vic Roe,", BOTH],
+        ["Flat,Owner,Co-owner\n1,Uma Lind,Vic Roe", BOTH],
+        ["First owner,Second owner\nUma Lind,Vic Roe", BOTH],
+        ["Whg;Eigentümer;Miteigentümer\n1;Uma Lind;Vic Roe", BOTH],
+        ["Plot,Name,Name 2\n1,Uma Lind,Vic Roe", BOTH],
+        ["First name 1,Surname 1,First name 2,Surname 2\nUma,Lind,Vic,Roe", BOTH],
+        ["Owner 1,Owner 2,Left\nUma Lind,Wen Moss †,\nXia Dale †,Vic Roe,\nYan Ash,Zoe Ash,2020", BOTH],
+        ["Name 1,Name 2\nUma,Lind\nVic,Roe", BOTH],
+        ["Nombre,Apellido 1,Apellido 2\nUma,Lind,Roe", ["Uma Lind Roe"]],
+        ["Name,Contact 1,Contact 2\nUma Lind,Vic Roe,Wen Moss", ["Uma Lind"]],
+        ["Member 1\nMember 2", ["Member 1", "Member 2"]],
+    ],
+)
+def test_each_person_in_a_row_is_found(text: str, names: list[str]) -> None:
+    assert read_names(text) == names
+
+
+@for_each_row(
+    "cells, column",
+    [["owner member member", 0], ["Owner Manager Member", 0], ["Daily Weekly Daily", 0], ["uma vic wen", 1]],
+)
+def test_addresses_are_preferred_to_roles_and_repeated_words(cells: str, column: int) -> None:
+    rows = [(f"{number}@example.org", cell) for number, cell in enumerate(cells.split())]
+    assert read_names("\n".join(["Email address,Other", *map(",".join, rows)])) == [row[column] for row in rows]
+
+
 def test_every_row_is_shown_with_the_reason_to_leave_it_out() -> None:
     text = "Our club\nName;Flat\nUma;1\nUma;1\n;2\nName;Flat\nFormer members\nVic;3\nTotal;4"
     assert list_reasons(text) == ["heading", None, "repeated", None, "heading", "heading", "gone", "total"]
@@ -87,6 +118,12 @@ def test_columns_without_a_known_heading_are_marked_as_a_guess() -> None:
         ["Deceased", "TRUE", "FALSE"],
         ["Status", "left", "active"],
         ["Notes", "Moved out in May", "her husband died"],
+        ["Notes", "Former member", "Former treasurer"],
+        ["Notes", "Former plot holder", "Former teacher"],
+        ["Notes", "Former treasurer (died 2020)", "Former member of the board"],
+        ["Notes", "Resigned in May", "Resigned as chair"],
+        ["Status", "Former", "Former board member"],
+        ["Bemerkung", "ehemalig seit 2020", "ehemalige Schriftführerin"],
         ["Side", "†", "left"],
         ["Active", "no", "yes"],
     ],
