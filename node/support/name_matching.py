@@ -114,7 +114,7 @@ def find_by_name(
 
     A copied id or key has priority. Otherwise someone could take another's place by using it as a name. Next come whole
     names, beginnings of names, beginnings of words in names, and ids without the prefix that all ids share. Names with
-    another spelling come last.
+    another spelling come last, but a beginning does not hide them: `Andre` can mean both André and Andrea.
 
     names, ids: functions that return the names and the ids of an item.
     """
@@ -130,10 +130,16 @@ def find_by_name(
     def select_by_name(is_match: Callable[[str], bool]) -> list[_T]:
         return [item for item, item_names in candidates if any(map(is_match, item_names))]
 
-    if by_beginning := select_by_name(lambda name: name.startswith(wanted)):
-        return by_beginning
-    if by_word := select_by_name(lambda name: f" {wanted}" in f" {name}"):
-        return by_word
+    begun = select_by_name(lambda name: name.startswith(wanted))
+    begun = begun or select_by_name(lambda name: f" {wanted}" in f" {name}")
+    if begun:
+        found = set(map(id, begun))
+        if any(_has_words(name, wanted) for item, item_names in candidates if id(item) in found for name in item_names):
+            rivals = select_by_name(lambda name: _is_respelled_name(name, wanted))
+        else:
+            rivals = select_by_name(lambda name: has_respelled_words(name, wanted))
+        found.update(map(id, rivals))
+        return [item for item in items if id(item) in found]
     if by_id := _select_by_id(items, query.strip(), ids):
         return by_id
     return select_by_name(lambda name: _is_spelled_alike(name, wanted))
@@ -162,6 +168,29 @@ def is_whole_title(title: str | None, query: str) -> bool:
     """Return whether `query` has all the words of `title`, whatever their case and punctuation, and no other sign."""
     has_same_words = split_words(normalized_name(title or "")) == split_words(normalized_name(query))
     return has_same_words and list_signs(query) <= list_signs(title or "")
+
+
+def has_respelled_words(name: str, query: str) -> bool:
+    """Return whether `query` is whole words of `name`, typed without their accents or without a sign before the name.
+
+    Both have to be normalized with `normalized_name`.
+    """
+    if _has_words(name, query):
+        words = split_words(query)
+        is_found = split_words(name)[: len(words)] == words
+    else:
+        is_found = any(_has_words(form, typed) for form in list_spellings(name) for typed in list_spellings(query))
+    return is_found and list_signs(query) <= list_signs(name)
+
+
+def _is_respelled_name(name: str, query: str) -> bool:
+    return bool(list_spellings(name) & list_spellings(query)) and has_respelled_words(name, query)
+
+
+def _has_words(name: str, query: str) -> bool:
+    wanted = " ".join(split_words(query))
+    words = " ".join(split_words(name))
+    return bool(wanted) and f" {wanted} " in f" {words} "
 
 
 def _is_spelled_alike(name: str, query: str) -> bool:

@@ -17,7 +17,7 @@ _NUMBER_SEPARATOR: Final = re.compile(r"(?<!\w)[.,](?=\d)|(?<=\d)[.,:/\u2044\u06
 
 def list_signs(text: str) -> set[str]:
     """Return the symbols, emoji and minus signs in a text."""
-    plain = _normalize(text)
+    plain = normalize_signs(text)
     return {plain[index] for index in _find_signs(plain)}
 
 
@@ -26,12 +26,13 @@ def spell_out_signs(text: str) -> str:
 
     Texts that differ in these then still differ when only their words are compared.
     """
-    plain = _normalize(text)
+    plain = normalize_signs(text)
     indexes = _find_signs(plain) | {match.start() for match in _NUMBER_SEPARATOR.finditer(plain)}
     return "".join(f" sign{ord(char)} " if index in indexes else char for index, char in enumerate(plain))
 
 
-def _normalize(text: str) -> str:
+def normalize_signs(text: str) -> str:
+    """Return `text` with the plain form of each sign, and `-` for each kind of dash."""
     return normalize("NFKC", text).translate(_DASHES)
 
 

@@ -46,7 +46,7 @@ export function warnOfAmbiguousNumbers(question, choice) {
 function listOptionWords(question, choice) {
   if (typeof choice !== "string") return Array.isArray(choice) ? choice.flat() : Object.keys(choice);
   if (isName(question, choice)) return [choice];
-  return CHOICE_FORMS[question.rule] === "rankings" ? choice.split(/[>=,]/) : choice.split(",").map((item) => item.replace(/=[^=]*$/, ""));
+  return CHOICE_FORMS[question.rule] === "rankings" ? choice.split(/[>=,]/) : split(question, choice, ",").map((item) => item.replace(/=[^=]*$/, ""));
 }
 
 const READERS = {
@@ -86,7 +86,7 @@ const findOptions = (question, choice, separator) => ascending(split(question, c
 
 // Return whether a comma in a list may be a decimal comma, as in "1,2 kg" among options such as "1,5 kg".
 function maySplitNumber({ options }, text) {
-  if (text.includes("=") || !/\d,\d/.test(text)) return false;
+  if (text.includes("=")) return false;
   const decimal = /^[#\d,\s]+$/.test(text) ? /^\d+[.,]\d+$/ : /\d[.,]\d/;
   return options.some((name) => decimal.test(name));
 }
@@ -95,11 +95,28 @@ function maySplitNumber({ options }, text) {
 function split(question, choice, separator) {
   if (Array.isArray(choice)) return choice;
   if (typeof choice !== "string") throw refusal(question, `${inspect(choice)} is not a choice under the rule ${question.rule}.`);
-  const items = choice.split(separator);
-  if (separator === "," && !isName(question, choice) && maySplitNumber(question, choice)) throw new Refused("choice", `It is unclear whether a comma in ${inspect(choice)} is part of a number. Pass an array of names.`);
-  if (!isName(question, choice)) return BLANK_WORDS.includes(normalize(choice)) ? [] : items;
-  if (items.length > 1 && items.every((item) => isName(question, item))) throw new Refused("choice", `${inspect(choice)} is the name of one option, but also a list of others. Pass an array of names.`);
-  return [choice];
+  if (!isName(question, choice) && BLANK_WORDS.includes(normalize(choice))) return [];
+  const parts = choice.split(separator);
+  const items = [];
+  while (parts.length) items.push(parts.splice(0, countNameParts(question, parts, separator)).join(separator));
+  const areNames = items.every((item) => isName(question, item) && Number.isNaN(parseWhole(item)));
+  const cutsDigits = items.some((item, index) => index && /\d$/.test(items[index - 1]) && /^\d/.test(item));
+  if (separator === "," && cutsDigits && !areNames && maySplitNumber(question, choice)) throw new Refused("choice", `It is unclear whether a comma in ${inspect(choice)} is part of a number. Pass an array of names.`);
+  return items;
+}
+
+// Return how many parts of a split list belong to its first option. Throw `Refused` if there are two readings.
+function countNameParts(question, parts, separator) {
+  const hasValues = ["grades", "budget"].includes(CHOICE_FORMS[question.rule]);
+  const longest = Math.max(...question.options.map((name) => name.split(separator).length));
+  for (let length = Math.min(longest, parts.length); length > 1; length--) {
+    const text = parts.slice(0, length).join(separator);
+    const name = hasValues && !isName(question, text) ? text.replace(/=\s*\d+\s*$/, "") : text;
+    if (!isName(question, name)) continue;
+    if (name.split(separator).every((part) => isName(question, part))) throw new Refused("choice", `${inspect(text)} is the name of one option, but also a list of others. Pass an array of names.`);
+    return length;
+  }
+  return 1;
 }
 
 // Return the index of an option that is given by its name, or by a text with its number from 1, such as "#2".

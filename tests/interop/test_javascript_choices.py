@@ -20,6 +20,7 @@ pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is 
 
 OPTIONS = ["Oak", "Ash", "Elm, red", "Vacant"]
 CHOICES = [
+    *("Oak, Elm, red", "Elm, red, Ash", "Elm, red=2, Oak=1"),
     *("yes", " YES", "block", "abstain", "", "none", "Fir", "ash", "Elm, red", "Ash, Oak", "2", "#3, #1", "#0", "5"),
     *("Vacant", "Vacant, Oak", "Oak, Oak", "Ash > Oak", "Vacant > Ash = Oak", "Ash > Ash", "Ash=5, Oak=0"),
     *("Ash=6", "Ash=x", "Ash=1, ash=2", "Ash=2, Oak", [], ["Elm, red", "Oak"], ["Oak", 1], ["Fir"], {}),

@@ -181,6 +181,8 @@ def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: 
     expect(days).to_be_checked()
     expect(ada.locator("#until option:checked")).to_have_text("Until 8 pm tomorrow")
     title = ada.get_by_label("What do you want to know?")
+    title.fill("€500, €1,000 or €2,500?")
+    expect(ada.locator("form[data-act=quick] [name=answers]")).to_have_value("€500\n€1,000\n€2,500")
     title.fill("Which daylight lamp?")
     expect(plain).to_be_checked()
     for code in ("de", "es", "fr", "tr", "ar"):

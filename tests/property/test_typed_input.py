@@ -29,6 +29,15 @@ CHANGES = (
     ("100", "10", "1000", "100.5"),
 )
 """Groups of texts that differ from each other in a sign, a digit or an emoji."""
+PLAINER_FORMS = {
+    "3 %": ("+3 %", "±3 %"),
+    "now": ("👍 now", "👎 now", "👍🏽 now", "👍👍 now"),
+    "👍 now": ("👍🏽 now", "👍👍 now"),
+    "1 5 kg": ("1-5 kg", "1/5 kg"),
+    "5 km": ("<5 km", "≥5 km"),
+    "A only": ("A+ only",),
+}
+"""Texts in `CHANGES` that only leave something out -> the options that they choose."""
 
 
 def read_or_none(read: Callable[..., object], *arguments: object) -> object:
@@ -122,8 +131,10 @@ def test_a_printed_option_reads_back_but_not_with_another_sign_digit_or_emoji(co
             for name in map(form.format, group):
                 question = BallotQuestion(rule, [name, "Later"])
                 assert parse_choice(question, format_choice(question, chosen)) == chosen
-                for typed in set(map(form.format, group)) - {name}:
-                    assert read_or_none(parse_choice, question, typed) is None, (name, typed)
+                for typed in group:
+                    fits = name in map(form.format, (typed, *PLAINER_FORMS.get(typed, ())))
+                    found = read_or_none(parse_choice, question, form.format(typed))
+                    assert found == (chosen if fits else None), (name, typed)
 
 
 def test_an_option_is_found_with_other_case_accents_or_punctuation() -> None:

@@ -11,7 +11,8 @@ const TURKISH_PARTICLE = / m[ıiuü](?:,? yoksa)?(?:,? |$)/u, TURKISH_QUESTION =
 function extractAnswers(title, or) {
   const question = oneLine(title).replace(/^[¿\s]+|[?？؟\s]+$/gu, "");
   const parts = TURKISH_QUESTION.test(question) ? question.split(TURKISH_PARTICLE).filter(Boolean) : question.split(new RegExp(or, "iu"));
-  const answers = parts.flatMap((part) => part.split(/[,،]\s*/u)).map((part) => part.trim());
+  // A comma between digits belongs to a number, as in "€1,000".
+  const answers = parts.flatMap((part) => part.replace(/\p{Nd}[,،](?=\p{Nd})|([,،])/gu, (found, comma) => (comma ? "\n" : found)).split("\n")).map((part) => part.trim());
   const fits = answers.length > 1 && answers.every((part) => part && !part.includes(" "));
   return fits ? answers.map((part) => part[0].toLocaleUpperCase() + part.slice(1)) : [];
 }

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Mapping, Sequence
+from itertools import pairwise
 from typing import Any
 
 from node.errors import Refused
@@ -13,10 +14,10 @@ from node.formats.parsing.ballot_question import (
     has_unnamed_last,
 )
 from node.formats.parsing.elections import is_election, read_ticks
+from node.formats.parsing.option_names import match_options
 from node.formats.parsing.pledges import read_pledge_question
 from node.formats.parsing.whole_amounts import parse_pledge
-from node.support.name_matching import list_spellings, normalized_name
-from node.support.signs import spell_out_signs
+from node.support.name_matching import normalized_name
 from protocol.council.assembly.elections import build_election_choice
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.counting.sortition import Pool
@@ -24,8 +25,8 @@ from protocol.tellers.ballot_question import check_choice
 from protocol.tellers.question_fields import BallotQuestion
 
 _BLANK_WORDS = ("", "none", "nobody", "nothing")
-_INSIDE_NUMBER = re.compile(r"(?<=\d)(?![.,:]00?(?!\d))(?:[.,:/']?\d| \d{3}(?!\d))|(?<=\d[.,:/'])\d")
-"""Matches at a position at which a number goes on, unless only with zeros, as `19` does in `19:00`."""
+_MAX_INEXACT_PARTS = 4
+"""The most parts between separators that a name in a list can have, unless it is typed exactly."""
 
 
 def parse_choice(question: BallotQuestion, text: str) -> Any:
@@ -206,26 +207,57 @@ def _split_options(question: BallotQuestion, text: str, separator: str) -> list[
     """Split `text` at a separator. The full name of an option stays whole, even if it contains the separator."""
     if _is_blank(question, text):
         return []
-    normalized = normalized_name(text)
     names = [normalized_name(option) for option in question.options]
-    if normalized not in names:
-        if separator == "," and _may_split_number(normalized, names):
-            raise Refused(
-                "choice",
-                f"It is unclear whether a comma in {text.strip()!r} is part of a number. Write the options' numbers instead, such as #1, #2.",
-            )
-        return text.split(separator)
-    if separator in normalized and all(normalized_name(part) in names for part in normalized.split(separator)):
+    has_values = get_rule(question).takes in (ScoreElection, BudgetElection)
+    parts = text.split(separator)
+    items: list[str] = []
+    # No valid vote has more items than there are options, so the rest need not be searched.
+    while parts and len(items) < len(names):
+        length = _count_name_parts(parts, separator, names, has_values=has_values)
+        items.append(separator.join(parts[:length]))
+        parts = parts[length:]
+    items += parts
+    are_names = all(normalized_name(item) in names and not item.strip().isdecimal() for item in items)
+    cuts_digits = any(left[-1:].isdecimal() and right[:1].isdecimal() for left, right in pairwise(items))
+    if separator == "," and cuts_digits and not are_names and _may_split_number(normalized_name(text), names):
         raise Refused(
             "choice",
-            f"{text.strip()!r} is the name of one option, but also a list of others. Write their numbers instead, such as #1.",
+            f"It is unclear whether a comma in {text.strip()!r} is part of a number. Write the options' numbers instead, such as #1, #2.",
         )
-    return [text]
+    return items
+
+
+def _count_name_parts(parts: Sequence[str], separator: str, names: Sequence[str], *, has_values: bool) -> int:
+    """Return how many parts of a split list belong to its first option. Raise `Refused` if there are two readings.
+
+    has_values: whether a value such as `=3` can follow a name.
+    """
+    compound = [name for name in names if separator in name]
+    longest = max((name.count(separator) + 1 for name in compound), default=1)
+    for length in range(min(longest, len(parts)), 1, -1):
+        text = separator.join(parts[:length]).strip()
+        wanted = normalized_name(text)
+        if has_values and wanted not in names:
+            wanted = re.sub(r" ?= ?\d+$", "", wanted)
+        words = [word.strip() for word in wanted.split(separator)]
+        is_list = all(word in names for word in words)
+        if wanted not in names:
+            if is_list or length > _MAX_INEXACT_PARTS or not all(words) or not match_options(wanted, compound):
+                continue
+            matches = [_list_matches(word, names) for word in words]
+            is_list = len({found[0] for found in matches if len(found) == 1}) == length
+        if is_list:
+            raise Refused(
+                "choice",
+                f"{text!r} is the name of one option, but also a list of others. Write their numbers instead, such as #1.",
+            )
+        return length
+    return 1
 
 
 def _may_split_number(text: str, names: Sequence[str]) -> bool:
     """Return whether a comma in a list may be a decimal comma, as in `1,2 kg` among options such as `1,5 kg`."""
-    if "=" in text or not re.search(r"\d,\d", text):
+    if "=" in text:
         return False
     if re.fullmatch(r"[#\d, ]+", text):
         return any(re.fullmatch(r"\d+[.,]\d+", name) for name in names)
@@ -252,21 +284,9 @@ def _parse_option_values(question: BallotQuestion, text: str, default: int | Non
 def _find_option(question: BallotQuestion, text: str) -> int:
     """Return the index of the ballot option that a voter typed: its name, its beginning, or its number (`2`, `#2`).
 
-    Typed numbers start at 1, the index at 0. Raise `Refused` if no option matches, or several do. Case, accents and
-    punctuation may differ, but no sign, digit or emoji.
+    Typed numbers start at 1, the index at 0. Raise `Refused` if no option matches, or several do.
     """
-    wanted = normalized_name(text)
-    names = [normalized_name(option) for option in question.options]
-    digits = wanted.removeprefix("#")
-    # An option's name can look like another option's number. With # it is always the number.
-    if wanted in names and re.fullmatch(r"#\d+", wanted, re.ASCII) is None:
-        return names.index(wanted)
-    if digits.isascii() and digits.isdecimal() and 1 <= int(digits) <= len(names):
-        return int(digits) - 1
-    matches = [number for number, name in enumerate(names) if _is_beginning(wanted, name)]
-    if not matches:
-        spellings = list_spellings(spell_out_signs(wanted)) - {""}
-        matches = [number for number, name in enumerate(names) if spellings & list_spellings(spell_out_signs(name))]
+    matches = _list_matches(normalized_name(text), [normalized_name(option) for option in question.options])
     if len(matches) == 1:
         return matches[0]
     listing = ", ".join(f"{number}. {' '.join(option.split())}" for number, option in enumerate(question.options, 1))
@@ -276,9 +296,15 @@ def _find_option(question: BallotQuestion, text: str) -> int:
     )
 
 
-def _is_beginning(text: str, name: str) -> bool:
-    """Return whether `name` begins with `text`, without cutting a number short: `10` does not begin `100 euros`."""
-    return bool(text) and name.startswith(text) and _INSIDE_NUMBER.match(name, len(text)) is None
+def _list_matches(wanted: str, names: Sequence[str]) -> list[int]:
+    """Return the indexes of the options that a normalized name or number can mean."""
+    digits = wanted.removeprefix("#")
+    # An option's name can look like another option's number. With # it is always the number.
+    if wanted in names and re.fullmatch(r"#\d+", wanted, re.ASCII) is None:
+        return [names.index(wanted)]
+    if digits.isascii() and digits.isdecimal() and 1 <= int(digits) <= len(names):
+        return [int(digits) - 1]
+    return match_options(wanted, names)
 
 
 def _trim_repeated(amounts: list[int]) -> list[int]:

@@ -80,3 +80,17 @@ def test_a_typed_sign_has_to_be_in_the_name() -> None:
     assert [find_by_name(titles, typed, lambda title: [title]) for typed in ("Rent -3 %", "party 👎")] == [[], []]
     for typed, title in zip(("rent 3", "Párty!", "fee -5€"), titles, strict=True):
         assert find_by_name(titles, typed, lambda title: [title]) == [title]
+
+
+@for_each_row(
+    ("names", "typed", "meant"),
+    [
+        (["André", "Andrea"], "Andre", ["André", "Andrea"]),
+        (["Jean André Roy", "Li Andrea"], "Andre", ["Jean André Roy", "Li Andrea"]),
+        (["André", "Andre Li"], "Andre", ["André", "Andre Li"]),
+        (["André", "Andrea"], "André", ["André"]),
+        (["Müller", "Murat"], "Mu", ["Murat"]),
+    ],
+)
+def test_a_beginning_does_not_hide_a_name_typed_without_accents(names: list[str], typed: str, meant: list[str]) -> None:
+    assert find_by_name(names, typed, lambda name: [name]) == meant

@@ -119,3 +119,57 @@ def test_option_named_like_a_list_of_others_is_refused_as_ambiguous() -> None:
 def test_option_name_cannot_inject_a_line_into_a_refusal() -> None:
     with pytest.raises(Refused, match=r"is not an option. Choose from: 1\. Red Adopted, 2\. Blue\."):
         parse_choice(BallotQuestion("approval/1", ["Red\nAdopted", "Blue"]), "green")
+
+
+DAYS = ["Friday, 2 April", "Saturday, 3 April", "Sunday, 4 April"]
+
+
+@for_each_row(
+    ("option", "text"),
+    [
+        ("🍕 Pizza", "Pizza"),
+        ("✅ Yes", "yes"),
+        ("❌ No", "no"),
+        ("No, thanks", "no"),
+        ("€50", "50"),
+        ("€50", "50 €"),
+        ("€1,000", "1,000"),
+        ("€10-€20", "10-20"),
+        ("19:30", "19.30"),
+        ("19:30", "19"),
+        ("Room #2", "Room 2"),
+        ("COVID-19 fund", "covid 19 fund"),
+        ("9.1.2027", "9/1/2027"),
+    ],
+)
+def test_a_plainer_form_chooses_the_only_option_that_fits(option: str, text: str) -> None:
+    assert parse_choice(BallotQuestion("approval/1", ["November", option]), text) == [1]
+
+
+@for_each_row(
+    ("options", "text", "reason"),
+    [
+        (["André", "Andrea"], "Andre", "matches several"),
+        (["André Roy", "Andrea Li"], "Andre", "matches several"),
+        (["🍕 Pizza", "Pizza bianca"], "Pizza", "matches several"),
+        (["€50", "$50"], "50", "matches several"),
+        (["October", "November"], "no", "not an option"),
+        (["Januar", "Mai"], "ja", "not an option"),
+        (["Allotment", "Roof"], "all", "not an option"),
+        (["€50", "€100"], "$50", "not an option"),
+        (["€50", "€100"], "-50", "not an option"),
+        (["-€50", "€100"], "50", "not an option"),
+        (["👍 Tea 👎 Cake", "Soup"], "👎 Tea 👍 Cake", "not an option"),
+        (DAYS, "Friday, 2", "also a list of others"),
+    ],
+)
+def test_an_answer_that_may_mean_something_else_is_refused(options: list[str], text: str, reason: str) -> None:
+    with pytest.raises(Refused, match=reason):
+        parse_choice(BallotQuestion("approval/1", options), text)
+
+
+@for_each_row(("rule", "choice"), [("approval/1", [0, 2]), ("score/1", [1, None, 3]), ("irv/1", [[2], [0, 1]])])
+def test_a_printed_list_of_names_with_separators_reads_back(rule: str, choice: Any) -> None:
+    for options in (DAYS, ["1,5 kg", "2 kg", "2,5 kg"], ["Rent = 2", "Roof", "Fee > 5"]):
+        question = BallotQuestion(rule, options, settings={"best": 5} if rule == "score/1" else {})
+        assert parse_choice(question, format_choice(question, choice)) == choice

@@ -18,7 +18,7 @@ from protocol.counting.elections import Weight
 from ..election_file import ElectionFile
 from .cell_marks import BallotKind, BallotRow, TableBallots
 from .column_groups import is_weight_heading
-from .questions import MAX_SHOWN, TableQuestion, choose_question, list_questions
+from .questions import MAX_SHOWN, TableQuestion, add_named_column, choose_question, list_questions
 from .result_tables import check_not_report, check_not_tally
 from .row_per_candidate import group_by_voter
 from .scanner_exports import merge_scanner_columns
@@ -53,6 +53,8 @@ def read_table(rows: list[Row], *, question: str | None = None, ballots: BallotK
             break
         below, totals = remove_totals(below)
         questions = list_questions(heading, below, ballots)
+        if question is not None:
+            questions = add_named_column(heading, below, questions, question, ballots)
         if question is not None or any(candidate.doubt < 3 for candidate in questions):
             _check_width(heading[1], below)
             chosen = choose_question(heading, questions, question)
@@ -64,7 +66,8 @@ def read_table(rows: list[Row], *, question: str | None = None, ballots: BallotK
         rows[starts[0]][0],
         "table.columns",
         "no votes were found below these headings. Write the candidates' names there, and places, grades or yes below "
-        "them; or 'First choice', 'Second choice' and so on, and names below them.",
+        "them; or 'First choice', 'Second choice' and so on, and names below them. If one column has the votes, add "
+        "its heading: --question TEXT.",
     )
 
 

@@ -7,12 +7,12 @@ from collections import Counter
 from collections.abc import Sequence
 from itertools import pairwise
 
-from node.support.text_files import raise_file_error, shorten_text
 from protocol.counting.elections import ApprovalElection, Election, RankedElection, Ranking, Weight
 
 from ..election_file import cut_at_gaps, skip_gaps
 from .candidate_names import CandidateNames
 from .cell_marks import BallotKind, BallotRow, TableBallots
+from .comma_lists import check_slashes, split_at_commas, split_comma_lists
 from .none_of_the_above import remove_empty_choices
 from .yes_no_words import Tick, is_blank, is_overvote, parse_tick
 
@@ -21,7 +21,10 @@ _ORDER_WORD = re.compile(r",?\s(?:and\s)?(?:then|dann|puis|luego|después|sonra|
 _EQUALITY_SIGN = re.compile(r"[/=&+\n]")
 """The signs that people write between two names that share a place."""
 _SEPARATORS = (">", ";", "\n", "|", ",", "/")
-_NUMBER_PREFIX = re.compile(r"(\d{1,3})[.):] *(?=\S)")
+_OTHER_SEPARATOR = re.compile(r"[;\n|]")
+_SIGN_OF_NUMBER = re.compile(r"(?<=\d)/(?=\d)|^>|(?<=[,;]) ?>(?=\W{0,3}\d)")
+"""A sign that does not separate names, as in ``9/1/2027`` and ``> €50``."""
+_NUMBER_PREFIX = re.compile(r"(\d{1,3})(?![.:]\d)[.):] *(?=\S)")
 _NUMBERED_NAME = re.compile(r"(?:^|(?<=\s))(\d{1,2})[.):]\s*(?=[^\s\d])")
 
 
@@ -97,6 +100,7 @@ def find_separator(cells: Sequence[str]) -> str:
     It is the first of `_SEPARATORS` that at least half of the cells contain. Failing that, one cell is enough, except
     for a comma or a slash.
     """
+    cells = [_SIGN_OF_NUMBER.sub("", cell) for cell in cells]
     for separator in _SEPARATORS:
         if sum(separator in cell for cell in cells) * 2 >= len(cells):
             return separator
@@ -104,17 +108,12 @@ def find_separator(cells: Sequence[str]) -> str:
 
 
 def split_names(cell: str, separator: str) -> list[str]:
-    """Split a cell into names at ``separator``. A comma within brackets belongs to the name."""
+    """Split a cell into names at ``separator``. A comma within brackets or a number belongs to the name."""
     if is_blank(cell):
         return []
     if not separator:
         return _split_numbered_line(cell)
-    parts: list[str] = []
-    for part in cell.split(separator):
-        if parts and separator == "," and parts[-1].count("(") > parts[-1].count(")"):
-            parts[-1] += f",{part}"
-        else:
-            parts.append(part)
+    parts = split_at_commas(cell) if separator == "," else cell.split(separator)
     return _sort_numbered_names([part.strip() for part in parts if part.strip()])
 
 
@@ -136,9 +135,11 @@ def _sort_numbered_names(parts: list[str]) -> list[str]:
     places = [int(match[1]) for match in numbered if match]
     if len(parts) < 2 or sorted(places) != list(range(1, len(parts) + 1)):
         return parts
-    return [
+    names = [
         part.partition(match[0])[2] for _, part, match in sorted(zip(places, parts, numbered, strict=True)) if match
     ]
+    # "1. Mai" and "2. Mai" are days.
+    return names if len(set(names)) > 1 else parts
 
 
 def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind | None) -> TableBallots:
@@ -152,14 +153,20 @@ def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind |
     votes = [vote._replace(cells=(cell,)) for vote, cell in zip(votes, cells, strict=True)]
     votes, notes = remove_empty_choices(_unify_answers(votes))
     separator = find_separator([vote.cells[0] for vote in votes if not is_blank(vote.cells[0])])
-    rows = [
-        [split_names(tier, "=" if separator == ">" else "") for tier in split_names(vote.cells[0], separator)]
-        for vote in votes
-    ]
+    if separator == "/" and any(vote.cells[0].endswith(";") for vote in votes):
+        separator = ";"
+    if separator == "/":
+        check_slashes([(vote.line, vote.cells[0]) for vote in votes])
+    if separator == ">":
+        rows = [[split_names(tier, "=") for tier in split_names(vote.cells[0], ">")] for vote in votes]
+    else:
+        rows, comma_notes = _split_lists(votes, separator, wanted)
+        notes = (*notes, *comma_notes)
     single_names = {row[0][0].casefold() for row in rows if [len(tier) for tier in row] == [1]}
-    rows = [[_split_shared_place(tier[0], single_names) if len(tier) == 1 else tier for tier in row] for row in rows]
-    if separator == ",":
-        _check_commas(votes, rows)
+    for row in rows:
+        for tier in row:
+            if len(tier) == 1 and (separator == ">" or "," not in tier[0]):
+                tier[:] = _split_shared_place(tier[0], single_names)
     numbered = [_NUMBERED_NAME.match(vote.cells[0]) for vote in votes if not is_blank(vote.cells[0])]
     if sum(match is not None for match in numbered) * 2 > len(numbered):
         # "1. Ann, 2. Bo" is an order, like "Ann > Bo".
@@ -172,6 +179,44 @@ def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind |
         for vote, row in zip(votes, rows, strict=True)
     ]
     return _build_listed_ballots(names, ballots, title, wanted, separator)._replace(notes=(*notes, *names.notes))
+
+
+def _split_lists(
+    votes: Sequence[BallotRow], separator: str, wanted: BallotKind | None
+) -> tuple[list[list[list[str]]], tuple[str, ...]]:
+    """Return the names on each ballot, grouped by rank, and notes for the user.
+
+    Names between commas share a rank, unless commas are the column's separator. In a cell that ends with a semicolon,
+    all commas belong to names.
+    """
+    cells = [(vote, _split_except_at_commas(vote.cells[0], separator)) for vote in votes]
+    is_usual = sum(";" in vote.cells[0] for vote in votes) * 2 > len(votes)
+    declared = {
+        text for vote, texts in cells for text in texts if vote.cells[0].endswith(";") or (is_usual and len(texts) > 1)
+    }
+    names, notes = split_comma_lists(
+        [(vote.line, text) for vote, texts in cells for text in texts],
+        declared,
+        has_other_separator=bool(declared) or any(len(texts) > 1 for _, texts in cells),
+    )
+    rows = []
+    for _, texts in cells:
+        tiers = [names[text] for text in texts if names[text]]
+        if separator == "," or (not separator and wanted == "rankings"):
+            tiers = [[name] for tier in tiers for name in tier]
+        rows.append([[name for text in tier for name in split_names(text, "")] for tier in tiers])
+    return rows, notes
+
+
+def _split_except_at_commas(cell: str, separator: str) -> list[str]:
+    """Split a cell where a name certainly ends. That is only so at a comma if the names are numbered."""
+    if separator != ",":
+        return split_names(cell, separator)
+    if other := _OTHER_SEPARATOR.search(cell):
+        return split_names(cell, other[0])
+    names = split_names(cell, ",")
+    has_lost_numbers = names != [part.strip() for part in split_at_commas(cell)]
+    return names if has_lost_numbers or not names else [cell]
 
 
 def _unify_answers(votes: Sequence[BallotRow]) -> Sequence[BallotRow]:
@@ -212,7 +257,8 @@ def _build_listed_ballots(
     orders = [[tier[0] for tier in ranking if tier] for _, ranking in ballots if ranking]
     if all(len(order) == 1 for order in orders):
         both: tuple[Election, ...] = (approval, *ranked.elections)
-        return TableBallots(both, "one name for each voter")
+        has_lists = any(len(ticked) > 1 for _, ticked in approved)
+        return TableBallots(both, "approvals (all names in a cell)" if has_lists else "one name for each voter")
     if all(len(order) == len(names.all) for order in orders):
         return ranked
     if _has_common_order(orders, len(names.all)):
@@ -245,35 +291,3 @@ def _has_common_order(orders: list[list[int]], count: int) -> bool:
             if not in_degree[number]:
                 ready.append(number)
     return placed == count
-
-
-def _check_commas(votes: Sequence[BallotRow], rows: list[list[list[str]]]) -> None:
-    """Raise `Malformed` if a comma may belong to a name, as in ``Salmon, grilled`` or ``Lee, Ann``.
-
-    A comma is suspected if the text after it only ever follows the same name.
-
-    rows: the names on each ballot after splitting at commas, grouped by rank.
-    """
-    predecessors: dict[str, set[str]] = {}
-    counts: Counter[str] = Counter()
-    for row in rows:
-        names = [name for tier in row for name in tier]
-        counts.update(names)
-        for earlier, name in zip(["", *names], names, strict=False):
-            predecessors.setdefault(name, set()).add(earlier)
-    tails = {
-        name: next(iter(earlier)) for name, earlier in predecessors.items() if len(earlier) == 1 and "" not in earlier
-    }
-    tails = {name: head for name, head in tails.items() if counts[name] == counts[head]}
-    suspect = next((name for name in tails if name[0].islower() and not tails[name][0].islower()), None)
-    if suspect is None and len(tails) * 2 == len(counts) > 2:
-        suspect = next(iter(tails))
-    if suspect is None:
-        return
-    full_name = f"{tails[suspect]}, {suspect}"
-    line = next(vote.line for vote, row in zip(votes, rows, strict=True) if [suspect] in row)
-    raise_file_error(
-        line,
-        "table.comma",
-        f"'{shorten_text(full_name)}' may be one name or two; write semicolons between the names in each cell of the column.",
-    )

@@ -45,6 +45,13 @@ _PLACE_WORDS = parse_phrases(
 )
 """Words above a column with the places of the candidates in a result."""
 _QUESTION_HEADING = re.compile(r"[?؟？]$|^q\d+(?![^\W_])", re.IGNORECASE)
+_REMARKS_HEADING = re.compile(
+    r"(?:(?:do you have|is there|any|other|further|additional|your|weitere|sonstige|autres|des|otros|algun) )*"
+    r"(?:(?:anything (?:else|to add)|sonst noch|noch etwas|autre chose|algo mas|baska bir sey)\b.*"
+    r"|(?:comments?|remarks?|feedback|anmerkungen|bemerkungen|kommentare?|commentaires?|remarques?|comentarios?)"
+    r"(?: (?:or|and|oder|und|ou|et|o|y) \w+| optional)?)"
+)
+"""Matches the normalized heading of a field for remarks."""
 
 MAX_SHOWN = 6
 """The highest number of headings that a message lists."""
@@ -75,6 +82,7 @@ def list_questions(heading: Row, rows: list[Row], ballots: BallotKind | None) ->
     line = heading[0]
     headings = _renumber_headings(heading[1])
     questions: list[TableQuestion] = []
+    answers: _Cells = {}
     for group in map(_remove_abstentions, group_columns(headings)):
         cells = {
             column: [row[column] for _, row in rows if column < len(row) and not is_blank(row[column])]
@@ -95,8 +103,72 @@ def list_questions(heading: Row, rows: list[Row], ballots: BallotKind | None) ->
             for column, _ in _remove_used_columns(unused, [question for question in in_group if question.doubt < 2]):
                 lists = _find_name_lists(line, (column, headings[column]), cells[column], ballots)
                 in_group += [question._replace(doubt=3) for question in lists] if has_shared_answers else lists
+                if lists and not has_shared_answers and not _is_remarks_heading(headings[column]):
+                    answers[column] = cells[column]
         questions += in_group
-    return questions
+    return _level_doubts(questions, answers)
+
+
+def add_named_column(
+    heading: Row, rows: list[Row], questions: list[TableQuestion], name: str, ballots: BallotKind | None
+) -> list[TableQuestion]:
+    """Return `questions`, and the column with the heading `name` if it was taken for something else.
+
+    Examples are ``Time``, and a question whose answers look like grades.
+    """
+    line, headings = heading
+    wanted = normalize_words(name)
+    matching = [
+        entry for entry in questions if any(wanted in normalize_words(headings[column]) for column, _ in entry.columns)
+    ]
+    if any(entry.title or not entry.doubt for entry in matching):
+        return questions
+    named = []
+    for column, text in enumerate(headings):
+        is_question = _QUESTION_HEADING.search(text) is not None and wanted in normalize_words(text)
+        if is_question or (normalize_words(text) == wanted and not matching):
+            cells = [row[column] for _, row in rows if column < len(row) and not is_blank(row[column])]
+            named += _find_name_lists(line, (column, text), cells, ballots)
+    return [*questions, *named]
+
+
+def _level_doubts(questions: list[TableQuestion], answers: _Cells) -> list[TableQuestion]:
+    """Give the same doubt to all single columns that may be the vote, so that a comma does not decide between them.
+
+    Only rankings with ``>`` are preferred, and ticked boxes to columns that at most half as many people filled in.
+
+    answers: the filled cells of each column that is a question by itself.
+    """
+    single = {entry.columns[0][0]: entry for entry in questions if entry.columns[0][0] in answers}
+    likely = [column for column, entry in single.items() if entry.doubt < 3]
+    if not likely or any(_is_ranking(answers[column]) for column in likely):
+        return questions
+    doubt = min(single[column].doubt for column in likely)
+    fullest = max((answers[column] for column in likely), key=len)
+    minimum = len(fullest) // 2 + 1 if _has_several_ticks(fullest) else 0
+    doubts = {column: doubt if len(answers[column]) >= minimum else 3 for column in likely}
+    for column, entry in single.items():
+        # If far more people answered another question, the likely column may only have remarks.
+        if _QUESTION_HEADING.search(entry.title) and len(answers[column]) * 2 >= len(fullest) * 3:
+            doubts[column] = doubt
+    return [entry._replace(doubt=doubts.get(entry.columns[0][0], entry.doubt)) for entry in questions]
+
+
+def _is_remarks_heading(heading: str) -> bool:
+    return _REMARKS_HEADING.fullmatch(normalize_words(heading)) is not None
+
+
+def _is_ranking(cells: list[str]) -> bool:
+    cells = normalize_arrows(cells)
+    return find_separator(cells) == ">" and _is_true_for_most(cells, lambda cell: ">" in cell)
+
+
+def _has_several_ticks(cells: list[str]) -> bool:
+    """Return whether a name that follows another in one cell comes first in another cell."""
+    separator = find_separator(cells) or ","
+    lists = [split_names(cell, separator) for cell in cells]
+    first = {name for names in lists for name in names[:1]}
+    return any(name in first for names in lists for name in names[1:])
 
 
 def _renumber_headings(headings: list[str]) -> list[str]:
@@ -435,24 +507,23 @@ def _has_repeated_names(names: list[str]) -> bool:
 def _find_name_lists(line: int, column: _Column, cells: list[str], ballots: BallotKind | None) -> list[TableQuestion]:
     """Interpret a column as a question whose cells list each voter's candidates, such as ``Ann; Bo``.
 
-    Returns a list with that question, or an empty list if most cells have no letters or are web addresses. If the names
-    do not recur between voters, the question gets the highest ``doubt``, so that the user has to select it.
+    Returns a list with that question, or an empty list if most cells are web addresses. The question gets the highest
+    ``doubt``, so the user has to select it, if it asks for remarks, or its answers have no letters or do not recur.
 
     line: the line number of the headings, for error messages.
     ballots: the type of ballots, if the user has specified it.
     """
-    if (
-        not cells
-        or not _is_true_for_most(cells, lambda cell: any(map(str.isalpha, cell)))
-        or _is_true_for_most(cells, _WEB_ADDRESS.fullmatch)
-    ):
+    if not cells or _is_true_for_most(cells, _WEB_ADDRESS.fullmatch):
         return []
     cells = normalize_arrows(cells)
     separator = find_separator(cells)
     names = [split_names(cell, separator) for cell in cells]
     all_names = [name for row in names for name in row]
-    is_ranking = separator == ">" and _is_true_for_most(cells, lambda cell: ">" in cell)
-    if not is_ranking and not _has_repeated_names(all_names):
+    if not separator and _has_several_ticks(cells):
+        all_names = [name for cell in cells for name in split_names(cell, ",")]
+    has_letters = _is_true_for_most(cells, lambda cell: any(map(str.isalpha, cell)))
+    looks_like_votes = has_letters and (_is_ranking(cells) or _has_repeated_names(all_names))
+    if not looks_like_votes or _is_remarks_heading(column[1]):
         doubt = 3
     elif any(len(row) > 1 for row in names):
         doubt = 1

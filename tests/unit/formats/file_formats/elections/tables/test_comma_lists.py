@@ -1,0 +1,63 @@
+"""Tests of forms with commas, amounts and remarks in their answers."""
+
+import pytest
+
+from protocol.errors import Malformed
+from tests.support.harness.table_tests import for_each_row
+
+from .table_ballots import describe_ballots, read_text_table
+
+
+def build_table(cells: list[str], heading: str = "Which?") -> str:
+    return f"Timestamp,{heading}\n" + "".join(f'2026/11/03 18:10,"{cell}"\n' for cell in cells)
+
+
+def read_ticks(cells: list[str]) -> list[str]:
+    return describe_ballots(read_text_table(build_table(cells), question="Which", ballots="approvals"))
+
+
+def test_an_option_that_is_never_ticked_alone_gets_its_votes() -> None:
+    assert read_ticks(["Lake, Hills", "Hills, Zoo", "Lake", "Lake", "Zoo"])[:2] == ["Hills + Lake", "Hills + Zoo"]
+
+
+def test_an_option_that_only_follows_one_other_gets_a_note() -> None:
+    file = read_text_table(build_table(["Lake, Hills", "Lake, Zoo", "Lake", "Lake", "Zoo"]))
+    assert "Line 2: 'Lake, Hills' was counted as two names" in file.notes[1]
+
+
+@for_each_row(
+    "cells",
+    [
+        ["Saturday, 9 January", "Saturday, 16 January", "Sunday, 10 January"],
+        ["Yes", "No", "Yes, but later"],
+        ["Lee, Ann"] * 3 + ["Bo"] * 4,
+        ["€50", "€1,000", "> €2,000"],
+        ["50", "50", "100"],
+        ["18:00", "19:30", "18:00"],
+        ["9/1/2027", "16/1/2027", "9/1/2027"],
+    ],
+)
+def test_single_answers_stay_whole(cells: list[str]) -> None:
+    assert read_ticks(cells) == cells
+
+
+@for_each_row(("cell", "head", "tail"), [("Ann, Lee", "Ann", "Lee"), ("1,5", "1", "5"), ("Bar/Café", "Bar", "Café")])
+def test_both_readings_are_named_and_can_be_chosen(cell: str, head: str, tail: str) -> None:
+    with pytest.raises(Malformed, match=f"'{cell};' for one name, or '{head}; {tail};' for two"):
+        read_ticks([cell, cell, "Zoo"])
+    assert read_ticks([f"{cell};", cell, "Zoo"]) == [cell, cell, "Zoo"]
+    assert read_ticks([f"{head}; {tail};"] * 2 + ["Zoo"])[0] == f"{head} + {tail}"
+
+
+def test_remarks_are_not_counted_in_place_of_the_question() -> None:
+    rows = 'Lake,"No, thanks"\nHills,\nHills,"No, all good"\nHills,\nLake,\n'
+    assert describe_ballots(read_text_table(f"Where?,Anything else?\n{rows}"))[:2] == ["Lake", "Hills"]
+    for answers in (rows, rows.replace("Lake", "18:00").replace("Hills", "19:00")):
+        with pytest.raises(Malformed, match=r"several questions: 'Which\?', 'Wishes'.*--question"):
+            read_text_table(f"Which?,Wishes\n{answers}")
+
+
+def test_a_named_column_is_counted_whatever_it_looks_like() -> None:
+    assert describe_ballots(read_text_table(build_table(["18:00", "19:00"], "Time"), question="Time"))[0] == "18:00"
+    text = "Which fee?,How many days?\n50,20\n100,30\n50,30\n"
+    assert describe_ballots(read_text_table(text, question="fee")) == ["50", "100", "50"]
