@@ -26,6 +26,7 @@ from node.views.pending.tier_questions import ASKS_US, list_tier_items
 from node.views.queries.ballots.ballot_states import find_standing, is_open, list_running
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.federation import answer_ballots
+from node.views.queries.federation.answer_prospect import describe_rival
 from node.views.queries.federation.answer_windows import AnswerWindow, find_answer_window, find_voting_seat
 from node.views.queries.federation.endorsements import build_endorsements
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
@@ -272,6 +273,7 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
             ),
             title=find_ballot_title(service, parent, ballot),
             how=describe_answer_format(build_shown_question(PeopleNames(service, parent), ballot), len(ballot.roll)),
+            warning=describe_rival(service, council, ballot),
         )
 
 

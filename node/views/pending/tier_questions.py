@@ -24,6 +24,9 @@ from protocol.ids import format_operation_id
 ASKS_US: Final = gettext_noop("%(words)s asks us. We can answer %(until)s.")
 _CONTRARY: Final = gettext_noop("Our delegate is not following our answer to %(words)s. We can insist on it %(until)s.")
 _SILENT: Final = gettext_noop("Our answer to %(words)s has not been passed on yet. We can insist on it %(until)s.")
+START_REMINDER: Final = gettext_noop(
+    "%(words)s asks us, and no delegate has started our vote. Without it, the communes’ answers do not count. Your answer starts it. We can answer %(until)s."
+)
 
 
 def list_tier_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -36,10 +39,11 @@ def list_tier_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         origin = question.origin
         above = question.above
         ask = _ask_delegates if question.middle is snapshot.council else _ask_members
-        request = ask(snapshot, question, window.members)
+        requests = (*_remind_delegates(snapshot, question, window.members), ask(snapshot, question, window.members))
+        time = signed_at(service, origin, above.id)
         yield PendingItem(
             format_operation_id(above.id),
-            (request._replace(time=signed_at(service, origin, above.id), words=snapshot.names.council(origin.id)),),
+            tuple(one._replace(time=time, words=snapshot.names.council(origin.id)) for one in requests),
             find_ballot_title(service, origin, above),
             window.end,
             is_optional=True,
@@ -52,7 +56,22 @@ def _is_settled(question: TierQuestion) -> bool:
     middle = question.middle
     above = question.above
     waiting = (one.effect.ballot for one in middle.head.pending.values() if isinstance(one.effect, Instruct))
-    return above.id in waiting or own_instruction(middle, above.council, above.id) is not None
+    return above.id in waiting or question.instruction is not None
+
+
+def _remind_delegates(
+    snapshot: CouncilSnapshot, question: TierQuestion, voters: frozenset[bytes]
+) -> Iterator[ActionRequest]:
+    """Urge a delegate to start the vote once her commune has decided, and all of them before members are warned."""
+    council = snapshot.council
+    if question.middle is not council or question.running or question.instruction is not None:
+        return
+    asked = voters.intersection(list_allowed_openers(council))
+    if not snapshot.has_passed(question.reminder_time):
+        communes = {seat: snapshot.service.councils.get(link.council) for seat, link in council.head.seats.items()}
+        asked &= {seat for seat, one in communes.items() if one and question.find_commune_answer(one) is not None}
+    if asked:
+        yield ActionRequest("instruct-by-vote", asked, says=START_REMINDER, urgency=2)
 
 
 def _ask_delegates(snapshot: CouncilSnapshot, question: TierQuestion, voters: frozenset[bytes]) -> ActionRequest:

@@ -5,6 +5,7 @@ from itertools import islice
 from typing import Final
 
 from node.engine.councils.history_index import list_instructing_ballots
+from node.views.pending.answer_warnings import list_answer_warnings
 from node.views.pending.feature import AnswerNote, CouncilSnapshot, Feature
 from node.views.pending.notice_expiry import NoticeExpiry
 from node.views.queries.ballots.ballots import find_ballot_title
@@ -24,6 +25,15 @@ _RECENT_BALLOTS: Final = 100
 
 
 def _list_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
+    """Yield one note for each vote, which begins with its warning if it has one."""
+    warnings = {one.id: one for one in list_answer_warnings(snapshot)}
+    for note in _list_unfollowed(snapshot):
+        warning = warnings.pop(note.id, None)
+        yield note if warning is None else warning._replace(words=f"{warning.words} {note.words}")
+    yield from warnings.values()
+
+
+def _list_unfollowed(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
     service = snapshot.service
     home = snapshot.council
     me = snapshot.me

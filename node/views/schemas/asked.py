@@ -110,3 +110,7 @@ class AskedItem(_Heading, frozen=True):
     """A sentence on whether a member's answer binds anyone, and whom; null if no one can answer on this node now."""
     answer_time: AnswerTime | None = None
     """The deadline of this council's members; null whenever `binds` is."""
+    obstacle: str | None = None
+    """What keeps this commune's answer from counting two tiers up, and what helps; null if nothing is known to."""
+    other_votes: list[_Id] = field(default_factory=list)
+    """The middle tier's ballots that `obstacle` is about."""

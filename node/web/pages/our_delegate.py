@@ -41,7 +41,7 @@ from node.web.components.federation.parent_council import (
     list_waiting_proposals,
 )
 from node.web.components.federation.parent_membership import encode_delegates
-from node.web.components.federation.question_rows import list_record, merge_tier_answers
+from node.web.components.federation.question_rows import add_unstarted_votes, list_record, merge_tier_answers
 from node.web.delegate_roles import find_represented_council
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
@@ -86,7 +86,7 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
     consents = list_delegates(visit.council, id)
     renewal = plan_renewal(visit.service, visit.council, id, visit.person)
     questions = [] if council is None else list_federation_questions(visit.service, council, visit.council)
-    questions = merge_tier_answers(visit, questions)
+    questions = add_unstarted_votes(visit, id, merge_tier_answers(visit, questions))
     end = max(skip, 0) + _PAGE_LENGTH
     shown = questions[end - _PAGE_LENGTH : end]
     name = delegate.name if delegate else ""

@@ -186,7 +186,7 @@ async def _check_ends(story: _WatchedStory, claims: list[Claim]) -> list[Fault]:
     is_district_asking = any(not one.certified for one in relays)
     before = claims
     later = await _read_after_end(story, before)
-    if story.kind == YES_OR_NO and _list_district_ballots(story):
+    if story.is_vote and story.origin is region.top:
         # Members are asked to leave their delegate time. Latecomers then get her deadline, which has to be the last.
         before = later
         later = await _read_after_end(story, before)

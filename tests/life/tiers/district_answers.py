@@ -8,7 +8,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.busy.phones import open_planned_ballot, sign
 from tests.life.tiers.councils import Tier
 from tests.life.tiers.region import Region, build_instruction
-from tests.support.councils.real_charters import DAY
+from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.councils.small_councils import Person
 
 FERRY = "A ferry?"
@@ -18,6 +18,27 @@ def open_vote(top: Tier, days: int, question: dict[str, Any] | None = None, titl
     """Open a vote among the region's delegates, by default for yes or no."""
     body = {"title": 0, "question": question or {"rule": "majority-simple/1"}, "deadline": top.world.clock + days * DAY}
     return open_planned_ballot(top, top.list_acting()[-1], body, {"needs": [], "texts": [title]})
+
+
+def open_rival(
+    region: Region,
+    vote: bytes,
+    choice: Any,
+    title: str = "Routine",
+    rule: str = "majority-simple/1",
+    hours: int = 20,
+    *,
+    is_supported: bool = True,
+) -> bytes:
+    """Let North's delegates open a ballot on an instruction, which ends `hours` before Riverland's vote."""
+    north = region.top.below[0]
+    end = region.top.council.box.ballots[vote].body.deadline - hours * HOUR
+    effect = build_instruction(region.top, vote, choice)
+    body = {"title": 0, "question": {"rule": rule}, "deadline": end, "effect": effect}
+    ballot = open_planned_ballot(north, north.list_acting()[0], body, {"needs": [], "texts": [title]})
+    for who in north.list_acting() if is_supported else ():
+        sign(north, who, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, ballot)
+    return ballot
 
 
 async def answer_as_delegate(region: Region, who: Person, vote: bytes, choice: Any) -> None:

@@ -93,6 +93,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_lines(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
     if client and not endorsement:
         print_lines(format_totals(fetch_totals(client, council, answer.id)))
+    _show_obstacle(answer, council)
     if client and answer.instruction:
         show_instruction_reason(client, council, answer.id)
     if client and answer.asks:
@@ -109,6 +110,13 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     else:
         command = suggest_answer(f"moot mandate instruct {label} CHOICE", answer.id, "CHOICE", council)
         print_lines(f"To answer: {command}")
+
+
+def _show_obstacle(answer: AskedItem, council: str) -> None:
+    if answer.obstacle:
+        print_lines(["", one_line(answer.obstacle, 2000)])
+    for id in answer.other_votes:
+        print_lines(f"To see that vote: moot show {short_id(id)} -c {short_id(council)}")
 
 
 def name_decision_command(decision: DecidedAnswer) -> str:

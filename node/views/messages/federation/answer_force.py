@@ -29,6 +29,8 @@ class AnswerForce(NamedTuple):
     origin: the name of the council that holds the ballot.
     needed: how many members have to give the same answer.
     delegate: the name of the delegate who otherwise decides, for the kind `instruction`.
+    until: in words, until when a delegate can start a middle tier's vote.
+    caution: sentences on a ballot that could reverse the answer.
     """
 
     kind: ForceKind
@@ -36,6 +38,8 @@ class AnswerForce(NamedTuple):
     origin: str
     needed: int
     delegate: str | None = None
+    until: str = ""
+    caution: str = ""
 
 
 _SENTENCES: Final[dict[ForceKind, str]] = {
@@ -67,10 +71,10 @@ _SENTENCES: Final[dict[ForceKind, str]] = {
         "No delegate in %(council)s has offered this answer, so if %(needed)s of us repeat it, that only stops our delegate from supporting the others."
     ),
     "early": gettext_noop(
-        "For now, our answers are advice for our delegate in %(council)s, but if %(needed)s of us give the same one and it is not followed, we can insist on it."
+        "For now, our answers are advice for our delegate in %(council)s. A delegate can start the vote there %(until)s. Only then can %(needed)s of us insist."
     ),
     "early alone": gettext_noop(
-        "No one represents us in %(council)s, so our answer only counts if %(needed)s of us repeat it once the vote there has begun."
+        "No one represents us in %(council)s, so our answer only counts if %(needed)s of us repeat it once the vote there has begun. Another delegate can start it %(until)s."
     ),
     "unheard": gettext_noop("No one represents us in %(council)s, so no one passes our answers on."),
     "advice": gettext_noop("Our answers are advice for our delegate in %(council)s, and bind no one."),
@@ -79,11 +83,13 @@ _SENTENCES: Final[dict[ForceKind, str]] = {
 
 
 def describe_answer_force(force: AnswerForce, language: Language) -> str:
-    """Return one sentence, such as `Our answers are advice for our delegate in Valley, and bind no one.`"""
-    return language.gettext(
+    """Return words such as `Our answers are advice for our delegate in Valley, and bind no one.`"""
+    words = language.gettext(
         _SENTENCES[force.kind],
         council=force.council,
         origin=force.origin,
         needed=language.number(force.needed),
         name=force.delegate,
+        until=force.until,
     )
+    return f"{words} {force.caution}".rstrip()

@@ -3,8 +3,10 @@
 from node.engine.councils.representation import find_acting_person
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.federation.answer_force import AnswerForce, ForceKind
+from node.views.messages.federation.answer_prospect import describe_prospect
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.answer_ballots import list_answer_ballots, needs_answer_ballot
+from node.views.queries.federation.answer_prospect import find_prospect
 from node.views.queries.federation.answer_windows import AnswerWindow, find_voting_seat
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
 from node.views.queries.federation.seat_votes import build_seat_vote
@@ -18,18 +20,29 @@ from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
 
-def build_answer_force(service: CouncilSource, home: Council, window: AnswerWindow) -> AnswerForce:
-    """Return what the answers that `home` gives now can do."""
+def build_answer_force(
+    service: CouncilSource, home: Council, window: AnswerWindow, choice: object = None
+) -> AnswerForce:
+    """Return what the answers that `home` gives now can do. choice: the one that is about to be signed, if known."""
     names = PeopleNames(service, home)
     above = window.ballot
     origin = names.council(above.council)
     if (tier := window.tier) is not None:
         ballots = [one.ballot for one in tier.running] or [above]
         needed = max(count_needed_answers(home, tier.middle.id, one.id) for one in ballots)
-        return AnswerForce(_choose_tier_kind(tier, home), names.council(tier.middle.id), origin, needed)
+        force = AnswerForce(_choose_tier_kind(tier, home), names.council(tier.middle.id), origin, needed)
+        return force if tier.middle is home else _add_prospect(force, tier, home, choice)
     delegate = None if above.endorsing else find_voting_delegate(service, home, above)
     kind = _choose_direct_kind(service, home, above, has_delegate=delegate is not None)
     return AnswerForce(kind, origin, origin, count_needed_answers(home, above.council, above.id), delegate)
+
+
+def _add_prospect(force: AnswerForce, tier: TierQuestion, home: Council, choice: object) -> AnswerForce:
+    language = PeopleNames(tier.service, home).language
+    now = tier.service.clock()
+    prospect = find_prospect(tier, home, choice)
+    caution = describe_prospect(prospect, language, now) if prospect.votes else ""
+    return force._replace(until=language.until(prospect.last_opening, now), caution=caution)
 
 
 def _choose_direct_kind(service: CouncilSource, home: Council, above: Ballot, *, has_delegate: bool) -> ForceKind:

@@ -24,6 +24,7 @@ from node.views.queries.discussion.change_summary import summarize_change
 from node.views.queries.discussion.comments import list_comments
 from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.views.queries.federation.answer_force import build_answer_force
+from node.views.queries.federation.answer_prospect import describe_obstacle
 from node.views.queries.federation.answer_windows import AnswerWindow, find_answer_window
 from node.views.queries.federation.binding_decisions import get_endorsement_title
 from node.views.queries.federation.councils_above import (
@@ -42,6 +43,7 @@ from node.views.queries.federation.instructions import own_instruction
 from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.texts_above import list_texts_above
+from node.views.queries.federation.tier_ballots import find_tier_question
 from node.views.queries.operations import find_title
 from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments
 from node.views.schemas.news import DecidedAnswer
@@ -85,8 +87,12 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
     anchors = read_at_home(service, home, answer).list_anchors()
     window = _find_window(service, home, parse_operation_id(answer.id))
     force = None if window is None else build_answer_force(service, home, window)
+    tier = find_tier_question(service, home, parse_operation_id(answer.id))
+    obstacle, other_votes = ("", []) if tier is None else describe_obstacle(tier, home)
     return replace(
         answer,
+        obstacle=obstacle or None,
+        other_votes=[one.id for one in other_votes],
         binds=None if force is None else describe_answer_force(force, names.language),
         answer_time=None if window is None else window.time,
         open=answer.open and answer.result is None,

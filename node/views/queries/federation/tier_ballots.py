@@ -23,11 +23,31 @@ from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
 from node.views.queries.federation.seats import find_seat
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
+from protocol.light_client.instruction import Instruction
 from protocol.tellers.ballot_question import check_choice
+from protocol.time_units import DAY_MS
 
 _DELIVERY_MS: Final = 300_000
 """The time in which a new ballot has to reach its tellers."""
+
+
+@dataclass(frozen=True)
+class InstructingBallot:
+    """Any ballot that decides the middle tier's vote above. is_helper: whether it has the standard title and terms."""
+
+    ballot: Ballot
+    effect: Instruct
+    votes: dict[bytes, Any]
+    standing: Standing
+    is_helper: bool
+
+    @property
+    def choices(self) -> tuple[Any, ...]:
+        """All choices that its effect gives or allows."""
+        return (*(choice for _, _, choice in self.effect.split), *self.effect.allowed)
 
 
 @dataclass(frozen=True)
@@ -86,13 +106,41 @@ class TierQuestion:
     @property
     def communes_deadline(self) -> int:
         """Until when members are asked, so that their delegate has time to follow them."""
-        return min(self.deadline, self.end - max(0, self.end - self.origin.time_of(self.above.id)) // 3)
+        return min(self.deadline, self._last_third) if self.running else self.warning_time
+
+    @property
+    def warning_time(self) -> int:
+        """When members hear that no delegate has started the vote. They then need time to get one to do so."""
+        return min(self._step_back(self.last_opening), self._last_third)
+
+    @property
+    def reminder_time(self) -> int:
+        """When all delegates are reminded to start it."""
+        return self._step_back(self.warning_time)
+
+    @property
+    def _last_third(self) -> int:
+        return self.end - max(0, self.end - self.origin.time_of(self.above.id)) // 3
+
+    def _step_back(self, time: int) -> int:
+        """Return the time a day earlier or, in a short vote, halfway back to its start."""
+        return time - min(DAY_MS, max(0, time - self.origin.time_of(self.above.id)) // 2)
+
+    @property
+    def can_start(self) -> bool:
+        """Whether a ballot on a new answer can be opened now. Below its minimum size, a council can open none."""
+        can_open = not self.middle.head.forming and self.service.clock() < self.last_opening
+        return can_open and self.standing.phase == "open"
 
     @property
     def is_open(self) -> bool:
-        """Whether the delegates can answer now. Below its minimum size, a council can open no ballot."""
-        can_open = not self.middle.head.forming and self.service.clock() < self.last_opening
-        return (bool(self.running) or can_open) and self.standing.phase == "open"
+        """Whether the delegates can answer now."""
+        return self.can_start or (bool(self.running) and self.standing.phase == "open")
+
+    @property
+    def instruction(self) -> Instruction | None:
+        """The middle tier's latest decision on its vote above."""
+        return own_instruction(self.middle, self.origin.id, self.above.id)
 
     @property
     def can_bind(self) -> bool:
@@ -111,16 +159,30 @@ class TierQuestion:
         return bool(opened) and all(is_late)
 
     @cached_property
-    def opened(self) -> list[TierBallot]:
-        """All ballots on an answer, the best supported first."""
+    def instructing(self) -> list[InstructingBallot]:
+        """All ballots that instruct on this question, the earliest end first."""
         service = self.service
         middle = self.middle
         found = []
         for one in list_instructing_ballots(middle, self.above.id):
-            effect = read_tier_instruction(service, middle, one)
-            if effect is not None and effect.parent == self.origin.id:
+            effect = read_effect(one.body.effect)
+            if isinstance(effect, Instruct) and effect.parent == self.origin.id:
+                votes = {} if one.body.hidden or one.secret else _map_votes(middle, one)
                 standing = find_standing(service, middle, one)
-                found.append(TierBallot(one, effect.split[0][2], _map_votes(middle, one), standing))
+                found.append(InstructingBallot(one, effect, votes, standing, is_helper_ballot(service, middle, one)))
+        return sorted(found, key=lambda one: (one.standing.end, one.ballot.id))
+
+    @cached_property
+    def separate(self) -> list[InstructingBallot]:
+        """Those with a title or terms of their own that take votes, and can end in time."""
+        running = [one for one in self.instructing if one.standing.takes_votes and not one.is_helper]
+        return [one for one in running if one.standing.end < self.standing.end or one.ballot.ends_early()]
+
+    @cached_property
+    def opened(self) -> list[TierBallot]:
+        """All helper ballots, the best supported first."""
+        helpers = (one for one in self.instructing if one.is_helper)
+        found = [TierBallot(one.ballot, one.choices[0], one.votes, one.standing) for one in helpers]
         return sorted(found, key=lambda one: (-len(one.supporters), one.ballot.id))
 
     @cached_property
@@ -181,9 +243,19 @@ class TierQuestion:
         seat = find_seat(self.middle, commune.id)
         return any(seat in one.votes for one in self.list_contrary(commune))
 
+    def list_reopened(self, commune: Council) -> list[TierBallot]:
+        """List the running ballots on other answers that a commune missed when it bound its delegate."""
+        choice = self.find_commune_answer(commune) if self.can_bind else None
+        seat = find_seat(self.middle, commune.id)
+        free = [one for one in self.running if own_instruction(commune, self.middle.id, one.ballot.id) is None]
+        if choice is None or len(free) == len(self.running):
+            return []
+        return [one for one in free if one.choice != choice and seat in one.ballot.roll]
+
     def list_insisting(self, commune: Council) -> frozenset[bytes]:
-        """Return the members who have said how to vote in each of those ballots."""
-        said = (list_supporters(commune, one.ballot.id) for one in self.list_contrary(commune))
+        """Return the members who have said how to vote in each contrary or reopened ballot."""
+        due = [*self.list_contrary(commune), *self.list_reopened(commune)]
+        said = (list_supporters(commune, one.ballot.id) for one in due)
         return frozenset[bytes](commune.head.members).intersection(*said)
 
 

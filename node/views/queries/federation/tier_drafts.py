@@ -49,7 +49,7 @@ def plan_tier_votes(
         openings = []
         due = [one for one in question.running if binds and seat in one.ballot.roll]
     offered = [*(one.choice for one in question.running), *(answer for answer, _ in openings)]
-    force = build_answer_force(local.service, home, window)
+    force = build_answer_force(local.service, home, window, choice)
     if due and question.middle is not home and not home.head.forming:
         if choice not in offered:
             force = force._replace(kind="tier veto")

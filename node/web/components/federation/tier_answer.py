@@ -7,9 +7,11 @@ from node.views.messages.ballots.opener_choices import describe_counting_choices
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
 from node.views.messages.discussion.attachments import find_missing_part
+from node.views.messages.federation.answer_prospect import OtherVote
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.federation.answer_force import find_voting_delegate
+from node.views.queries.federation.answer_prospect import describe_obstacle
 from node.views.queries.federation.member_answers import map_member_answers
 from node.views.queries.federation.tier_ballots import TierQuestion
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
@@ -28,12 +30,13 @@ class TierView(NamedTuple):
     own: her answer in words; empty if she only voted against the others' answers; None if she has given none.
     rows: each answer that a delegate supports, how many do, and how many have to.
     totals: the answers in her commune, or in the council that she represents.
-    insist: the commune's yes or no as JSON, if its delegate does not give it.
+    insist: the commune's yes or no as JSON, if its members have reason to repeat it.
     is_contradicted: whether she has voted otherwise, and is not just silent.
     commune: the name of the council whose totals these are.
     has_delegate: whether someone can vote for the middle tier above.
     is_instructed: whether such an instruction replaces the reader's vote as a delegate.
-    is_dropped: whether members answered, but their commune has no answer in the middle tier, and the time is over.
+    obstacle, other_votes: what keeps the commune's answer from counting, and the ballots that cause it.
+    is_contrary: whether the delegate is silent, or has voted otherwise.
     is_too_short: whether the vote above is open, but leaves no time to open the delegates' ballots.
     is_overdue: whether those end too late for it.
     lacks_members: whether the middle tier is too small to open any.
@@ -52,7 +55,9 @@ class TierView(NamedTuple):
     commune: str
     has_delegate: bool
     is_instructed: bool
-    is_dropped: bool
+    obstacle: str
+    other_votes: list[OtherVote]
+    is_contrary: bool
     is_too_short: bool
     is_overdue: bool
     lacks_members: bool
@@ -89,7 +94,8 @@ def describe_tier_answer(
     agreed = tier.find_commune_answer(home)
     has_insisted = visit.me in tier.list_insisting(home) and choice in (None, agreed)
     is_instructed = any(one is not None and one.point.instruction is not None for one in compliances)
-    is_dropped = bool(answers) and not (is_delegate or tier.is_open or _has_answered(visit, tier))
+    obstacle, other_votes = describe_obstacle(tier, home)
+    is_contrary = bool(tier.list_contrary(home))
     is_too_short = tier.standing.phase == "open" and not (tier.is_open or tier.ballots)
     view = TierView(
         middle=visit.names.council(tier.middle.id),
@@ -98,13 +104,15 @@ def describe_tier_answer(
         own=own,
         rows=rows,
         totals=totals,
-        insist=json.dumps(agreed) if tier.list_contrary(home) else None,
+        insist=json.dumps(agreed) if is_contrary or tier.list_reopened(home) else None,
         is_contradicted=tier.is_contradicted(home),
         has_insisted=has_insisted,
         commune="" if below is None else visit.names.council(below.council.id),
         has_delegate=find_voting_delegate(service, tier.middle, above) is not None,
         is_instructed=is_instructed,
-        is_dropped=is_dropped,
+        obstacle=obstacle,
+        other_votes=other_votes,
+        is_contrary=is_contrary,
         is_too_short=is_too_short,
         is_overdue=tier.is_overdue,
         lacks_members=tier.middle.head.forming,
@@ -117,10 +125,3 @@ def describe_tier_answer(
         "notes": [*answer.notes, *describe_counting_choices(names, above)],
         "answers": ANSWER_LABELS,
     }
-
-
-def _has_answered(visit: Visit, tier: TierQuestion) -> bool:
-    """Return whether the reader's commune has voted in the middle tier, or its delegate supports a motion there."""
-    moved = map_member_answers(visit.service, tier.middle, tier.above, tier.standing.end)
-    answered = set[bytes](moved).union(*(one.votes for one in tier.opened))
-    return not answered.isdisjoint(tier.middle.branch.seats_of(visit.council.id))
