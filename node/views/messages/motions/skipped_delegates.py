@@ -47,4 +47,6 @@ def is_undecided(council: Council, effect: object, id: bytes | None) -> bool:
     if id is not None:
         return id in motions or id in council.box.running
     voted_on = (read_effect(find_signed_effect(council, one)) for one in council.box.running)
-    return any(one.effect == effect for one in motions.values()) or effect in filter(None, voted_on)
+    return any(one.effect == effect for one in motions.values()) or any(
+        one == effect for one in voted_on if one is not None
+    )

@@ -148,7 +148,7 @@ def _has_namesakes(council: Council, office: str) -> bool:
     return sum(normalized_name(name) == normalized_name(office) for name in names) > 1
 
 
-def _identify_applicant(council: Council, application: bytes) -> Hashable:
+def _identify_applicant(council: Council, application: bytes) -> tuple[Hashable, ...] | None:
     """Return an applicant's id, its check code, and the code of the epoch that would get the seat.
 
     Members who are apart each enter its application in the log, so their motions name different applications.
