@@ -63,7 +63,7 @@ def test_texts_go_up_and_votes_are_answered(tmp_path):
         answer = ("mandate", "instruct", "A ferry?")
         with pytest.raises(Refused, match="without --share"):
             moot("ben", *answer, "--vote", "--share", "50", "no", "-c", valley)
-        assert "You answered no" in terminal.run(Step("moot --as ben vote 'A ferry?' no"))
+        assert "You answered no" in terminal.run(Step("moot --as ben vote 'A ferry?' no --wait"))
         ballots = moot("cleo", *answer, "no", "--vote", "-c", valley)["ballots"]
         terminal.run(Step("moot --as ana vote 'A ferry?' yes -c Mill"))
         assert "binds our delegate in Valley" in terminal.screen

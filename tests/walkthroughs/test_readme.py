@@ -57,6 +57,7 @@ def test_the_readmes_council_decides_and_gets_four_tellers(computers: list[Termi
         propose = propose.replace("OFFER", re.search(r"mootteller1\w+", printed)[0], 1)
     first.run(Step(propose))
     assert "Decided" in first.run(Step(agree))
+    assert "This computer counts the votes of" in first.run(Step("moot --as ana"))
     assert len(json.loads(first.run(Step("moot council tellers --json")))["tellers"]) == 4
 
     # This decision needs the signatures of at least two of the new computers.

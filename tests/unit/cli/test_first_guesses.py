@@ -16,7 +16,7 @@ from node.client.voting import read_answer
 from node.engine.home.recovery_words import seed_to_words
 from node.formats.parsing.ballot_question import describe_answer_format, parse_question
 from node.formats.parsing.choice import list_ambiguous_numbers, read_choice
-from node.formats.parsing.yes_no_options import are_yes_and_no
+from node.views.messages.ballots.yes_no_options import are_yes_and_no
 from node.views.schemas.ballots import BallotAnswer
 from tests.support.nodes.homes import PASSPHRASE, Home, run_in_thread
 from tests.support.nodes.two_computers import WAIT, wait_until

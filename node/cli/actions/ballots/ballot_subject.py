@@ -16,11 +16,10 @@ from node.cli.terminal.formatting import print_notes, short_id
 from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_member, pick_operation, pick_request
 from node.client.motions import build_admission
 from node.errors import Refused
-from node.formats.parsing.yes_no_options import YES_NO_WARNING, are_yes_and_no
 from node.support.name_matching import is_whole_title
+from node.views.messages.ballots.yes_no_options import YES_NO_WARNING, are_yes_and_no
 from node.views.schemas import CharterAnswer, ProposalAnswer, Resolved
 from node.views.schemas.ballots import SupportAnswer
-from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id, parse_operation_id
 
 
@@ -65,6 +64,8 @@ def warn_before_opening(signer: Signer, title: str, params: dict[str, Any]) -> N
 
 def _asks_communes(signer: Signer) -> bool:
     """Predict `Ballot.asks_councils` for a vote of the whole council."""
+    from protocol.council.charter import parse_charter
+
     if not any(member.sits for member in signer.roll):
         return False
     charter = signer.client.get(f"{signer.path}/charter", CharterAnswer).charter
