@@ -9,7 +9,7 @@ from markupsafe import escape
 
 from node.formats.texts.direction_marks import CONTROL_OR_MARK, reveal_marks
 
-_CODE: Final = re.compile(r"(<s(?:cript|tyle)\b[^<]*+(?:<(?!/script>|/style>)[^<]*+)*+)")
+_CODE: Final = re.compile(r"(<s(?:cript|tyle)\b[^<]*+(?:<(?!/script>|/style>)[^<]*+)*)")
 _SHOWN_ATTRIBUTE: Final = re.compile(r'( (?:alt|aria-label|label|placeholder|title)=")([^"]*)')
 _DIRECTED_PARAGRAPH: Final = re.compile(r'<p [^>]*dir="(?:ltr|rtl)"')
 """How `render_member_text` begins a paragraph that has right-to-left letters."""
