@@ -9,7 +9,8 @@ from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.endorsement_output import list_relay_notes
 from node.cli.actions.federation.question_progress import fetch_progress, show_answers, show_stages
 from node.cli.actions.motions.last_answer import show_last_answer
-from node.cli.terminal.formatting import format_time, indent, one_line, print_lines, print_notes, short_id
+from node.cli.terminal.advice import is_read_at_terminal
+from node.cli.terminal.formatting import format_end, format_time, indent, one_line, print_lines, print_notes, short_id
 from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import council_argument
 from node.cli.terminal.titles import check_one_title
@@ -71,6 +72,8 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     if progress and not (endorsement and endorsement.above):
         show_stages(progress)
         print_lines("")
+    elif answer.answer_time is not None and is_read_at_terminal():
+        print_lines(f"  You can answer {format_end(answer.answer_time)}")
     print_lines([indent(part) for part in (*answer.changes, answer.text) if part], hang=0)
     print_lines([f"    - {one_line(option, 200)}" for option in answer.options])
     print_notes(list_relay_notes(answer))
