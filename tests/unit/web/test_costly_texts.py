@@ -8,6 +8,9 @@ import pytest
 from node.formats.texts.paragraphs import MAX_PARAGRAPHS
 from node.support.unicode_forms import normalize
 from node.web.formatted_text import render_member_text, render_paragraphs
+from protocol.ids import format_operation_id
+from tests.support.pages.page_client import open_pages
+from tests.support.pages.phone_requests import ADA, BEN, found_council
 
 
 @pytest.mark.parametrize("sign", ".)")
@@ -45,3 +48,21 @@ def test_long_runs_of_accents_are_normalized_as_python_does(form):
     for _ in range(100):
         text = "".join(chance.choices("\u0301\u0316\u0323\u0344\u0f73\uff9e" * 20 + "aéか≠™\u09c7\u09be", k=200))
         assert normalize(form, text) == unicodedata.normalize(form, text)
+
+
+@pytest.mark.trio
+async def test_costly_comments_share_a_page_and_ordinary_ones_stay_whole(tmp_path):
+    world = found_council()
+    proposal = world.proposal(ADA)
+    ordinary = "We meet at the mill. " * 200 + "See https://mill.test"
+    comments = [
+        world.say(BEN, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=(text,))
+        for text in [*["a@b.c.\n" * 1000] * 5, ordinary]
+    ]
+    last_costly = f"/w/{format_operation_id(comments[-2])}"
+    async with open_pages(tmp_path, world) as pages:
+        html = await pages.page(ADA, f"/p/{format_operation_id(proposal)}")
+        assert 2000 <= html.count("mailto:") < 3000
+        assert 'href="https://mill.test"' in html
+        assert f'{last_costly}">And ' in html
+        assert (await pages.page(ADA, last_costly)).count("mailto:") == 1000
