@@ -1,14 +1,17 @@
 """Limit the disk space of each council on a shared server, so that one cannot fill the disk and prevent voting."""
 
 import shutil
-from collections.abc import Callable
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import Final
 
 from node import kind_hooks
 from node.errors import Refused
 from node.support.disk_space import measure_disk_use
+from protocol.council.council import Council
 from protocol.council.operations.kinds import OPERATION_KINDS
+from protocol.log.operation import Envelope
 
 _MAX_COUNCIL_BYTES: Final = 200_000_000
 """The maximum size of one council with its texts and files, in bytes."""
@@ -20,6 +23,10 @@ _VOTE_BYTES: Final = 500_000_000
 """The free space on the disk that is reserved for votes and the like, in bytes."""
 _DECIDING_QUOTAS: Final = 2
 """A council can decide until it has this many times its quota, so that it cannot use up the reserve of all others."""
+_RATIONED_QUOTAS: Final = 1.5
+"""Beyond this many times its quota, a council's space is rationed, so that one member cannot stop all votes."""
+_RATION_BYTES: Final = 500_000
+"""What one person can then add until the council's process ends, and as much again with `_REMEDY_KINDS`."""
 _REMEDY_BYTES: Final = 10_000_000
 """The space beyond that for `_REMEDY_KINDS`, in bytes."""
 _REMEDY_KINDS: Final = frozenset({"council.uninvite", "device.revoke", "node.revoke", "talk.erase"})
@@ -40,6 +47,16 @@ def _is_for_deciding(kind: str) -> bool:
     return kind in _DECIDING_KINDS or any(kind in rules.always_accepted for rules in kind_hooks.kind_rules.values)
 
 
+def _find_ration_owner(councils: Mapping[bytes, Council], council: Council, author: bytes) -> bytes:
+    """Return an author's personal key. Empty for invitations and those only in groups, whom a member can invent."""
+    standing = council.standings.at(author, council.head.number)
+    if standing is None or standing.membership is None or standing.membership not in council.head.members:
+        return b""
+    person = council.head.members[standing.membership].person
+    ordinary = [one for one in councils.values() if not one.charter.chooses]
+    return person if council in ordinary or any(person in one.head.persons() for one in ordinary) else b""
+
+
 class HostedSpace:
     """Refuses new files and operations once a hosted council exceeds its quota, or the server's disk is nearly full.
 
@@ -52,6 +69,7 @@ class HostedSpace:
         self._home = home
         self._measure = measure
         self._rescued_bytes = _STORED_PER_LOG_BYTE * rescue_megabytes * 10**6
+        self._used_rations: Counter[tuple[bytes, bool]] = Counter()
 
     @property
     def _quota(self) -> int:
@@ -84,6 +102,25 @@ class HostedSpace:
             raise Refused("host-disk", "The server's disk is full, so it accepts only votes.")
         else:
             self._check_council_size(self._quota)
+
+    def reserve(self, councils: Mapping[bytes, Council], envelopes: Iterable[Envelope]) -> None:
+        """Raise `Refused` if there is no space for these operations, or if an author has used up their ration."""
+        is_rationed = self._measure() > _RATIONED_QUOTAS * self._quota
+        for envelope in envelopes:
+            self.check_operation(envelope.operation.kind)
+            if is_rationed:
+                self._use_ration(councils, envelope)
+
+    def _use_ration(self, councils: Mapping[bytes, Council], envelope: Envelope) -> None:
+        operation = envelope.operation
+        council = councils.get(operation.council)
+        # These are not stored, and would let anyone use up another's ration.
+        if council is None or operation.id in council or not operation.signed():
+            return
+        ration = (_find_ration_owner(councils, council, operation.author), operation.kind in _REMEDY_KINDS)
+        if self._used_rations[ration] >= _RATION_BYTES:
+            raise Refused("host-space", "This council has used all of its space on the server.")
+        self._used_rations[ration] += len(envelope.encode())
 
     def _check_council_size(self, limit: int) -> None:
         if self._measure() > limit:

@@ -230,9 +230,10 @@ async def _answer_with_council(hall: Hall, request: RescueRequest) -> dict[str, 
     elif is_rescued:
         late = list_late_entries(council, upload, load_signed_again(service, council.id))
         if hall.space is not None:
-            for kind in {one.operation.kind for one in late}:
-                hall.space.check_operation(kind)
+            hall.space.reserve(service.councils, late)
         await submit_upload(service, council.id, late, request.key)
+    if hall.space is not None:
+        hall.space.reserve(service.councils, [one for one in erasures if one.operation.id not in council])
     await submit_upload(service, council.id, erasures, request.key)
     council = service.get_council(council.id)
     reply: dict[str, Any] = {"stage": "restored" if is_restored else "here", "lacking": _list_lacking(council, request)}

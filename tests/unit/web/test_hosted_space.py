@@ -10,10 +10,13 @@ from node.cli.terminal.consent import is_deciding
 from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from node.errors import Refused
 from node.web.hosted_space import HostedSpace
+from protocol.codec import decode, encode
 from protocol.council.operations.kinds import OPERATION_KINDS
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
-from tests.support.councils.small_councils import Person, World, wire
+from tests.support.councils.small_councils import Person, World, attachment, wire
 from tests.support.pages.page_client import open_pages
+from tests.support.pages.phone_requests import ADA, BEN, CYD, found_council
+from tests.support.pages.rescues import ask_directly
 
 GB = 1_000_000_000
 
@@ -115,3 +118,32 @@ async def test_members_vote_on_a_full_server(tmp_path: Path, monkeypatch: pytest
         world.say(ada, "quick.say", {"ask": question, "says": [[0, "yes"]]}, (question,), deps=(question,))
         status, reply = await pages.press(ada, "//operations", wire(world.said[-1]))
         assert (status, reply["state"]) == (200, "accepted")
+
+
+@pytest.mark.trio
+async def test_one_member_cannot_use_up_the_space_for_deciding(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    save_hosted_room(tmp_path, HostedRoom("https://abcdefghjk.valley.test", HostNotice("Valley")))
+    monkeypatch.setattr("node.web.hosted_space._MAX_COUNCIL_BYTES", 2_000_000)
+    world = found_council()
+    motion = world.move(ADA, {"kind": "remove", "membership": world.council.head.persons()[BEN.key]})
+
+    def agree(who: Person, padding: str) -> bytes:
+        contents = (attachment(padding),)
+        return wire(world.draft(who.device_seed(), "motion.assent", {"motion": motion}, (motion,), contents=contents))
+
+    async with open_pages(tmp_path, world) as pages:
+        for number in range(80):
+            _, reply = await pages.press(BEN, "//operations", agree(BEN, f"{number:060000}"))
+        assert reply["rule"] == "host-space"
+        vote = agree(CYD, "x" * 60_000)
+        header, _, contents = decode(vote, len(vote))
+        for _ in range(10):
+            await pages.press(BEN, "//operations", encode([header, bytes(64), contents]))
+        assert (await pages.press(CYD, "//operations", vote))[1].get("state") == "accepted"
+        for _ in range(10):
+            await pages.press(BEN, "//operations", vote)
+        assert (await pages.press(CYD, "//operations", agree(CYD, "y" * 60_000)))[1].get("state") == "accepted"
+
+        erasure = world.draft(BEN.device_seed(), "talk.erase", {"operation": motion, "attachments": [0]}, (motion,))
+        monkeypatch.setattr("node.web.hosted_space._RATION_BYTES", 0)
+        assert await ask_directly(pages, BEN, envelopes=[wire(erasure)]) == {"refused": "host-space"}
