@@ -163,7 +163,6 @@ SUBLAYERS: dict[str, list[str]] = {
         "components",  # what several pages show
         "text_sources",  # where a text that a member wrote comes from
         "rendering",  # a template in the frame of all pages
-        "seen_terms",  # what a form showed, compared with what it would sign
         "voters_offer",  # the offer to let those who vote decide
         "stays_on",  # the question whether this computer may count for a federation
         "federation_terms",  # the rows of decisions about other councils
@@ -174,6 +173,7 @@ SUBLAYERS: dict[str, list[str]] = {
         "notifications.email_digests",  # the texts of emails
         "attachments",  # files that members send and fetch
         "operations",  # operations that browsers signed
+        "seen_terms",  # what a form showed, compared with what it would sign
         "council_move",  # how a hosted council moves to a computer of the group's own
         "rescue_exchange",  # what phones send during a rescue, and get back
         "delegate_roles",  # the councils that a visitor represents
