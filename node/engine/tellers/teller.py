@@ -11,16 +11,17 @@ In each council, the teller is:
     astray      Most other tellers' clocks contradict its own. It signs nothing that depends on the time.
     working     It records when operations arrive (`ArrivalTimes`), and signs whatever `TellerTasks` finds due.
 
-A vote becomes part of a certificate through these operations, of which each teller signs its own:
+A vote becomes part of a certificate through these operations:
 
     teller.accept    It promises to count the ballot.
-    teller.seen      It confirms votes that have arrived in time.
+    teller.seen      It confirms votes that have arrived in time. Only its close makes them count.
     teller.close     After the deadline it lists those votes, and says whether it *attended*: whether votes could reach
                      it until the end (`SteadyPeers`).
-    teller.propose   With prevotes and precommits, as in Tendermint, the tellers agree on which closes to use. If too
-                     few of those attended, the ballot is extended while the rules allow that.
-    teller.certify   It counts the votes that enough of those closes list, and signs the result. The signatures of a
-                     quorum are the certificate.
+    teller.propose   With prevotes and precommits, as in Tendermint, the tellers agree on the closes of at least a
+                     quorum. A vote counts if more of these list it than tellers may lie. Each precommit for them signs
+                     the result. If too few attended, the ballot is extended instead, while the rules allow that.
+    teller.certify   One teller publishes the result with the signatures from a quorum's precommits. That is the
+                     certificate. If it does not appear, the others publish it in turn.
 """
 
 import logging
