@@ -70,3 +70,10 @@ def test_a_computer_without_members_says_for_whom_it_counts():
         assert "This computer counts the votes of Mill." in home.moot().out
         assert "No decision takes effect in Mill" in home.moot("node", "stop").err
         assert "No decision takes effect in Mill" in home.moot().out
+
+
+def test_a_program_is_warned_of_yes_and_no_as_options_and_gets_its_vote(valley, caplog):
+    _, _, delegate = valley
+    ballot = delegate.open_ballot("Vendre ?", options=["Oui", "NON", "Abstention"], lasts="3d")
+    assert "For a yes-or-no vote" in caplog.text
+    assert delegate.get(f"/ballots/{ballot}")["question"]["options"] == ["Oui", "NON", "Abstention"]

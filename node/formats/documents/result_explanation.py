@@ -131,6 +131,19 @@ def describe_outcome(
     return f"{'Drawn' if get_rule(question).takes is Pool else 'Chosen'}: {', '.join(names)}."
 
 
+def note_unchosen(outcome: str, winners: Sequence[str], result: Data) -> str:
+    """Reword a sentence of `describe_outcome` if the signed totals show a winner without any tick or point.
+
+    Certificates keep the plain sentence, because every version checks it word for word.
+    """
+    sums = (result.get("rounds") or [{}])[0].get("sums")
+    if not isinstance(sums, list) or not outcome.startswith("Chosen: "):
+        return outcome
+    empty = {option for option, total in enumerate(sums) if str(total) == "0"}
+    unchosen = [name for name, one in zip(winners, result["elected"], strict=False) if one in empty]
+    return f"No one chose {', '.join(unchosen)}. The result is still: {', '.join(winners)}." if unchosen else outcome
+
+
 class ResultBar(NamedTuple):
     """One bar in the chart of a ballot's result.
 

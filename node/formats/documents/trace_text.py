@@ -12,7 +12,13 @@ from typing import Any, Final, Literal, NamedTuple
 import msgspec
 
 from node.formats.documents.proof_limits import CANDIDATES_LIMIT
-from node.formats.documents.result_explanation import ONLY_BY_WEIGHTS, describe_outcome, format_result
+from node.formats.documents.result_explanation import (
+    ONLY_BY_WEIGHTS,
+    describe_outcome,
+    format_result,
+    list_winners,
+    note_unchosen,
+)
 from node.formats.documents.signed_results import (
     LabelFormat,
     check_results,
@@ -150,6 +156,7 @@ def _summarize_step(
                     question, result, format_classes(record, format_label), get_required_result_by_heads(record)
                 )
             )
+            words = note_unchosen(words, list_winners(question, result), result)
             figure = format_result(question, result)
             first = (result.get("rounds") or [{}])[0]
             answers = [(str(answer), str(weight)) for answer, weight in first.get("answers", [])]

@@ -25,6 +25,7 @@ from node.views.messages.tellers.tellers import (
     describe_teller_replacement,
     describe_unreachable_tellers,
     format_administrator,
+    format_computer,
 )
 from node.views.schemas import CouncilAnswer, CouncilLine, JoinAnswer, RivalAnswer, TellerAnswer
 from node.views.schemas.maintenance import Finding
@@ -63,7 +64,7 @@ def examine_teller(name: str, teller: TellerAnswer, is_needed: bool, if_gone: st
         consequence = " No decision takes effect at the moment." if is_needed else ""
         yield (build_problem_finding if is_needed else build_note_finding)(
             "teller",
-            f"{name}: {teller.computer}, a counting computer, cannot be reached.{consequence}",
+            f"{name}: {format_computer(teller)}, a counting computer, cannot be reached.{consequence}",
             f"Ask {format_administrator(teller)} to type: moot doctor. If it has a new address, which 'moot node status' prints there, type here: moot node peers add ADDRESS. {if_gone}",
         )
 
@@ -99,7 +100,7 @@ def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
         if teller.empty and teller.connected:
             yield build_problem_finding(
                 "teller",
-                f"{name}: {teller.computer}, a counting computer, has no data of this council, so it cannot put anything into effect.",
+                f"{name}: {format_computer(teller)}, a counting computer, has no data of this council, so it cannot put anything into effect.",
                 f"Type this on that computer, with an address that 'moot node status' prints here: moot node follow {line.council} --from ADDRESS",
             )
     yield from examine_stray_tellers(name, council)

@@ -57,8 +57,9 @@ async def test_a_result_shows_those_who_chose_no_option(region):
         ([[1], [], []], "2 of 3 chose none of the options. Chosen: Ash.", False),
         ([[1], [1], []], "1 of 3 chose none of the options.", True),
     ]
-    for choices, expected, is_praised in cases:
-        vote = open_vote(barn, 3, question={"rule": "approval/1", "options": ["Oak", "Ash"]})
+    for number, (choices, expected, is_praised) in enumerate(cases):
+        title = f"Tree {number}?"
+        vote = open_vote(barn, 3, {"rule": "approval/1", "options": ["Oak", "Ash"]}, title)
         await region.wait()
         for who, choice in zip(barn.people, choices, strict=True):
             sign(barn, who, "ballot.cast", {"ballot": vote, "revision": 0, "choice": choice}, vote)
@@ -67,6 +68,9 @@ async def test_a_result_shows_those_who_chose_no_option(region):
         words = " ".join((await region.read(barn.people[1], f"/b/{format_operation_id(vote)}")).read())
         assert expected in words
         assert bool(re.search("suits more|equally well", words)) == is_praised
+        (trace,) = await read_commands(region.hall, barn.people[1], title, [("trace", title)])
+        assert expected.partition(".")[0] in trace.words
+        assert ("Chosen" in trace.words) == any(choices)
 
 
 async def test_a_member_is_told_her_deadline_and_that_it_has_passed(region):
@@ -76,6 +80,8 @@ async def test_a_member_is_told_her_deadline_and_that_it_has_passed(region):
     await region.sync()
     (shown,) = await read_commands(region.hall, member, FERRY, [("show", FERRY, "-c", "Barn")])
     assert "You can answer until" in shown.words
+    (shown,) = await read_commands(region.hall, member, FERRY, [("show", FERRY)])
+    assert shown.words.count("Open until") <= 1
     await region.wait(7 * DAY)
     await region.sync()
     (shown,) = await read_commands(region.hall, member, FERRY, [("show", FERRY)])

@@ -51,8 +51,9 @@ async def check_everywhere(region, vote, words):
     assert words in await read_notes(region)
     assert words in await read(region, region.reader, get_path(vote))
     assert words in await read(region, region.reader, f"/federation/{region.north.id}/delegate")
-    said = await read_commands(region.hall, region.reader, FERRY, [(), ("show", FERRY, "-c", region.barn.id)])
-    assert {one.page for one in said if words in one.words} == {"moot", "moot show"}
+    commands = [(), ("show", FERRY, "-c", region.barn.id), ("mandate", "check")]
+    said = await read_commands(region.hall, region.reader, FERRY, commands)
+    assert {one.page for one in said if words in one.words} == {"moot", "moot show", "moot mandate check"}
 
 
 def get_request(region, tier, member, vote):
@@ -159,3 +160,25 @@ async def test_a_ballot_on_only_the_other_answer_does_not_start_the_vote_on_ours
     assert "Any one delegate can start" in await read_notes(region)
     open_rival(region, vote, "no", is_supported=False)
     assert "under the title “Routine”" in await read_notes(region)
+
+
+async def test_a_ballot_on_our_answer_does_not_end_the_warning_if_its_terms_can_defeat_it(tmp_path):
+    async with open_region(tmp_path, sizes=(5, 4, 7, 3)) as region:
+        region.north = region.top.below[0]
+        region.barn = region.communes[1]
+        region.reader = region.barn.people[1]
+        list_hall(region, region.reader)
+        vote = open_vote(region.top, 6)
+        await say_no(region, vote, region.communes[:2])
+
+        async def tell(ballot, choice):
+            sign_motion(region.barn, region.barn.people, build_instruction(region.north, ballot, choice))
+            await region.wait(HOUR)
+
+        await tell(open_rival(region, vote, "no", rule="consent/1", is_supported=False), "agree")
+        await check_everywhere(region, vote, "Any one delegate can start the usual vote")
+        plain = open_rival(region, vote, "no", title="Yes to it", is_supported=False)
+        await tell(plain, "no")
+        assert "we have to support it there" in await read_notes(region)
+        await tell(plain, "yes")
+        assert not await read_notes(region)

@@ -97,7 +97,9 @@ def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path
 
         # The common council joins a larger one in the same way. Its delegates are named after their councils.
         way = found_common(home, "Land")
-        home.sign("--as", "ben", "seat", "join", way, "--delegate", "me", "--for", "5d", "-c", "Valley")
+        (tmp_path / "land.txt").write_text(way)
+        joining = Step(f"moot --as ben seat join {tmp_path / 'land.txt'} --delegate me --for 5d -c Valley")
+        assert "join Land --delegate Mill" in Terminal(home.path, {"ben": PASSPHRASE}, warm=real_time_moot).run(joining)
         agreed = home.sign("--as", "cleo", "seat", "join", "Land", "--delegate", "Mill", "-c", "Valley").out
         assert "represent us in Land for 5 days" in agreed
 

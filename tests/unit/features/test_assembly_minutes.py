@@ -152,3 +152,19 @@ async def test_minutes_say_why_an_assembly_decided_nothing(tmp_path: Path) -> No
         for call, reason in ((cancelled, "was cancelled"), (late, "not confirmed in time"), (coming, "not begun")):
             sheet = await read(hall, ADA, f"{build_assembly_path(call)}/sheet")
             assert (reason in sheet, "In the chair" in sheet) == (True, False)
+
+
+@pytest.mark.slow
+async def test_papers_say_that_no_one_chose_the_winner_of_a_secret_vote(tmp_path: Path) -> None:
+    us = AssemblyCouncil(secret=True)
+    call = us.call(("Colour", "approval/1", None, None, False))
+    us.reach(call)
+    vote = us.open(call, 0, question={"rule": "approval/1", "options": ["Red", "Blue"]}, secret=us.list_ballot_keys())
+    for who in (ADA, BEN, CYD, DOV):
+        us.cast_secretly(vote, who, [])
+    us.wait(3 * MINUTE)
+    async with open_pages(tmp_path, us.world) as hall:
+        papers = await read_papers(hall, tmp_path, call)
+    for words in papers:
+        assert "No one chose" in words
+        assert "Chosen:" not in words

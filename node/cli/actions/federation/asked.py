@@ -1,6 +1,6 @@
 """Find and print a question or proposal of a council above, and the arguments that communes passed on."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from node.cli.actions.answer_hints import is_answer_offered, suggest_answer
 from node.cli.actions.discussion.comment_output import show_comment
@@ -21,6 +21,7 @@ from node.views.schemas import Resolved
 from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.news import DecidedAnswer
+from node.views.schemas.pending import TurnAnswer
 
 
 def find_asked(client: Client, council: str, query: str) -> AskedItem | None:
@@ -120,6 +121,17 @@ def _show_obstacle(answer: AskedItem, council: str) -> None:
         print_lines(["", one_line(answer.obstacle, 2000)])
     for id in answer.other_votes:
         print_lines(f"To see that vote: moot show {short_id(id)} -c {short_id(council)}")
+
+
+def show_answer_warnings(client: Client, council: str, members: Iterable[str]) -> None:
+    """Warn on standard error where the answers of these memberships to a question from above may not count."""
+    warnings = {
+        f"'{one_line(turn.title or short_id(turn.id), 200)}': {one_line(turn.words or '', 2000)}"
+        for member in members
+        for turn in client.get(f"/v1/councils/{council}/turns", list[TurnAnswer], membership=member, notes="true")
+        if turn.kind == "assent-note" and turn.page == f"question/{turn.id}"
+    }
+    print_notes(sorted(warnings))
 
 
 def name_decision_command(decision: DecidedAnswer) -> str:

@@ -34,10 +34,12 @@ from node.formats.documents.certificate_file import (
 )
 from node.formats.documents.minutes import format_long_date, format_long_time
 from node.formats.documents.proof_limits import EFFECT_UNPROVED, complete_findings, list_unseated_winners
+from node.formats.documents.result_explanation import note_unchosen
 from node.support.library_check import check_libsodium
 from protocol.council.assembly.assembly_file import AssemblyVote, is_assembly_file, read_assembly_file, verify_assembly
 from protocol.council.charter import UnknownRules
 from protocol.council.voting.certificate import NO_VOTES, Certificate, CertificateFindings, verify_certificate
+from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal
 from protocol.errors import Malformed
 
@@ -98,8 +100,8 @@ def _check_certificate(
         conditions = [f"Voting was to end on {format_long_time(summary['deadline'])}."]
     else:
         conditions = list(describe_conditions(certificate))
-    shown = _note_withdrawal(certificate, summary)
-    quoted = _note_withdrawal(certificate, describe_certificate(certificate, format_label=quote_name))
+    shown = _correct_words(certificate, summary)
+    quoted = _correct_words(certificate, describe_certificate(certificate, format_label=quote_name))
     return ProofReport(
         "certificate",
         _to_json(findings, summary),
@@ -286,14 +288,17 @@ def _apply_effect(vote: AssemblyVote, summary: dict[str, Any], unseated: Sequenc
     if unseated:
         seated = [name for name in summary["elected"] if name not in unseated]
         return {**summary, "words": f"Elected: {', '.join(seated)}.", "figures": ""}
-    return _note_withdrawal(vote.certificate, summary)
+    return _correct_words(vote.certificate, summary)
 
 
-def _note_withdrawal(certificate: Certificate, summary: dict[str, Any]) -> dict[str, Any]:
-    """Return the summary of a vote, which says so if the tellers ended it early. Only an assembly's vote shows that."""
-    if certificate.assembly is None or not is_withdrawn(certificate):
+def _correct_words(certificate: Certificate, summary: dict[str, Any]) -> dict[str, Any]:
+    """Return the summary of a vote, which says so if no one chose a winner, or if an assembly withdrew it."""
+    if certificate.assembly is not None and is_withdrawn(certificate):
+        return {**summary, "words": "This vote was withdrawn."}
+    if summary["outcome"] != "decided":
         return summary
-    return {**summary, "words": "This vote was withdrawn."}
+    result = read_decision(certificate.record)["result"]
+    return {**summary, "words": note_unchosen(summary["words"], summary["elected"], result)}
 
 
 def _describe_count(summary: dict[str, Any]) -> str:

@@ -8,6 +8,7 @@ ProspectState = Literal[
     "no obstacle",
     "not started",
     "separate",
+    "other terms",
     "other vote",
     "rival",
     "rival opposed",
@@ -49,6 +50,9 @@ _SENTENCES: Final[dict[ProspectState, str]] = {
     ),
     "separate": gettext_noop(
         "%(middle)s is voting on our answer under the title “%(title)s”. To bind our delegate, we have to support it there."
+    ),
+    "other terms": gettext_noop(
+        "%(middle)s is voting on our answer in “%(title)s”, where a majority may not be enough. Any one delegate can start the usual vote %(until)s. Ask ours, or choose a new delegate."
     ),
     "other vote": gettext_noop(
         "Another vote in %(middle)s, “%(title)s”, can also decide its answer to %(origin)s. Our answers to this question do not count there."

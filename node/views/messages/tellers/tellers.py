@@ -6,6 +6,7 @@ from typing import Final
 from node.formats.i18n.languages import TERMINAL_LANGUAGE, Language
 from node.views.messages.reader_context import capitalize, join_names
 from node.views.messages.readers import describe_teller_access
+from node.views.messages.tellers.peer_ids import shorten_peer_id
 from node.views.schemas import CouncilAnswer, TellerAnswer
 from node.views.schemas.teller_exchange import TellerExchangeAnswer
 from protocol.tellers.teller_profiles import TELLER_PROFILES
@@ -29,9 +30,14 @@ def describe_alarm(language: Language, *, is_withheld: bool) -> str:
     )
 
 
+def format_computer(teller: TellerAnswer) -> str:
+    """Return the name of a teller's computer, with only the end of an id. The JSON keeps it whole."""
+    return (teller.computer or teller.peer).replace(teller.peer, shorten_peer_id(teller.peer))
+
+
 def format_administrator(teller: TellerAnswer) -> str:
     """Return the name of a teller's administrator, or a phrase such as `the administrator of hall.example.org`."""
-    return teller.name or teller.formerly or f"the administrator of {teller.computer or teller.peer}"
+    return teller.name or teller.formerly or f"the administrator of {format_computer(teller)}"
 
 
 def describe_teller(teller: TellerAnswer, *, only: bool) -> str:
@@ -39,7 +45,8 @@ def describe_teller(teller: TellerAnswer, *, only: bool) -> str:
 
     only: whether it is the council's only teller, so that decisions have to wait while it is offline.
     """
-    subject = "This computer" if teller.here else f"{teller.computer[:1].upper()}{teller.computer[1:]}"
+    computer = format_computer(teller)
+    subject = "This computer" if teller.here else f"{computer[:1].upper()}{computer[1:]}"
     if teller.is_reachable:
         return f"{subject} counts for the council."
     note = " Decisions take effect once it is back." if only else ""

@@ -29,6 +29,7 @@ from node.formats.parsing.opened_ballots import (
 )
 from node.formats.parsing.pledges import PledgeTotal, list_gaps_without_largest, subtract_votes, sum_pledges
 from node.views.messages.ballots.ballot_events import describe_withdrawal
+from node.views.messages.ballots.ballot_outcomes import describe_chosen, describe_unwanted
 from node.views.messages.ballots.elections import describe_departed_winners, describe_dropped_winners
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.effects import describe_effect, find_unendorsed_subject
@@ -229,6 +230,10 @@ def _describe_count(
     if _is_adopted(ballot, fields) and not elects_no_one:
         caveat = _describe_no_effect(council, names, ballot, certified, epoch_effect)
     summary = describe_outcome(question, data, fields.get("classes", []), get_required_result_by_heads(fields))
+    line = build_result_line(council, names, ballot)
+    if line is not None and line.unwanted and line.unwanted.winners:
+        chosen = describe_chosen(line, ", ".join(winners), TERMINAL_LANGUAGE)
+        summary = f"{describe_unwanted(line, TERMINAL_LANGUAGE)} {chosen}"
     headline = format_result_headline(summary, winners, drawn=ballot.drawn, but=caveat)
     if caveat is None and lapsed:
         headline = f"Without effect: {lapsed}."

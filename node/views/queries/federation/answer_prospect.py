@@ -27,7 +27,10 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
+from protocol.tellers.question_fields import BallotQuestion
 
+_COUNTING_MS: Final = 3_600_000
+_MAJORITIES: Final = (BallotQuestion("majority-simple/1"), BallotQuestion("majority-absolute/1"))
 _SUPPORT: Final = ("yes", "agree")
 _Finding = tuple[ProspectState, list[InstructingBallot]]
 
@@ -129,9 +132,12 @@ class _Answer:
         if self._is_offered() or self._is_followed():
             return "no obstacle", []
         ours = [one for one in tier.separate if self._is_ours(one)]
-        if unanswered := [one for one in ours if self._can_answer(one.ballot)]:
-            return "separate", unanswered
-        if ours:
+        plain = [one for one in ours if self._is_plain(one)]
+        if ours and not plain and tier.can_start:
+            return "other terms", ours
+        if unsupported := [one for one in plain or ours if self._can_support(one.ballot)]:
+            return "separate", unsupported
+        if plain:
             return "no obstacle", []
         if tier.can_start:
             return "not started", []
@@ -157,6 +163,13 @@ class _Answer:
     def _is_ours(self, ballot: InstructingBallot) -> bool:
         return [(part == whole, choice) for part, whole, choice in ballot.effect.split] == [(True, self.choice)]
 
+    def _is_plain(self, ballot: InstructingBallot) -> bool:
+        """Return whether a majority of bound delegates is enough, and leaves time to deliver the result."""
+        body = ballot.ballot.body
+        if body.hidden or body.secret or body.weights or body.classes or body.committee:
+            return False
+        return body.question in _MAJORITIES and ballot.standing.end + _COUNTING_MS <= self.tier.standing.end
+
     def _is_offered(self) -> bool:
         """Return whether the delegates are voting on it. Mere advice needs no ballot of its own."""
         tier = self.tier
@@ -171,6 +184,11 @@ class _Answer:
     def _can_answer(self, ballot: Ballot) -> bool:
         has_vote = find_voting_seat(self.commune, ballot) is not None
         return has_vote and own_instruction(self.commune, ballot.council, ballot.id) is None
+
+    def _can_support(self, ballot: Ballot) -> bool:
+        """Return whether the commune has yet to answer a ballot on its own answer, or has not said yes to it."""
+        told = own_instruction(self.commune, ballot.council, ballot.id)
+        return self._can_answer(ballot) if told is None else any(one not in _SUPPORT for one in told.choices)
 
     def _can_oppose(self, ballot: Ballot) -> bool:
         """Return whether the commune has yet to answer a rival, or supports it, perhaps misled by its title."""

@@ -52,7 +52,7 @@ def list_tellers(
             connected=teller.node == service.node or teller.node in connected,
             silent=silence_reason if teller.key == service.teller else None,
             astray=clock_problems.get(teller.key),
-            computer=names.name_computer_briefly(teller.node),
+            computer=names.computer(teller.node),
             formerly=None
             if (former := find_former_administrator(council, teller.node)) is None
             else names.person(former.whose).name,

@@ -68,6 +68,8 @@ export class Report {
     const isElection = Boolean(effect?.candidates), chosen = result.elected.filter((option) => !isElection || effect.candidates[option]);
     const names = this.formatList(chosen.filter((option) => !listUnseated(vote).includes(option)).map((option) => options[option]));
     if (!names) return this.say(isElection ? "nobody" : "nothing");
+    const unchosen = chosen.filter((option) => String(sums?.[option]) === "0").map((option) => options[option]);
+    if (unchosen.length && !isElection) return this.say("unchosen", { options: this.formatList(unchosen), names });
     return this.say(rule === "sortition/1" ? "drawn" : isElection ? "elected" : "chosen", { names });
   }
 

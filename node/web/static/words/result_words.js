@@ -16,6 +16,7 @@ const report = new Report({
   elected: gettext("Elected: {names}."),
   nobody: gettext("No one was elected."),
   chosen: gettext("Chosen: {names}."),
+  unchosen: gettext("No one chose {options}. The result is still: {names}."),
   drawn: gettext("Drawn by lot: {names}."),
   nothing: gettext("Nothing was chosen."),
   sums: gettext("Totals: {list}."),

@@ -46,7 +46,7 @@ async def read_wait(pages):
     council = service.get_council(world.council.id)
     (wait,) = list_teller_waits(pages.hall.local, service, council)
     assert f"{wait.message} {wait.advice}" in unescape(await pages.page(world.founder))
-    names = [PeopleNames(service, council).computer(one.node) for one in world.tellers]
+    names = [PeopleNames(service, council).name_computer_briefly(one.node) for one in world.tellers]
     return wait, [place for place, name in enumerate(names) if name in wait.message]
 
 
@@ -140,7 +140,7 @@ async def test_a_stuck_ballot_names_only_serving_tellers_and_can_be_opened_again
         connect_all(pages, monkeypatch)
         service = pages.node.service
         council = service.get_council(world.council.id)
-        broken = PeopleNames(service, council).computer(HALLS[2].node)
+        broken = PeopleNames(service, council).name_computer_briefly(HALLS[2].node)
         wait, _ = await read_wait(pages)
         assert wait.message == f"The result of a vote is waiting for: {broken}."
 
