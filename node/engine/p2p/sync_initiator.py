@@ -155,7 +155,6 @@ class SyncInitiator(SyncSession):
                     self.report.refused = answer
                     return None
                 case EpochsRequest() if not self._is_allowed():
-                    await self._send(EndOfOperations())  # Older nodes would block a peer that only ends the stream.
                     self.report.refused = CLOSED_REFUSAL
                     return None
                 case EpochsRequest(after) if not self.report.has_sent_epochs:
