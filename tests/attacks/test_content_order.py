@@ -21,8 +21,8 @@ from protocol.light_client.trace_leg import read_traced_council
 from protocol.log.operation import MAX_PARTS, Content, Draft, Envelope, decode_envelope
 from protocol.tellers.signatures import pack_signatures
 from tests.support.councils.small_councils import World, attachment
+from tests.support.federations.certified_surveys import CHOICES, SURVEY, run_survey
 from tests.unit.engine.councils.test_branch_evidence import start_service
-from tests.unit.light_client.test_survey_sums import CHOICES, SURVEY, run_survey
 
 from .test_rival_epochs import make_rival_epochs
 

@@ -17,8 +17,8 @@ from protocol.ids import parse_operation_id
 from tests.attacks.councils import leave, membership
 from tests.life.commune import MemoryService
 from tests.support.councils.idea_villages import add_idea, ask_for_ideas, found_village, mark_ideas
+from tests.support.councils.program_keys import enrol
 from tests.support.councils.small_councils import Person, World, seed
-from tests.unit.council.membership.test_program_keys import enrol
 
 pytestmark = pytest.mark.versions(NEWEST_RULES)  # The ranking of ideas is not part of the rules.
 

@@ -4,7 +4,7 @@ from functools import cache
 
 from protocol.errors import Refusal
 from protocol.light_client.survey_sums import SumProof, read_certified_sums
-from tests.unit.light_client.test_survey_sums import CHOICES, SURVEY, run_survey
+from tests.support.federations.certified_surveys import CHOICES, SURVEY, run_survey
 
 from .edits import Editor
 from .trees import collect_parts, fold, unfold, unpack, walk, write_tree

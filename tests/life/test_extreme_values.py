@@ -27,12 +27,12 @@ from tests.life.page_links import find_broken_pages, serve_pages
 from tests.life.stories import commune_after
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
 from tests.support.councils.account_entries import write_entry
+from tests.support.councils.program_keys import enrol
 from tests.support.councils.secret_ballots import MemoryKeys, encrypt_vote
 from tests.support.councils.small_councils import Person, Teller, attachment
 from tests.support.councils.small_councils import seed as derive_seed
 from tests.support.federations.federations import build_application, build_mandate, epochs_from, pack_epochs
 from tests.support.harness.repetitions import repetitions
-from tests.unit.council.membership.test_program_keys import enrol
 from tests.vectors.chosen_people import choose, found_group, sign_acceptance
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, decide, run_tellers
 

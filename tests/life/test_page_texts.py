@@ -10,8 +10,7 @@ from protocol.ids import format_operation_id
 from tests.life.page_links import find_broken_pages, serve_pages
 from tests.life.stories import commune_after, simulate_unchecked
 from tests.support.harness.repetitions import repetitions
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import open_pages, plain_page_text
 
 pytestmark = pytest.mark.trio
 

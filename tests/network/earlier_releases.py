@@ -24,10 +24,12 @@ __all__ = [
     "FIRST",
     "LAST",
     "SECOND",
+    "VERSION_0_2_0",
     "WAIT",
     "WITHOUT_DOOR",
     "WITHOUT_PASSES",
     "WITHOUT_SUGGESTIONS",
+    "WITHOUT_VOTE_RETRIES",
     "Installation",
     "Releases",
     "extract_release",
@@ -53,6 +55,8 @@ WITHOUT_VOTE_RETRIES = "389b21de"
 """The commit of a program whose pages send queued votes only when they load or reconnect."""
 WITHOUT_PASSES = WITHOUT_VOTE_RETRIES
 """The same program, which also lacks reading passes."""
+VERSION_0_2_0 = "c23724834"
+"""The commit of a program of version 0.2.0."""
 
 
 def extract_release(commit: str, folder: Path, *more: str) -> Path:

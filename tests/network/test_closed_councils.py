@@ -13,9 +13,9 @@ from node.runtime.hosting.room_registry import RoomRegistry
 from node.runtime.hosting.wake_record import WakeRecord, save_wake_record
 from protocol.ids import format_operation_id
 from protocol.time_units import DAY_MS, DAY_SECONDS
-from tests.network.test_hosted_rooms import ADA, BEN, LANE, MILL, find_process, find_sleep
 from tests.support.councils.small_councils import World, small_charter
 from tests.support.harness.clocks import Clock
+from tests.support.nodes.hosted_rooms import ADA, BEN, LANE, MILL, find_process, find_sleep
 from tests.support.nodes.hosts import HostHome, host_council, make_voting_council
 from tests.warm_moot import PreloadedMoot
 

@@ -18,11 +18,11 @@ from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import derive_public_key
 from tests.network.councils import keys_of
-from tests.network.test_hosted_rooms import LANE, MILL, find_sleep
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF
 from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, submit_application
 from tests.support.harness.clocks import Clock
+from tests.support.nodes.hosted_rooms import LANE, MILL, find_sleep
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.warm_moot import PreloadedMoot
 

@@ -11,26 +11,13 @@ from node.runtime.hosting.wake_record import WakeRecord, load_wake_record
 from node.testing import node_at
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
-from tests.support.councils.small_councils import Person, World
+from tests.support.councils.small_councils import World
 from tests.support.harness.clocks import Clock
+from tests.support.nodes.hosted_rooms import ADA, BEN, LANE, MILL, find_process, find_sleep
 from tests.support.nodes.hosts import HostHome, host_council, load_ballot, make_voting_council
 from tests.warm_moot import PreloadedMoot
 
-ADA, BEN = Person("Ada"), Person("Ben")
-MILL, LANE = "abcdefghjk", "mnpqrstuvw"
 HOUR, DAY = 3_600_000, 86_400_000
-
-
-def find_process(host: HostHome, label: str) -> int | None:
-    """Return the process id of a hosted council, or None if its process is not running."""
-    pid = (host.path / "rooms" / label / "lock").read_text()
-    return int(pid) if pid else None
-
-
-def find_sleep(host: HostHome, label: str) -> WakeRecord | None:
-    """Return when a hosted council has to be started again, or None while its process is running."""
-    record = load_wake_record(host.path / "rooms" / label)
-    return None if record is None or record.running else record
 
 
 @pytest.mark.long

@@ -14,7 +14,7 @@ import trio
 from node.support.isolated_tasks import IsolatedNursery
 from node.testing import settled
 from tests.support.councils.small_councils import World, small_charter
-from tests.unit.test_conventions import find_files, parse_file
+from tests.support.files.source_files import find_files, parse_file
 
 from .councils import GUARD, HALL, all_envelopes, make_people, run_node_of, submit, wait_until_in_sync, write_operation
 from .test_joining import admit, get_join_request, request_to_join

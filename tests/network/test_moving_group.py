@@ -21,10 +21,10 @@ from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import POSSESSION_DOMAIN, REPLACEMENT_DOMAIN, sign
 from protocol.log.operation import Draft
 from tests.attacks.councils import membership
-from tests.network.test_hosted_rooms import MILL
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
 from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
 from tests.support.harness.clocks import use_clock
+from tests.support.nodes.hosted_rooms import MILL
 from tests.warm_moot import PreloadedMoot
 
 NEEDS_TELLER = "The group “Garden” needs a new counting computer."

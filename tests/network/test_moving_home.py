@@ -19,10 +19,10 @@ from node.engine.home.keystore import NodeKeys
 from node.engine.storage.store import Store
 from node.runtime.demo.village import free_ports
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.network.test_hosted_rooms import MILL, find_process
 from tests.pages.gateways import moot as run_moot
 from tests.support.councils.small_councils import Person, World, seed, small_charter
 from tests.support.harness.clocks import use_clock
+from tests.support.nodes.hosted_rooms import MILL, find_process
 from tests.support.nodes.hosts import HostHome, Phone, host_council
 from tests.support.nodes.node_processes import NodeProcess
 from tests.support.pages.local_browser import Browser

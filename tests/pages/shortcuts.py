@@ -9,8 +9,8 @@ from playwright.sync_api import Page
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import Phones, RunningHall
 from tests.pages.signatures import split_address
-from tests.pages.test_page_order import fetch_html
 from tests.support.councils.small_councils import Person
+from tests.support.pages.served_html import fetch_html
 
 
 def sign_in_phone(phones: Phones, who: Person, **options: Any) -> Page:

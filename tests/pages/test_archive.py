@@ -10,9 +10,9 @@ from playwright.sync_api import expect
 
 from tests.pages.halls import ADA, BEN, BROKEN, Phones, RunningHall, drop_response, find_barriers, intercept_next
 from tests.pages.shortcuts import fetch_text, open_phone
-from tests.pages.test_page_order import fetch_html
 from tests.support.files.loomio_exports import write_export
 from tests.support.files.office_documents import build_docx
+from tests.support.pages.served_html import fetch_html
 
 
 @pytest.mark.long

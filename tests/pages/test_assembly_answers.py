@@ -23,9 +23,9 @@ from tests.pages.test_assembly_evening import (
     cut_power,
     paste_agenda,
 )
-from tests.pages.test_voting import corrupt_request
 from tests.pages.valleys import press_button, run_commune
 from tests.support.harness.clocks import use_clock
+from tests.support.pages.intercepted_requests import corrupt_request
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]

@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from protocol.ids import parse_operation_id
 from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done
 from tests.pages.tabs import open_tab
-from tests.pages.test_main_pages import HOSTILE
+from tests.support.pages.phone_proposals import HOSTILE
 
 
 @pytest.mark.long

@@ -21,9 +21,9 @@ from tests.pages.secret_councils import UMA
 from tests.pages.test_apps import propose_app
 from tests.pages.test_keyboard import tab_to
 from tests.pages.test_phone_copies import COUNT_COPIES
-from tests.pages.test_voting import send_vote
 from tests.pages.test_web_push import RECORD_SUBSCRIPTIONS
 from tests.pages.webkit import Browser as WebKit
+from tests.support.pages.phone_votes import send_vote
 
 pytestmark = pytest.mark.long
 

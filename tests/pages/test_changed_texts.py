@@ -7,8 +7,8 @@ from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_idle
 from tests.pages.shortcuts import open_phone, sign_in_phone, sign_text_on
-from tests.pages.test_page_order import fetch_html
 from tests.support.councils.small_councils import Person
+from tests.support.pages.served_html import fetch_html
 
 pytestmark = pytest.mark.long
 

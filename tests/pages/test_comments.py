@@ -19,9 +19,9 @@ from tests.pages.halls import (
 )
 from tests.pages.messages import find_message, press_message, send_message, suggest
 from tests.pages.shortcuts import fetch_text, open_phone, sign_text_on
-from tests.pages.test_page_order import fetch_html
 from tests.pages.topics import find_topic
 from tests.support.harness.repetitions import covered_by
+from tests.support.pages.served_html import fetch_html
 
 
 @pytest.mark.long

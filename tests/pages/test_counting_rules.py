@@ -10,9 +10,9 @@ from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, hide_pages, run_adas_node
 from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
 from tests.pages.signatures import sign_votes, split_address
-from tests.pages.test_voting import MONEY, NAMES, TASKS, cast_of, send_vote
 from tests.pages.votes import expect_queued, expect_sent
 from tests.support.harness.repetitions import covered_by
+from tests.support.pages.phone_votes import MONEY, NAMES, TASKS, cast_of, send_vote
 
 pytestmark = pytest.mark.long
 

@@ -9,7 +9,7 @@ from tests.pages.other_councils import LEA, MAX, NOA
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.signatures import sign_assents, split_address
 from tests.pages.tabs import open_settings, open_tab
-from tests.pages.test_main_pages import propose
+from tests.support.pages.phone_proposals import propose
 
 
 def add_phone_with_words(phones: Phones, hall: RunningHall, lost: bool = False) -> Page:

@@ -8,10 +8,10 @@ import pytest
 from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, Phones, expect, intercept_next, run_hall
 from tests.pages.test_apps import CAKES, propose_app
-from tests.pages.test_outbox import take
-from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_queued
 from tests.pages.waiting import HAS_CHOICE, NO_TIME_LIMITS, wait_until
+from tests.support.pages.intercepted_requests import take
+from tests.support.pages.phone_votes import cast_of
 
 pytestmark = pytest.mark.long
 

@@ -10,11 +10,11 @@ from node.runtime.run import read_clock
 from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import find_barriers, open_pending_item, unfold, wait_until_done
-from tests.pages.test_parent_council import KEEP
 from tests.pages.valleys import press_button, run_hall
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate, submit_application
 from tests.support.federations.towers import DAY, build_tower, set_clocks
+from tests.support.pages.phone_keys import KEEP
 
 pytestmark = pytest.mark.long
 

@@ -7,7 +7,7 @@ from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.shortcuts import fetch_text, open_phone, sign_text_on
-from tests.pages.test_main_pages import HOSTILE
+from tests.support.pages.phone_proposals import HOSTILE
 
 
 @pytest.mark.long

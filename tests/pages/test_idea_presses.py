@@ -23,11 +23,11 @@ from tests.pages.halls import (
     wait_until_idle,
 )
 from tests.pages.shortcuts import sign_in_phone
-from tests.pages.test_offline import wait_until_cached
 from tests.pages.test_week_in_a_house import OTHERS, CountingPhone
 from tests.support.councils.idea_villages import found_village, hold_discussion
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.repetitions import covered_by
+from tests.support.pages.offline_phones import wait_until_cached
 
 QUESTION: Final = "What do we do about the noise?"
 PHONE: Final = {"width": 360, "height": 740}

@@ -12,8 +12,8 @@ from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.shortcuts import fetch_text
 from tests.pages.tabs import open_tab
 from tests.pages.test_idea_presses import MAX_PRESSES, IdeaPressCounter, withdraw_proposals
-from tests.pages.test_offline import phone_with_worker
 from tests.pages.test_quick_questions import open_item
+from tests.support.pages.offline_phones import phone_with_worker
 
 
 def find_row(parent: Page | Locator, idea: str) -> Locator:

@@ -7,7 +7,7 @@ from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.other_councils import FAY, GUS
 from tests.pages.test_hours import write_down
-from tests.pages.test_parent_council import KEEP
+from tests.support.pages.phone_keys import KEEP
 
 pytestmark = pytest.mark.long
 

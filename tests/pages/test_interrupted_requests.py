@@ -9,8 +9,8 @@ from playwright.sync_api import Browser, Page, Request, Route, expect
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import BEN, CLEO, KEEP, Phones, RunningHall, intercept_next, run_hall
-from tests.pages.test_outbox import take
 from tests.pages.votes import expect_queued, expect_sent
+from tests.support.pages.intercepted_requests import take
 
 pytestmark = pytest.mark.long
 

@@ -32,10 +32,10 @@ from tests.pages.halls import (
 )
 from tests.pages.raw_requests import post_json, sign_in_headers
 from tests.pages.test_meeting import call_meeting
-from tests.pages.test_offline import KEPT, restart_node
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.node_processes import ROOT
+from tests.support.pages.offline_phones import KEPT, restart_node
 
 pytestmark = pytest.mark.long
 

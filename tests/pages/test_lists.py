@@ -8,7 +8,7 @@ from playwright.sync_api import Browser, expect
 
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall, wait_until_idle
 from tests.pages.tabs import open_tab, press_row
-from tests.pages.test_offline import phone_with_worker, restart_node, wait_until_cached
+from tests.support.pages.offline_phones import phone_with_worker, restart_node, wait_until_cached
 
 
 @pytest.mark.long

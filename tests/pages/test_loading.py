@@ -15,8 +15,8 @@ from protocol.ids import format_operation_id
 from tests.pages.halls import BEN, BROKEN, CLEO, Phones, intercept_next, run_hall, unfold
 from tests.pages.lines import open_line
 from tests.pages.secret_councils import UMA, found_birch_close
-from tests.pages.test_offline import wait_until_cached
 from tests.pages.votes import expect_sent
+from tests.support.pages.offline_phones import wait_until_cached
 from tests.unit.web.test_static_files import PAGES
 
 pytestmark = pytest.mark.long

@@ -5,18 +5,14 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.pages.editor import open_preview, propose_text, sign_text
+from tests.pages.editor import open_preview, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away
 from tests.pages.messages import find_message, reply_to
 from tests.pages.tabs import open_settings, open_tab, press_row
 from tests.pages.waiting import wait_until
 from tests.support.harness.repetitions import covered_by, repetitions
+from tests.support.pages.phone_proposals import HOSTILE, propose
 
-HOSTILE = (
-    "<script>document.title = 'taken'</script><img src=x onerror=\"document.title = 'taken'\"> [Vote](javascript:alert(1)) "
-    "![](https://evil.test/x.png) {{ 7 * 7 }} </textarea></title><b>bold</b>"
-)
-"""A member's text that tries to insert links, HTML and template code into a page."""
 WIDTHS = (180, 320, 1280)
 """In px. 180 px is a phone that is zoomed in to 200 %."""
 SCREENS = [(180, "dark"), (1280, "light"), (1280, "dark")]
@@ -24,13 +20,6 @@ SCREENS = [(180, "dark"), (1280, "light"), (1280, "dark")]
 
 The pages take turns at them, so that each page has had each screen after three rounds.
 """
-
-
-def propose(phone: Page, title: str, text: str) -> None:
-    open_tab(phone, "New")
-    phone.get_by_role("link", name="Propose a text").click()
-    propose_text(phone, title, text)
-    expect(phone.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
 
 
 @pytest.mark.long

@@ -11,9 +11,9 @@ from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
 from tests.life.tiers.district_answers import FERRY, open_vote
 from tests.life.tiers.region import open_region
 from tests.pages.halls import find_barriers, open_pending_item, put_phone_away
-from tests.pages.test_parent_council import KEEP
 from tests.pages.valleys import press_button, run_hall
 from tests.support.councils.real_charters import DAY, build_adoption
+from tests.support.pages.phone_keys import KEEP
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 

@@ -6,7 +6,6 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from tests.network.test_hosted_rooms import MILL
 from tests.network.test_moving_group import GardenGroup
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
 from tests.pages.gateways import start_warm_moot
@@ -15,6 +14,7 @@ from tests.pages.tabs import open_us_row
 from tests.pages.test_groups import start_group
 from tests.support.councils.small_councils import Teller, World, small_charter
 from tests.support.harness.clocks import use_clock
+from tests.support.nodes.hosted_rooms import MILL
 from tests.support.nodes.hosts import DOMAIN
 
 pytestmark = pytest.mark.long

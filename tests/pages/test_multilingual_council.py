@@ -10,11 +10,11 @@ from playwright.sync_api import Browser, Page, expect
 from tests.pages.halls import Phones, find_barriers, put_phone_away
 from tests.pages.tabs import open_tab
 from tests.pages.test_first_council import submit_founding_form
-from tests.pages.test_offline import wait_until_cached
 from tests.pages.votes import expect_sent
 from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.node_processes import NodeProcess
 from tests.support.pages.local_browser import run_empty_node
+from tests.support.pages.offline_phones import wait_until_cached
 from tests.warm_moot import PreloadedMoot
 
 PEOPLE = {"Clara": "de", "Diego": "es", "عمر": "ar", "Finn": "fr", "Gül": "tr"}

@@ -9,37 +9,21 @@ from collections.abc import Callable, Iterator
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Browser, expect
 
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import (
-    ADA,
-    BEN,
-    CLEO,
-    SETTINGS,
-    Phones,
-    RunningHall,
-    find_barriers,
-    run_hall,
-    unfold,
-    wait_until_idle,
-)
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall, unfold, wait_until_idle
 from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
 from tests.pages.tabs import open_tab
-from tests.pages.test_page_order import fetch_html
-from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_queued, expect_sent
 from tests.pages.waiting import wait_until
-from tests.support.councils.small_councils import Person
 from tests.support.harness.repetitions import covered_by
+from tests.support.pages.offline_phones import KEPT, nothing_waits, phone_with_worker, restart_node, wait_until_cached
+from tests.support.pages.phone_votes import cast_of
+from tests.support.pages.served_html import fetch_html
 
 pytestmark = pytest.mark.long
 
-KEPT = """async () => {
-  const names = await caches.keys(), found = [];
-  for (const name of names) for (const { url } of await (await caches.open(name)).keys()) found.push(url);
-  return found;
-}"""
 NOTHING_KEPT = f"async () => !(await ({KEPT})()).length"
 
 
@@ -81,13 +65,6 @@ def question(hall: RunningHall) -> Iterator[Ask]:
         hall.node.say(CLEO, council, "quick.end", {"ask": parse_operation_id(one), "back": True}, needs=[one])
 
 
-def phone_with_worker(phones: Phones, who: Person = BEN) -> Page:
-    """Return a signed-in phone with a service worker, which has stored the first page."""
-    phone = phones.of(who, fresh=True, service_workers="allow")
-    wait_until_cached(phone, phone.url)
-    return phone
-
-
 def test_page_that_did_not_pass_through_the_worker_is_stored_too(phones: Phones, hall: RunningHall) -> None:
     phone = phone_with_worker(phones)
     tools = phone.context.new_cdp_session(phone)
@@ -100,11 +77,6 @@ def test_page_that_did_not_pass_through_the_worker_is_stored_too(phones: Phones,
     wait_until(phone, "() => navigator.serviceWorker.controller")
 
 
-def wait_until_cached(phone: Page, address: str) -> None:
-    """Wait until the phone has stored the page at this address, for use without a connection."""
-    wait_until(phone, f"() => ({KEPT})().then((found) => found.includes({address!r}))")
-
-
 @contextlib.contextmanager
 def suspend_node(hall: RunningHall) -> Iterator[None]:
     """Suspend the node that serves the council's pages until the block ends, so that it answers nothing."""
@@ -113,18 +85,6 @@ def suspend_node(hall: RunningHall) -> Iterator[None]:
         yield
     finally:
         os.killpg(hall.node.pid, signal.SIGCONT)
-
-
-def restart_node(hall: RunningHall, listen: str = "/ip4/127.0.0.1/tcp/0") -> None:
-    """Start the council's node again, with its pages at the same address.
-
-    listen: the multiaddr at which other nodes reach it.
-    """
-    port = hall.url.rpartition(":")[2]
-    settings = SETTINGS.replace("hall_port = 0", f"hall_port = {port}").replace("/ip4/127.0.0.1/tcp/0", listen)
-    (hall.node.home / "settings.toml").write_text(settings)
-    hall.node.begin()
-    hall.node.ready()
 
 
 def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Browser, own: RunningHall) -> None:
@@ -345,14 +305,6 @@ def test_phone_with_full_storage_can_still_vote(phones: Phones, hall: RunningHal
     expect(ben.get_by_text("Leave this page open until the server can be reached.")).to_be_visible()
     ben.context.set_offline(False)
     expect_sent(ben, "No")
-
-
-def nothing_waits(phone: Page) -> None:
-    """Wait until the phone has sent, or given up, everything that it had stored to send later."""
-    wait_until(
-        phone,
-        "() => import(`${STATIC}/browser_storage.js`).then(({ names }) => names()).then((all) => !all.some((one) => /^(later|vote) /.test(one)))",
-    )
 
 
 def test_queued_answer_is_dropped_after_a_newer_one_or_when_its_question_ends(

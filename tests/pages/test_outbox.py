@@ -5,13 +5,13 @@ from collections import Counter
 import pytest
 from playwright.sync_api import Page, Route, expect
 
-from protocol.ids import format_operation_id
 from tests.pages.editor import open_preview, sign_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, intercept_next
 from tests.pages.messages import send_message
 from tests.pages.shortcuts import open_phone, sign_in_phone
-from tests.pages.test_offline import nothing_waits
 from tests.pages.waiting import wait_until
+from tests.support.pages.intercepted_requests import hold, take
+from tests.support.pages.offline_phones import count_operations, nothing_waits
 
 pytestmark = pytest.mark.long
 
@@ -33,30 +33,12 @@ STORE_OLDER_ITEMS = """async ([council, on]) => {
 """A script that fills the outbox in its earlier format, which has no steps."""
 
 
-def count_operations(hall: RunningHall, *kinds: str) -> Counter[str]:
-    path = f"/v1/councils/{format_operation_id(hall.world.council.id)}/operations"
-    return Counter({kind: len(hall.node.ask("GET", f"{path}?kind={kind}")) for kind in kinds})
-
-
 def check_plans(page: Page, number: int = 1) -> None:
     """Check that the page links to this many whole copies of `PLAN`."""
     links = page.get_by_role("link", name="plan.txt")
     expect(links).to_have_count(number)
     texts = links.evaluate_all("(all) => Promise.all(all.map(async ({ href }) => (await fetch(href)).text()))")
     assert texts == [PLAN["buffer"].decode()] * number
-
-
-def hold(page: Page, address: str) -> list[Route]:
-    """Leave a page's requests to an address unanswered, and return the list that collects them."""
-    held: list[Route] = []
-    page.route(address, lambda route: held.append(route))  # Playwright accepts no built-in functions
-    return held
-
-
-def take(page: Page, held: list[Route]) -> Route:
-    while not held:
-        page.evaluate("() => new Promise(requestAnimationFrame)")
-    return held.pop()
 
 
 def write_message(page: Page, address: str, text: str) -> None:

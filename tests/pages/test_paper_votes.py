@@ -18,8 +18,8 @@ from tests.pages.halls import (
     wait_until_idle,
 )
 from tests.pages.tabs import open_tab
-from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_sent
+from tests.support.pages.phone_votes import cast_of
 
 
 @pytest.mark.long

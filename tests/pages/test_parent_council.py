@@ -22,11 +22,6 @@ from tests.support.pages.local_browser import sign_founding as founding_of
 
 pytestmark = pytest.mark.long
 
-KEEP = """async ([name, seed]) => {
-  const [{ keep }, { keyOf }] = [await import(STATIC + '/browser_storage.js'), await import(STATIC + '/key.js')];
-  await keep(name, await keyOf(Uint8Array.from(seed)));
-}"""
-
 
 def open_parent_page(phones: Phones, hall: RunningHall, who: Person, path: str = "") -> Page:
     valley = format_operation_id(hall.others["The Valley"].council.id)

@@ -8,12 +8,11 @@ from playwright.sync_api import expect
 
 from tests.network.earlier_releases import ROOT, WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES, extract_release
 from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, run_hall
-from tests.pages.test_offline import restart_node, wait_until_cached
-from tests.pages.test_outbox import count_operations
 from tests.pages.test_vote_queue import no_vote_waits
-from tests.pages.test_voting import cast_of
 from tests.pages.waiting import wait_until
 from tests.support.harness.repetitions import repetitions
+from tests.support.pages.offline_phones import count_operations, restart_node, wait_until_cached
+from tests.support.pages.phone_votes import cast_of
 
 pytestmark = pytest.mark.long
 

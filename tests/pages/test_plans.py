@@ -9,9 +9,9 @@ from playwright.sync_api import Browser, expect
 from protocol.ids import format_operation_id
 from tests.pages.editor import sign_text
 from tests.pages.halls import find_barriers, open_pending_item
-from tests.pages.test_parent_council import KEEP
 from tests.pages.valleys import LEA, Commune, follow_links, press_button, run_hall
 from tests.support.federations.towers import DAY, build_tower
+from tests.support.pages.phone_keys import KEEP
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long

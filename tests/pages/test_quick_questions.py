@@ -12,8 +12,8 @@ from protocol.ids import parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, wait_until_idle
 from tests.pages.shortcuts import fetch_text, sign_in_phone
 from tests.pages.signatures import split_address
-from tests.pages.test_page_order import fetch_html
 from tests.pages.waiting import wait_until
+from tests.support.pages.served_html import fetch_html
 
 pytestmark = pytest.mark.long
 

@@ -12,7 +12,7 @@ from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.shortcuts import fetch_text, open_phone, sign_text_on
-from tests.pages.test_main_pages import HOSTILE
+from tests.support.pages.phone_proposals import HOSTILE
 
 
 def build_png(width: int, height: int) -> bytes:

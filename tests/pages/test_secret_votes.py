@@ -27,10 +27,10 @@ from tests.pages.test_counting_rules import (
     rank_options,
     tick_options,
 )
-from tests.pages.test_voting import MONEY, NAMES, TASKS, send_vote
 from tests.pages.votes import expect_queued, expect_sent
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.repetitions import covered_by
+from tests.support.pages.phone_votes import MONEY, NAMES, TASKS, send_vote
 
 KEPT = """async () => {
   const { names, kept } = await import(STATIC + '/browser_storage.js');

@@ -10,8 +10,8 @@ from playwright.sync_api import Page, expect
 from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.raw_requests import send_request, sign_in_headers
-from tests.pages.test_main_pages import HOSTILE
 from tests.pages.votes import expect_sent
+from tests.support.pages.phone_proposals import HOSTILE
 
 QUESTION, HOW = "Does this strongly affect you?", "How, and what would help?"
 

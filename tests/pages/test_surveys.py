@@ -12,11 +12,11 @@ from node.views.schemas.ballots import BallotAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import Phones, admit_member, find_barriers, put_phone_away, run_hall, wait_until_idle
 from tests.pages.tabs import open_tab, open_us_row
-from tests.pages.test_parent_council import KEEP
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.federations import VALLEY, build_mandate, decide, found_parent
 from tests.support.harness.clocks import use_clock
+from tests.support.pages.phone_keys import KEEP
 from tests.warm_moot import PreloadedMoot
 
 FAY, GUS, *OTHERS = PEOPLE = [Person(name) for name in ("Fay", "Gus", "Hal", "Ida", "Jon")]

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from protocol.ids import format_operation_id
 from tests.pages.halls import find_barriers, open_pending_item
 from tests.pages.other_councils import FAY, GUS
-from tests.pages.test_parent_council import KEEP
+from tests.support.pages.phone_keys import KEEP
 
 pytestmark = pytest.mark.long
 

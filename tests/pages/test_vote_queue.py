@@ -8,9 +8,9 @@ from protocol.log.operation import decode_envelope
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.pages.shortcuts import open_phone, sign_in_phone
 from tests.pages.test_interrupted_requests import break_updates
-from tests.pages.test_outbox import hold, take
-from tests.pages.test_voting import cast_of
 from tests.pages.waiting import wait_until
+from tests.support.pages.intercepted_requests import hold, take
+from tests.support.pages.phone_votes import cast_of
 
 pytestmark = pytest.mark.long
 

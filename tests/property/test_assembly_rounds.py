@@ -10,10 +10,10 @@ from protocol.council.assembly.assembly_file import verify_assembly
 from protocol.council.teller_tasks.assemblies import AssemblyTasks
 from protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from tests.support.assemblies.assembly_evenings import PEOPLE, count_in_another_order
+from tests.support.assemblies.assembly_evidence import build_file
 from tests.support.assemblies.convened_evenings import OFFICE, ConvenedEvening
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.harness.repetitions import repetitions
-from tests.unit.council.assembly.test_certificates import build_file
 from tests.unit.council.assembly.test_random_evenings import EVENING, format_event
 
 NAMES = PEOPLE.split(",")

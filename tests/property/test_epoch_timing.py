@@ -11,8 +11,8 @@ from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.rules import RULES_BY_VERSION
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
-from tests.attacks.test_roll import enrol
 from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.councils.roll_changes import enrol
 from tests.support.councils.small_councils import Person
 from tests.support.harness.repetitions import repetitions
 from tests.support.harness.strategies import limit_examples

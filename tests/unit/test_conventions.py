@@ -3,14 +3,12 @@
 import ast
 import importlib
 import inspect
-import os
 import re
 import shutil
 import subprocess
 import sys
 import tomllib
 from collections.abc import Iterator
-from functools import cache
 from importlib.metadata import packages_distributions, requires
 from pathlib import Path
 
@@ -24,79 +22,22 @@ from bench.__main__ import list_benchmarks as benchmarks
 from bench.__main__ import main as bench_main
 from bench.__main__ import merge_runs
 from node.engine.home.config import Settings
-from node.support.gc_pause import paused_gc
 from node.support.isolated_tasks import PART_DESCRIPTIONS
 from scripts import links
 from scripts.command_reference import COMMANDS, command_reference
 from scripts.command_tree import walk_commands
 from scripts.reference_pages import list_outdated
+from tests.support.files.source_files import ROOT, all_statements, find_files, iter_imports, parse_file, relative_path
 
 # These tests share one worker, so that each file is parsed only once.
 pytestmark = pytest.mark.xdist_group("source")
 
-ROOT = Path(__file__).parents[2]
-GENERATED = {
-    ".git", ".venv", ".venv-oracles", "node_modules", "build", "dist", "__pycache__", ".hypothesis", ".mypy_cache", ".pytest_cache", ".ruff_cache",
-}  # fmt: skip
 THIRD_PARTY = {"cbor2", "msgspec", "nacl", "sortedcontainers"}
 PURE = {
     "__future__", "abc", "array", "base64", "bisect", "collections", "contextlib", "copy", "dataclasses", "datetime", "decimal", "enum",
     "fractions", "functools", "hashlib", "heapq", "hmac", "itertools", "json", "math", "numbers", "operator", "re", "string",
     "struct", "types", "typing", "warnings", "zlib",
 }  # fmt: skip
-
-
-@cache
-def all_files() -> tuple[Path, ...]:
-    """Return the project's own files, sorted, without built and installed ones."""
-    found = []
-    for folder, inner, names in os.walk(ROOT):
-        inner[:] = set(inner) - GENERATED
-        found += [Path(folder, name) for name in names if name not in GENERATED]
-    return tuple(sorted(found))
-
-
-def find_files(*patterns: str) -> list[Path]:
-    """Return the project's own files that match a pattern; `**/` stands for any number of folders."""
-    parts = "|".join(re.escape(pattern).replace(r"\*\*/", "(?:.*/)?").replace(r"\*", "[^/]*") for pattern in patterns)
-    return [path for path in all_files() if re.fullmatch(parts, relative_path(path))]
-
-
-@cache
-def parse_file(path: Path) -> ast.Module:
-    with paused_gc():
-        return ast.parse(path.read_bytes())
-
-
-@cache
-def all_statements(path: Path) -> list[ast.stmt]:
-    """Return all statements of a file, at any depth. Expressions, which are most of a file, contain none."""
-    found = list[ast.stmt](parse_file(path).body)
-    for statement in found:
-        for inner in ("body", "orelse", "finalbody"):
-            found += getattr(statement, inner, ())
-        for part in (*getattr(statement, "handlers", ()), *getattr(statement, "cases", ())):
-            found += part.body
-    return found
-
-
-def relative_path(path: Path) -> str:
-    return str(path).removeprefix(f"{ROOT}/")
-
-
-def iter_imports(path: Path) -> Iterator[tuple[int, str]]:
-    """Yield each import of a module as its level (0 is absolute) and its dotted name."""
-    for statement in all_statements(path):
-        if isinstance(statement, ast.Import):
-            for alias in statement.names:
-                yield 0, alias.name
-        elif isinstance(statement, ast.ImportFrom):
-            base = statement.module or ""
-            if base:
-                yield statement.level, base
-            else:
-                for alias in statement.names:
-                    yield statement.level, alias.name
 
 
 def test_protocol_imports_only_pure_modules() -> None:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.test_conventions import ROOT, all_statements, find_files, iter_imports, parse_file, relative_path
+from tests.support.files.source_files import ROOT, all_statements, find_files, iter_imports, parse_file, relative_path
 
 pytestmark = pytest.mark.xdist_group("source")
 

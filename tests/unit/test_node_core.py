@@ -12,7 +12,7 @@ from protocol.council.core import CoreCouncil
 from protocol.council.council import Council
 from protocol.council.operations.kinds import OPERATION_KINDS
 from tests.support.councils.small_councils import Person, World
-from tests.unit.test_conventions import ROOT, find_files, relative_path
+from tests.support.files.source_files import ROOT, find_files, relative_path
 from tests.unit.test_layers import list_imports
 
 pytestmark = pytest.mark.xdist_group("source")

@@ -13,7 +13,7 @@ from protocol.council.council import Council
 from protocol.council.operations.accounts import ACCOUNTING_KINDS
 from tests.life.stories import simulate_unchecked
 from tests.support.councils.small_councils import World
-from tests.unit.test_conventions import ROOT, find_files, parse_file, relative_path
+from tests.support.files.source_files import ROOT, find_files, parse_file, relative_path
 from tests.unit.test_layers import list_imports
 
 pytestmark = pytest.mark.slow

@@ -14,6 +14,7 @@ from protocol.ids import OperationId, digest
 from protocol.keys import EPOCH_DOMAIN, OPERATION_DOMAIN, REPLACEMENT_DOMAIN, sign
 from protocol.log.operation import Content, Draft, Envelope, decode_envelope
 from tests.attacks.councils import found_with_members, leave, membership, new_tellers, revoke
+from tests.support.councils.program_keys import Bot, draft_comment, enrol
 from tests.support.councils.small_councils import (
     Person,
     Teller,
@@ -24,7 +25,6 @@ from tests.support.councils.small_councils import (
     seed,
     small_charter,
 )
-from tests.unit.council.membership.test_program_keys import Bot, draft_comment, enrol
 
 __all__ = ["refusals", "refused_programs"]
 

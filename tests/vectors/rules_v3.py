@@ -5,8 +5,8 @@ Under these rules, each decision ends the other motions on its subject.
 
 from protocol.log.operation import Envelope
 from tests.attacks.councils import leave, remove, revoke
-from tests.attacks.test_roll import enrol
 from tests.support.councils.deciding_councils import CASHIER, PLAIN, V3World, cashier_effect
+from tests.support.councils.roll_changes import enrol
 from tests.support.councils.small_councils import Person
 from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, list_node, open_ballot
 

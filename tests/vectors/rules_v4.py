@@ -6,9 +6,9 @@ from protocol.codec import encode
 from protocol.ids import format_operation_id
 from protocol.log.operation import Content, Envelope
 from tests.attacks.councils import leave, remove
-from tests.attacks.test_roll import enrol, rekey
 from tests.support.councils.changing_rolls import RULES, readmit
 from tests.support.councils.deciding_councils import PLAIN, V3World, cashier_effect
+from tests.support.councils.roll_changes import enrol, rekey
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, open_ballot
 

@@ -4,8 +4,8 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.log.operation import Envelope
 from tests.attacks.councils import leave, revoke
 from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.councils.program_keys import Bot, draft_comment, enrol
 from tests.support.councils.small_councils import Person, World, seed
-from tests.unit.council.membership.test_program_keys import Bot, draft_comment, enrol
 from tests.vectors.council_histories import cast_in_ballot, charter_change, run_tellers
 
 __all__ = ["rules_v5_history"]

@@ -1,6 +1,7 @@
 """A test client that requests a council's web pages from a real node in this process, without a browser."""
 
 import json
+import re
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
@@ -217,3 +218,8 @@ async def _asked(
         messages[0]["headers"],
         b"".join(message.get("body", b"") for message in messages[1:]),
     )
+
+
+def plain_page_text(page: str) -> str:
+    """Return the text of a page."""
+    return " ".join(re.sub(r"<[^>]+>", " ", page).split())

@@ -21,9 +21,9 @@ from protocol.ids import format_operation_id
 from protocol.log.operation import Draft, Envelope, decode_envelope
 from tests.support.councils.small_councils import Person, World, attachment, small_charter
 from tests.support.federations.federation_starts import found_valley
+from tests.support.files.source_files import ROOT, relative_path
 from tests.support.pages.page_client import PageClient, _asked, open_pages
 from tests.unit.features.test_groups import sign_group_founding
-from tests.unit.test_conventions import ROOT, relative_path
 
 ADA, BEN = Person("Ada"), Person("Ben")
 NEVER = 1 << 61

@@ -14,12 +14,12 @@ from node.formats.parsing.dates import today
 from node.runtime.run import read_clock
 from node.views.schemas.pending import TurnAnswer
 from protocol.ids import format_operation_id
+from tests.support.assemblies.assembly_pages import appoint_proxy
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person
 from tests.support.federations.federations import decide
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, run_in_thread
 from tests.support.pages.proof_checker import check_files
-from tests.unit.features.test_assembly_pages import appoint_proxy
 from tests.unit.features.test_assembly_rounds import elect
 from tests.vectors.council_histories import cast_in_ballot
 

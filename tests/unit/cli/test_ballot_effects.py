@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from tests.support.nodes.homes import Home, run_in_thread
-from tests.unit.cli.test_ballots import SECONDS, Hall, found_mill
+from tests.support.nodes.shared_computer import SECONDS, Hall, found_mill
 
 pytestmark = pytest.mark.xdist_group("effects")
 

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
+from tests.support.nodes.shared_computer import WAIT, Hall, found_mill
 
 # These tests share one node, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("committees")

@@ -4,7 +4,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from .test_ballots import Hall, found_mill
+from tests.support.nodes.shared_computer import Hall, found_mill
+
 from .test_motions import WAIT
 
 MILL = ("-c", "Mill")

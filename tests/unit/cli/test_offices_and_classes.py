@@ -9,7 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from protocol.council.operations.ballots import OpenBallot
-from tests.unit.cli.test_ballots import SECONDS, WAIT, Hall, found_mill
+from tests.support.nodes.shared_computer import SECONDS, WAIT, Hall, found_mill
 
 pytestmark = pytest.mark.xdist_group("divided")
 

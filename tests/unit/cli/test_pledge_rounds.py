@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.nodes.shared_computer import found_mill
 from tests.support.nodes.two_computers import SECONDS, WAIT, start_two_computers, wait_until
-from tests.unit.cli.test_ballots import found_mill
 
 
 @pytest.mark.slow

@@ -10,7 +10,7 @@ import pytest
 
 from node.engine.home.keystore import Keystore
 from tests.support.nodes.homes import CHEAP, PASSPHRASE
-from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
+from tests.support.nodes.shared_computer import WAIT, Hall, found_mill
 
 # These tests share one node, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("revoked")

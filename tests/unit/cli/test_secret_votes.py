@@ -10,7 +10,7 @@ from node.client.signer import _seal_choice
 from node.views.schemas.votes import SealingAnswer
 from protocol.council.operations.ballots import CastBody
 from protocol.secret_ballots.elliptic_curve_group import multiply_base
-from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
+from tests.support.nodes.shared_computer import WAIT, Hall, found_mill
 from tests.walkthroughs.terminal import Step, Terminal
 
 READERS = "No one sees how you voted, but ana could find out: the counting computer is theirs."

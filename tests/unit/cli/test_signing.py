@@ -14,7 +14,7 @@ from protocol.log.operation import ATTACHMENT, PART
 from protocol.secret_ballots.elliptic_curve_group import multiply_base
 from protocol.tellers.votes_hidden_until_close import compute_commitment, open_box, unpack_boxes
 from tests.support.councils.small_councils import Teller
-from tests.unit.test_conventions import find_files, parse_file, relative_path
+from tests.support.files.source_files import find_files, parse_file, relative_path
 
 FIRST, SECOND = bytes(32), bytes(range(32))
 

@@ -22,9 +22,9 @@ from node.features.app.changes_queries import get_app_changes
 from node.features.app.proposal_apps_queries import App, find_app, list_used_apps, load_app_html
 from node.views.messages.people import PeopleNames
 from protocol.ids import format_operation_id
+from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.small_councils import Person, World
-from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
+from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 
 PAGE = "<!doctype html><h1>%s</h1>"
 

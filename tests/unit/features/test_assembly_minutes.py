@@ -12,13 +12,13 @@ from node.views.queries.motions.decisions import list_decisions
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave
 from tests.pages.halls import admit_member
+from tests.support.assemblies.assembly_pages import ROOF, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person
 from tests.support.federations.federations import decide
 from tests.support.nodes.homes import Home
 from tests.support.pages.page_client import PageClient, open_pages
 from tests.support.pages.proof_checker import check_files
-from tests.unit.features.test_assembly_pages import ROOF, build_assembly_path
 from tests.unit.features.test_assembly_rounds import EVERYONE, call_election, elect, read
 from tests.vectors.council_histories import cast_in_ballot
 

@@ -15,13 +15,12 @@ from node.web.notifications import chat_messages, email_digests
 from node.web.notifications.chat_rooms import ChatRoom
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave
+from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.federations.federations import decide
-from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.features.test_assembly_pages import ROOF, appoint_proxy, build_assembly_path
+from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 from tests.unit.features.test_assembly_rounds import EVERYONE, call_election, elect, read
 from tests.unit.plugins.test_running_plugins import ask_api
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 from tests.vectors.council_histories import cast_in_ballot, charter_change
 
 pytestmark = pytest.mark.trio

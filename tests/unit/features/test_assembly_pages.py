@@ -3,7 +3,6 @@
 import html
 import re
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -17,30 +16,15 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, revoke
+from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.federations.federations import decide
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.vectors.council_histories import cast_in_ballot
 
 pytestmark = pytest.mark.trio
-ROOF = ("A new roof", "ordinary", None, None, False)
 STATUTES = ("Meet twice a year", "special", None, None, False)
 BOARD = ("The board", "schulze-winning/1", None, "board", False)
-
-
-def build_assembly_path(call: bytes) -> str:
-    return f"/assembly/{format_operation_id(call)}"
-
-
-def appoint_proxy(us: AssemblyCouncil, call: bytes, who: Any, to: Any, *replaced: bytes) -> bytes:
-    """Let `who` appoint `to` as proxy, and return the operation's id.
-
-    replaced: the id of an earlier appointment, if there is one.
-    """
-    more = {"replaces": replaced[0]} if replaced else {}
-    body = {"call": call, "to": None if to is None else us.member(to), "revision": len(replaced), **more}
-    return us.world.say(who, "proxy.give", body, (call, *replaced))
 
 
 async def test_the_chair_is_told_by_when_to_open_the_first_vote(tmp_path: Path) -> None:

@@ -21,14 +21,13 @@ from protocol.council.voting.certificate import read_certificate
 from protocol.ids import format_did_key, format_operation_id
 from tests.attacks.councils import leave
 from tests.pages.halls import admit_member
+from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person
 from tests.support.federations.federations import decide
 from tests.support.nodes.homes import Home
-from tests.support.pages.page_client import PageClient, open_pages
+from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 from tests.support.pages.proof_checker import check_files
-from tests.unit.features.test_assembly_pages import ROOF, appoint_proxy, build_assembly_path
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 from tests.vectors.council_histories import cast_in_ballot, charter_change
 
 EVERYONE = (ADA, BEN, CYD, DOV)

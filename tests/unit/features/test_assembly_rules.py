@@ -9,8 +9,8 @@ from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assem
 from node.formats.documents.charter_text import describe_assemblies
 from protocol.codec import decode
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import ADA, make_council, plain_page_text
+from tests.support.councils.farm_councils import ADA, make_council
+from tests.support.pages.page_client import open_pages, plain_page_text
 
 
 @pytest.mark.trio

@@ -7,11 +7,10 @@ import pytest
 
 from protocol.codec import decode
 from protocol.ids import format_operation_id, parse_operation_id
+from tests.support.assemblies.assembly_pages import build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person
-from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.features.test_assembly_pages import build_assembly_path
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 from tests.vectors.council_histories import cast_in_ballot, decide
 
 pytestmark = pytest.mark.trio

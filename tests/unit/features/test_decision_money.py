@@ -27,8 +27,7 @@ from tests.life.consistent_sums import find_unequal_sums
 from tests.life.decision_money import _sign_drafts, contribute, pay_as_decided, settle_payment
 from tests.life.stories import commune_after
 from tests.life.treasurer import _TILL, buy_directly, buy_for
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import open_pages, plain_page_text
 
 ROUND = "Ada ask_money; Ada vote 1; Ben vote 1; Cyd vote 1; Dov vote 1; Ada a_day - 2; Ada ask_once"
 """Four members each owe 2 euros."""

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import format_operation_id, parse_operation_id
+from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.idea_villages import add_idea, ask_for_ideas, found_village, mark_ideas
 from tests.support.councils.small_councils import Person
-from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
+from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 
 pytestmark = pytest.mark.trio
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.cli.test_ballots import found_mill
+from tests.support.nodes.shared_computer import found_mill
 
 pytestmark = pytest.mark.xdist_group("ballots")
 

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.assemblies.assembly_pages import ROOF, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, AssemblyCouncil
 from tests.support.councils.account_entries import write_entry
 from tests.support.pages.page_client import open_pages
-from tests.unit.features.test_assembly_pages import ROOF, build_assembly_path
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 

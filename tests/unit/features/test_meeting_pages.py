@@ -21,9 +21,9 @@ from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
+from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.small_councils import Person, World
-from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
+from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 
 pytestmark = pytest.mark.trio
 HOUR, DAY = 3_600_000, 86_400_000

@@ -10,7 +10,7 @@ from node.cli.actions.signing import Signer
 from node.engine.home.keystore import Keystore
 from node.views.schemas import CouncilLine, MemberAnswer
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, PATIENCE, Home, two_members
-from tests.unit.cli.test_ballots import found_mill
+from tests.support.nodes.shared_computer import found_mill
 
 pytestmark = pytest.mark.slow
 

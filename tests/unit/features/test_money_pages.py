@@ -17,8 +17,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import membership, remove
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World
-from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 
 pytestmark = pytest.mark.trio
 

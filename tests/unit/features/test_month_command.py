@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from node.formats.parsing.dates import day_start
-from tests.unit.cli.test_ballots import SECONDS, WAIT, found_mill
+from tests.support.nodes.shared_computer import SECONDS, WAIT, found_mill
 
 
 @pytest.mark.slow

@@ -16,8 +16,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import leave, membership
 from tests.support.councils.small_councils import Person, World, small_charter
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio

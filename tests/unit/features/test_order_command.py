@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.nodes.homes import PATIENCE
-from tests.unit.cli.test_ballots import found_mill
+from tests.support.nodes.shared_computer import found_mill
 
 pytestmark = pytest.mark.slow
 

@@ -8,8 +8,8 @@ import pytest
 from protocol.council.rules import NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
+from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
+from tests.support.pages.page_client import open_pages, plain_page_text
 
 pytestmark = pytest.mark.trio
 

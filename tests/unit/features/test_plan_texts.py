@@ -7,8 +7,8 @@ from node.features.plan.postings_queries import PlanWords
 from node.features.plan.proposals_queries import has_totals
 from node.formats.i18n.languages import list_languages, load_language
 from protocol.ids import format_operation_id
+from tests.support.pages.tier_pages import open_hall
 from tests.unit.features.test_plans import Planners
-from tests.unit.web.pages.test_higher_delegates import open_hall
 from tests.vectors.council_histories import open_ballot
 
 

@@ -25,7 +25,7 @@ from tests.life.stories import commune_after
 from tests.support.councils.plan_drafts import unpack_draft
 from tests.support.federations.towers import build_tower, set_clocks
 from tests.support.harness.table_tests import for_each_row
-from tests.unit.web.pages.test_higher_delegates import get_path, open_hall
+from tests.support.pages.tier_pages import get_path, open_hall
 
 CARE, ENGLISH = "Care (hours)", load_language("en")
 

@@ -12,8 +12,7 @@ from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
 from tests.support.councils.small_councils import Person, World, attachment
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import open_pages, plain_page_text
 
 pytestmark = pytest.mark.trio
 HOUR = 3_600_000

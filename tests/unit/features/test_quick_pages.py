@@ -8,10 +8,10 @@ import pytest
 
 from node.features.quick.pages import list_end_times
 from protocol.ids import format_operation_id
+from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.small_councils import World
-from tests.support.pages.page_client import open_pages
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.unit.council.federation.test_founder_handover import leave
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
 from tests.vectors.council_histories import open_ballot
 
 pytestmark = pytest.mark.trio

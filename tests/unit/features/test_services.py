@@ -26,10 +26,9 @@ from tests.life.ballots import open_vote
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.services import read_service, write_terms
 from tests.support.federations.delegate_federations import DelegateFederation, read_part
-from tests.support.pages.page_client import open_pages
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.unit.plugins.test_running_plugins import ask_api
 from tests.unit.web.pages.test_matters import open_commune_pages, sync_logs
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 
 DAY = 86_400_000
 pytestmark = pytest.mark.slow

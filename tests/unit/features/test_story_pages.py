@@ -9,16 +9,15 @@ from protocol.ids import format_operation_id
 from tests.life.account_entries import yes
 from tests.life.decision_money import contribute
 from tests.life.stories import commune_after
-from tests.support.assemblies.small_assemblies import ADA, BEN, DOV, AssemblyCouncil
+from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
+from tests.support.assemblies.small_assemblies import ADA, BEN, DOV, MINUTE, AssemblyCouncil
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.federations import decide
-from tests.support.pages.page_client import open_pages
-from tests.unit.features.test_assembly_pages import MINUTE, ROOF, appoint_proxy, build_assembly_path
+from tests.support.pages.page_client import open_pages, plain_page_text
+from tests.support.pages.tier_pages import get_path, open_hall
 from tests.unit.features.test_decision_money import ROUND, TEXT
 from tests.unit.features.test_plans import Planners
 from tests.unit.web.pages.test_federation import open_first_commune
-from tests.unit.web.pages.test_higher_delegates import get_path, open_hall
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 from tests.vectors.council_histories import cast_in_ballot
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]

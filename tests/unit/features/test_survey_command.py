@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.nodes.shared_computer import found_mill
 from tests.support.nodes.two_computers import MILL, RUNS, SECONDS, TwoComputers, start_two_computers, wait_until
-from tests.unit.cli.test_ballots import found_mill
 
 
 @pytest.mark.xdist_group("ballots")

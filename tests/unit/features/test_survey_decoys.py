@@ -11,11 +11,11 @@ from protocol.light_client.survey_sums import SumProof, SurveyStatements, build_
 from protocol.log.operation import MAX_PARTS, Content
 from protocol.time_units import DAY_MS
 from tests.support.councils.small_councils import Teller
+from tests.support.federations.certified_surveys import prove
 from tests.support.federations.false_reports import FOUR, hand_over, on_a_node, sign_result
 from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
 from tests.support.pages.page_client import open_pages
 from tests.unit.council.federation.test_epochs_to_carry import bring
-from tests.unit.light_client.test_survey_sums import prove
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, replace_tellers, run_tellers
 
 STATEMENTS = ("Bicycles ride free", "The last bus waits")

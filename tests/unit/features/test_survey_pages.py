@@ -10,10 +10,9 @@ from protocol.light_client.survey_sums import SumProof, SurveyStatements, build_
 from protocol.log.operation import Content
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import wire
+from tests.support.federations.certified_surveys import CHOICES, prove
 from tests.support.federations.federations import VALLEY, found_parent, found_test_commune, seat_council
-from tests.support.pages.page_client import open_pages
-from tests.unit.light_client.test_survey_sums import CHOICES, prove
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio

@@ -25,8 +25,7 @@ from tests.life.stories import commune_after
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person, World, small_charter
-from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio

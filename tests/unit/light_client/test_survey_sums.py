@@ -1,64 +1,23 @@
 """Tests of a council's certified answers to a survey: what a valid proof shows, and which proofs are refused."""
 
 from dataclasses import replace
-from typing import Any
 
 import pytest
 
 from protocol.codec import decode, encode
-from protocol.council.federation.trace_legs import build_first_leg
-from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import decision_message
 from protocol.errors import Refusal
 from protocol.keys import DECISION_DOMAIN, sign
-from protocol.light_client.survey_sums import (
-    CertifiedSums,
-    SumProof,
-    SurveyStatements,
-    build_survey_question,
-    read_certified_sums,
-)
-from protocol.light_client.trace_leg import TraceLeg
+from protocol.light_client.survey_sums import CertifiedSums, SumProof, SurveyStatements, read_certified_sums
 from protocol.log.operation import MAX_PARTS, Content
 from protocol.tellers.signatures import pack_signatures
 from tests.support.councils.small_councils import World, seed
+from tests.support.federations.certified_surveys import CHOICES, SURVEY, prove, run_survey
 from tests.support.federations.federations import found_test_commune, pack_seals
-from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
+
+__all__ = ["prove"]
 
 PART = Content(b"", b"\x80")
-SURVEY = SurveyStatements(seed("a survey"), "What about the bus?", ("The last bus waits", "Bicycles ride free"))
-CHOICES: list[list[int | None]] = [[2, 0], [2, None], [2, 1], [1, 2], [0, 0]]
-
-
-def prove(world: World, ballot: bytes) -> SumProof:
-    """Return the proof of a survey's result in this council, which a member publishes in the federation that asked.
-
-    ballot: the council's vote on the survey.
-    """
-    envelopes = {one.operation.id: one for one in world.said}
-    leg = build_first_leg(world.council, envelopes.__getitem__, world.council.box.ballots[ballot])
-    assert isinstance(leg, TraceLeg)
-    assert leg.ballot is not None
-    epochs = encode([list(one) for one in leg.epochs])
-    return SumProof(leg.founding, epochs, leg.ballot.record, leg.ballot.signatures, leg.ballot.opening)
-
-
-def run_survey(
-    *choices: list[int | None], title: str = SURVEY.title, question: dict[str, Any] | None = None, **more: Any
-) -> tuple[World, SumProof]:
-    """Return a council of six and its certified answer to the survey.
-
-    choices: each member's answers.
-    title, question, more: other terms of the ballot.
-    """
-    world, people = found_test_commune("mill", *(f"Miller {number}" for number in range(6)))
-    tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
-    asked = build_survey_question(SURVEY) if question is None else question
-    ballot = open_ballot(world, tellers, asked, title=title, **more)
-    for person, choice in zip(people, choices, strict=False):
-        cast_in_ballot(world, ballot, person, choice)
-    run_tellers(world, tellers, 1000)
-    return world, prove(world, ballot)
 
 
 @pytest.fixture(scope="module")

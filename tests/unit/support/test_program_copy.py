@@ -16,7 +16,7 @@ from node.runtime.demo import village
 from node.testing import hall_at
 from node.views.schemas import NodeAnswer
 from node.web.static_files import get_static_path
-from tests.unit.test_conventions import ROOT, find_files, relative_path
+from tests.support.files.source_files import ROOT, find_files, relative_path
 
 REPLACED = """
 import compileall, os, pkgutil, shutil, trio

@@ -14,8 +14,8 @@ from protocol.keys import NODE_DOMAIN, sign
 from tests.attacks.valleys import DELEGATE, Valley
 from tests.support.councils.small_councils import Person, Teller, World, seed
 from tests.support.federations.federations import found_test_commune
+from tests.support.federations.seat_applicants import create_service, fail_to_send
 from tests.support.pages.page_client import open_pages
-from tests.unit.engine.federation.test_seat_applications import create_service, fail_to_send
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 

@@ -5,8 +5,8 @@ from unicodedata import normalize
 import pytest
 
 from node.web.search_index import MAX_RESULTS, SearchIndex
-from tests.unit.views.queries.test_ballots import ADA, BEN, CouncilOnNode
-from tests.unit.views.queries.test_proposals import hall
+from tests.support.nodes.council_on_node import ADA, BEN, CouncilOnNode
+from tests.support.nodes.proposals_on_node import hall
 
 __all__ = ["hall"]
 

@@ -6,19 +6,10 @@ import msgspec
 import pytest
 
 from protocol.codec import decode, encode
-from protocol.council.assembly.assembly_file import (
-    AssemblyFile,
-    build_assembly_file,
-    is_assembly_file,
-    read_assembly_file,
-    verify_assembly,
-)
-from protocol.council.assembly.evidence import EvidenceFindings, check_evidence
-from protocol.council.charter import parse_charter
+from protocol.council.assembly.assembly_file import is_assembly_file, read_assembly_file, verify_assembly
+from protocol.council.assembly.evidence import EvidenceFindings
 from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.operations.kinds import parse_body
-from protocol.council.voting.certificate import Certificate, read_certificate, verify_certificate
-from protocol.council.voting.certificate_format import AssemblyEvidence
+from protocol.council.voting.certificate import read_certificate, verify_certificate
 from protocol.council.voting.certificate_voters import count_unasked_votes
 from protocol.council.voting.decision_record import decision_message, read_decision
 from protocol.errors import Malformed, Refusal
@@ -27,9 +18,9 @@ from protocol.keys import DECISION_DOMAIN, sign
 from protocol.log.operation import Content, Draft, decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, forge_certificate, make_lookup, sign_again
 from tests.support.assemblies.assembly_evenings import DAY, AssemblyEvening, describe_result
+from tests.support.assemblies.assembly_evidence import STRANGER, build_file, check_changed_evidence, get_refusal_rule
 from tests.support.councils.small_councils import broken_rule, public_key
 
-STRANGER = public_key(bytes(32))
 LINES = [
     "-30 10:00 Eve writes rules",
     "-21 18:00 Ana calls accounts=ordinary house=ordinary:rules laws=statutes:rules+",
@@ -47,33 +38,10 @@ def evening() -> AssemblyEvening:
     return AssemblyEvening(LINES, "3-absence")
 
 
-def build_file(evening: AssemblyEvening, *, casts: bool = False) -> AssemblyFile:
-    assembly, links = evening.council.assemblies[evening.call], evening.council.branch.links
-    return build_assembly_file(assembly, links, make_lookup(evening), casts=casts)
-
-
-def get_refusal_rule(certificate: Certificate) -> str:
-    """Return the rule by which a certificate is refused."""
-    try:
-        refusal = verify_certificate(read_certificate(certificate.encode())).refusal
-    except Malformed as fault:
-        return fault.rule
-    return "" if refusal is None else refusal.rule
-
-
 def remove_signature(envelope: bytes) -> bytes:
     """Return an encoded operation with the same id, and a signature that is not valid."""
     header, _, contents = decode(envelope, len(envelope))
     return encode([header, bytes(64), contents])
-
-
-def check_changed_evidence(
-    certificate: Certificate, evidence: AssemblyEvidence, tellers: list[bytes], **changed: Any
-) -> EvidenceFindings | Refusal:
-    """Check this evidence as if these tellers had counted the vote. changed: new fields of its opening."""
-    opening = decode_envelope(certificate.opening)
-    body = msgspec.structs.replace(parse_body(opening.operation), **changed)
-    return check_evidence(evidence, opening, body, parse_charter(certificate.charter), tellers)
 
 
 @pytest.mark.parametrize("casts", [True, False])

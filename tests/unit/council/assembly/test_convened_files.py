@@ -17,8 +17,8 @@ from protocol.ids import digest
 from protocol.light_client.log_audit import LogAudit
 from protocol.log.operation import decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, forge_certificate, sign_again
+from tests.support.assemblies.assembly_evidence import build_file, get_refusal_rule
 from tests.support.assemblies.convened_evenings import ConvenedEvening
-from tests.unit.council.assembly.test_certificates import build_file, get_refusal_rule
 
 ROUNDS = (
     "-30 10:00 Eve writes rules", "-22 10:00 council appoints Ana Ben",

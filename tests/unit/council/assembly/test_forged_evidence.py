@@ -12,9 +12,9 @@ from protocol.council.operations.kinds import parse_body
 from protocol.ids import digest
 from protocol.log.operation import decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, sign_again
+from tests.support.assemblies.assembly_evidence import STRANGER, build_file, check_changed_evidence
 from tests.support.assemblies.convened_evenings import ConvenedEvening
 from tests.support.councils.small_councils import broken_rule, public_key
-from tests.unit.council.assembly.test_certificates import STRANGER, build_file, check_changed_evidence
 
 LINES = (
     "-30 10:00 Eve writes rules",

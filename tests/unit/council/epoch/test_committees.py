@@ -15,7 +15,7 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, leave, membership
-from tests.attacks.test_roll import sign_due_changes, sign_lapse
+from tests.support.councils.roll_changes import sign_due_changes, sign_lapse
 from tests.support.councils.small_councils import Person, World, broken_rule, default_rules
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, decide, run_tellers
 

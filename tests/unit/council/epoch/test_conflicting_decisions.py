@@ -8,8 +8,8 @@ from protocol.council.charter import SECRET_RULES
 from protocol.council.operations.base import LATEST
 from protocol.council.operations.seats import ElectDelegates, Mandated
 from tests.attacks.councils import leave, membership, remove
-from tests.attacks.test_roll import sign_due_changes
 from tests.support.councils.deciding_councils import PLAIN, V3World, cashier_effect
+from tests.support.councils.roll_changes import sign_due_changes
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Teller, default_rules
 from tests.support.federations.federations import make_delegate

@@ -10,10 +10,10 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import parse_body
 from protocol.log.operation import Content
 from tests.attacks.councils import found_with_members, leave, membership, remove, revoke
-from tests.attacks.test_roll import enrol
 from tests.support.councils.account_entries import confirm_entries, lines_of, write_entry
 from tests.support.councils.changing_rolls import NIGHTS, RULES, assert_converges
 from tests.support.councils.deciding_councils import V3World
+from tests.support.councils.roll_changes import enrol
 from tests.support.councils.small_councils import Person, World
 from tests.unit.council.accounting.test_closed_periods import write_report
 from tests.unit.council.household.test_rota import cooks_by_day, write_plan

@@ -14,8 +14,8 @@ from protocol.ids import format_operation_id
 from protocol.light_client.mandate import Delegate
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, remove, revoke
 from tests.attacks.test_epochs import add_rules_version
-from tests.attacks.test_roll import enrol, sign_due_changes
 from tests.support.councils.deciding_councils import CASHIER, PLAIN, V3World, cashier_effect
+from tests.support.councils.roll_changes import enrol, sign_due_changes
 from tests.support.councils.small_councils import Person, Teller, small_charter
 from tests.support.harness.step_counter import count_instructions
 from tests.vectors.council_histories import (

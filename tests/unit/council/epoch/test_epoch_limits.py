@@ -5,8 +5,8 @@ import pytest
 from protocol.council.charter import UnknownRules
 from protocol.council.epoch.decision_sequence import MAX_EPOCH_DECISIONS
 from tests.attacks.councils import remove
-from tests.attacks.test_roll import sign_due_changes
 from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.councils.roll_changes import sign_due_changes
 from tests.support.councils.small_councils import Person
 from tests.vectors.council_histories import charter_change, decide, list_node
 

@@ -6,10 +6,10 @@ import pytest
 
 from protocol.council.epoch.decision_sequence import MAX_EPOCH_DECISIONS
 from tests.attacks.councils import found_with_members, leave, membership, remove
-from tests.attacks.test_roll import enrol
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.changing_rolls import NIGHTS, RULES, assert_converges, readmit
 from tests.support.councils.deciding_councils import V3World
+from tests.support.councils.roll_changes import enrol
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import charter_change, decide, run_tellers
 

@@ -7,8 +7,8 @@ import pytest
 
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, remove, revoke
-from tests.attacks.test_roll import enrol, rekey, sign_due_changes
 from tests.support.councils.deciding_councils import CASHIER, PLAIN, V3World, cashier_effect
+from tests.support.councils.roll_changes import enrol, rekey, sign_due_changes
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.unit.council.epoch.test_committees import ROADS, CommitteeCouncil
 from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, run_tellers

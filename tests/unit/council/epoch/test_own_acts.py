@@ -3,8 +3,8 @@
 from protocol.codec import encode
 from protocol.council.epoch import decision_sequence
 from tests.attacks.councils import revoke
-from tests.attacks.test_roll import enrol
 from tests.support.councils.deciding_councils import V3World
+from tests.support.councils.roll_changes import enrol
 from tests.support.councils.small_councils import Person, World
 
 

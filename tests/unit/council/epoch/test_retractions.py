@@ -6,8 +6,8 @@ Their effect depends neither on how often the tellers sign epochs nor on which r
 import pytest
 
 from tests.attacks.councils import remove, revoke
-from tests.attacks.test_roll import enrol, sign_due_changes
 from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.councils.roll_changes import enrol, sign_due_changes
 from tests.support.councils.small_councils import Person
 from tests.vectors.council_histories import charter_change, decide
 

@@ -10,7 +10,7 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import Admit, CharterChange, Effect, Remove, enrolment_message, node_message
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
 from tests.attacks.councils import found_with_members, leave, membership, new_tellers, remove, revoke
-from tests.attacks.test_roll import enrol, sign_due_changes, sign_lapse
+from tests.support.councils.roll_changes import enrol, sign_due_changes, sign_lapse
 from tests.support.councils.small_councils import Person, Teller, World, broken_rule, default_rules, seed, small_charter
 
 

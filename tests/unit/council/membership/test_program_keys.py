@@ -7,40 +7,11 @@ import pytest
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.members import are_program_kinds, program_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from protocol.log.operation import Envelope
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
 from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.program_keys import BOT, COMMENTS, Bot, draft_comment, enrol
 from tests.support.councils.small_councils import Person, World, attachment, broken_rule, public_key, seed
 from tests.support.harness.table_tests import for_each_row
-
-BOT = seed("bot")
-COMMENTS = ["comment.write"]
-
-
-def enrol(
-    world: World,
-    owner: Person,
-    kinds: list[str] = COMMENTS,
-    *,
-    bot: bytes = BOT,
-    by: Person | None = None,
-    **changed: bytes,
-) -> bytes:
-    """Let `owner` allow a program to write operations of these kinds, and return the enrolment's id.
-
-    bot: the seed of the program's key.
-    by: the member who publishes the enrolment, if not the owner.
-    changed: other fields of the operation.
-    """
-    member, key = membership(world, owner), public_key(bot)
-    message = program_message(member, owner.key, key, kinds)
-    proofs = {"grant": sign(owner.seed, ENROLMENT_DOMAIN, message), "possession": sign(bot, POSSESSION_DOMAIN, message)}
-    body = {"membership": member, "device": key, "kinds": kinds, **proofs, **changed}
-    return world.say(by or owner, "program.enrol", body)
-
-
-def draft_comment(world: World, bot: bytes = BOT) -> Envelope:
-    return world.draft(bot, "comment.write", {"on": world.council.id, "text": 0}, contents=(attachment("It rains."),))
 
 
 @pytest.fixture
@@ -91,20 +62,6 @@ def test_revoked_program_cannot_write(street: tuple[World, list[Person]]) -> Non
     enrol(world, ben)  # A key cannot be enrolled twice.
     assert world.epoch() is None
     assert comparable_state(copy_council(world)) == comparable_state(world.council)
-
-
-class Bot(Person):
-    """A member who has authorized a program. Test helpers that revoke the member's device revoke the program instead.
-
-    bot: the seed of the program's key.
-    """
-
-    def __init__(self, name: str, bot: bytes = BOT) -> None:
-        super().__init__(name)
-        self.bot = bot
-
-    def device_seed(self, n: int = 0) -> bytes:
-        return self.bot
 
 
 def test_program_that_was_revoked_before_it_was_enrolled_is_not_added(street: tuple[World, list[Person]]) -> None:

@@ -4,8 +4,8 @@ import pytest
 
 from protocol.council.teller_tasks.epochs import ADMISSION_PAUSE
 from protocol.council.teller_tasks.next_action import TellerTasks
+from tests.support.councils.ballot_councils import ADA, BEN, CYD, BallotCouncil
 from tests.support.councils.small_councils import Person
-from tests.unit.council.voting.test_ballot import ADA, BEN, CYD, BallotCouncil
 
 
 def prepare_admissions(count: int, tellers: int = 1) -> tuple[BallotCouncil, list[bytes]]:

@@ -9,10 +9,7 @@ from protocol.council.operations import kinds
 from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, EarlyCloseTasks, has_every_answer
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import copy_council
-from tests.support.councils.small_councils import Person
-from tests.support.federations.federations import found_parent, found_test_commune, seat_council
-from tests.unit.council.federation.test_founder_handover import leave
-from tests.unit.council.voting.test_ballot import (
+from tests.support.councils.ballot_councils import (
     ADA,
     BEN,
     CYD,
@@ -21,6 +18,9 @@ from tests.unit.council.voting.test_ballot import (
     get_certificate,
     open_adoption_ballot,
 )
+from tests.support.councils.small_councils import Person
+from tests.support.federations.federations import found_parent, found_test_commune, seat_council
+from tests.unit.council.federation.test_founder_handover import leave
 from tests.unit.council.voting.test_withdrawal import PROFILES, ineffective_rule, make_council, withdraw
 
 MINUTE = 60_000

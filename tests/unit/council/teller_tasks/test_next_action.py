@@ -16,9 +16,9 @@ from protocol.keys import REVOCATION_DOMAIN, sign
 from protocol.log.operation import MAX_PARTS
 from protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import copy_council
+from tests.support.councils.ballot_councils import ADA, BEN, CYD, HOUR, BallotCouncil
 from tests.support.councils.small_councils import Person, default_rules
 from tests.support.harness.step_counter import count_instructions
-from tests.unit.council.voting.test_ballot import ADA, BEN, CYD, HOUR, BallotCouncil
 from tests.unit.council.voting.test_ballot_refusals import (
     by_teller,
     make_closed_ballot,

@@ -5,7 +5,7 @@ import pytest
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.teller_tasks.ordering_budget import MAX_REST, OrderingBudget
 from tests.support.councils import concurrent_logs as logs
-from tests.unit.council.voting.test_ballot import ADA, BEN, BallotCouncil
+from tests.support.councils.ballot_councils import ADA, BEN, BallotCouncil
 
 
 def build_hall(tellers, **charter):

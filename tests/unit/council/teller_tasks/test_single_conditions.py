@@ -15,10 +15,10 @@ from protocol.council.voting.lost_keys import LOST_KEY_RULE
 from protocol.log.operation import Content
 from protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import found_with_members, new_tellers, revoke
-from tests.attacks.test_roll import rekey
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.councils.deciding_councils import PLAIN, V3World, cashier_effect
 from tests.support.councils.four_tellers import DAY, HALLS
+from tests.support.councils.roll_changes import rekey
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person, Teller, default_rules
 from tests.support.federations.delegate_federations import DelegateFederation

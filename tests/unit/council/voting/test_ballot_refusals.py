@@ -17,10 +17,9 @@ from protocol.log.operation import Content
 from protocol.tellers.agreement import NIL_VALUE
 from protocol.tellers.ballot_close import CastVote, CountedCasts
 from protocol.tellers.votes_hidden_until_close import BOX_SIZE, compute_commitment, seal_boxes
+from tests.support.councils.ballot_councils import ADA, BEN, CYD, HOUR, BallotCouncil, open_adoption_ballot
 from tests.support.councils.small_councils import Person, attachment
 from tests.vectors.council_histories import accept_anyway
-
-from .test_ballot import ADA, BEN, CYD, HOUR, BallotCouncil, open_adoption_ballot
 
 DOV = Person("Dov")
 SECRET = bytes(16)

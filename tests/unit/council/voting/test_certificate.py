@@ -24,9 +24,9 @@ from protocol.keys import DECISION_DOMAIN, ENROLMENT_DOMAIN, POSSESSION_DOMAIN, 
 from protocol.log.operation import MAX_PARTS, Content, Envelope, decode_envelope
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import copy_council
+from tests.support.councils.ballot_councils import ADA, BEN, CYD, HOUR, BallotCouncil
 from tests.support.councils.small_councils import Person, Teller
 
-from .test_ballot import ADA, BEN, CYD, HOUR, BallotCouncil
 from .test_ballot_refusals import by_teller, open_ballot
 
 ROUNDS = (0, 1, 2)

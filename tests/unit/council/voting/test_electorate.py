@@ -8,9 +8,9 @@ from protocol.council.epoch.transition import revocation_message
 from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import leave, membership, remove, revoke
-from tests.attacks.test_roll import enrol, rekey
 from tests.support.councils.changing_rolls import NIGHTS, RULES, assert_converges, assert_verifiable, readmit
 from tests.support.councils.deciding_councils import PLAIN, V3World
+from tests.support.councils.roll_changes import enrol, rekey
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person
 from tests.support.harness.repetitions import repetitions

@@ -13,9 +13,9 @@ from protocol.keys import LEAVE_DOMAIN, sign
 from protocol.log.operation import Content
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import found_with_members, membership
-from tests.attacks.test_roll import rekey
 from tests.support.councils.changing_rolls import RULES, assert_verifiable, readmit
 from tests.support.councils.council_replicas import Computers
+from tests.support.councils.roll_changes import rekey
 from tests.support.councils.small_councils import Invitation, Person, Teller, seed
 from tests.support.harness.case_selection import select_cases
 

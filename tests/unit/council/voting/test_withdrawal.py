@@ -11,8 +11,7 @@ from protocol.council.operations import kinds
 from protocol.council.voting.withdrawal import Withdrawal, find_withdrawal_time
 from protocol.ids import Membership
 from tests.attacks.councils import copy_council
-from tests.support.councils.small_councils import Person, default_rules, seed
-from tests.unit.council.voting.test_ballot import (
+from tests.support.councils.ballot_councils import (
     ADA,
     BEN,
     CYD,
@@ -21,6 +20,7 @@ from tests.unit.council.voting.test_ballot import (
     get_certificate,
     open_adoption_ballot,
 )
+from tests.support.councils.small_councils import Person, default_rules, seed
 
 PROFILES = [("1", 1), ("3-absence", 3), ("4", 4)]
 

@@ -31,8 +31,8 @@ from tests.support.federations.federation_starts import (
     sign_steps,
 )
 from tests.support.federations.federations import epochs_from
+from tests.support.federations.seat_applicants import create_service
 from tests.support.pages.page_client import open_pages
-from tests.unit.engine.federation.test_seat_applications import create_service
 from tests.unit.engine.federation.test_teller_offers import run_exchange
 from tests.vectors.council_histories import charter_change, run_tellers
 

@@ -27,10 +27,7 @@ from tests.pages.halls import store_keys
 from tests.support.councils.restored_councils import replace_teller
 from tests.support.councils.small_councils import Teller, build_epoch_operation
 from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
-from tests.support.nodes.homes import PASSPHRASE, open_service
-from tests.support.pages.page_client import open_pages
-from tests.unit.cli.test_doctor_advice import run_teller_node, submit_all
-from tests.unit.engine.federation.test_seat_applications import (
+from tests.support.federations.seat_applicants import (
     ABOVE,
     ELSEWHERE,
     build_applicant,
@@ -38,6 +35,9 @@ from tests.unit.engine.federation.test_seat_applications import (
     fail_to_send,
     submit_logs,
 )
+from tests.support.nodes.homes import PASSPHRASE, open_service
+from tests.support.pages.page_client import open_pages
+from tests.unit.cli.test_doctor_advice import run_teller_node, submit_all
 
 FOUR = tuple(map(Teller, ("barn", "forge", "school", "dock")))
 HERE, MOVED = "/ip4/127.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/2"

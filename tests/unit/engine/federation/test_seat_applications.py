@@ -6,15 +6,12 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
 from node.engine.federation.seat_applications import SeatApplicationExchange, build_application, verify_application
-from node.engine.serialization.key_offers import CouncilAddress
 from node.engine.serialization.seat_application import pack_application, read_application
-from node.engine.storage.store import Store
 from node.views.pending.inbox import list_inbox_items
 from node.views.queries.federation.seats import build_seats
 from protocol.ids import format_operation_id
-from tests.support.councils.small_councils import Person, Teller, World, seed, wire
+from tests.support.councils.small_councils import Teller, seed
 from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
@@ -22,45 +19,18 @@ from tests.support.federations.federations import (
     deliver_epochs,
     epochs_from,
     found_parent,
-    found_test_commune,
     submit_application,
+)
+from tests.support.federations.seat_applicants import (
+    ABOVE,
+    ELSEWHERE,
+    build_applicant,
+    create_service,
+    fail_to_send,
+    submit_logs,
 )
 
 pytestmark = pytest.mark.trio
-
-ABOVE = Teller("valley 0")
-ELSEWHERE = seed("node", "elsewhere")
-
-
-async def create_service(path: Path, teller: Teller, *worlds: World) -> CouncilService:
-    service = CouncilService(Store(path), lambda: max(world.clock for world in worlds), teller.node, teller.key)
-    await submit_logs(service, *worlds)
-    return service
-
-
-async def submit_logs(service: CouncilService, *worlds: World) -> None:
-    for world in worlds:
-        held = service.councils.get(world.council.id, ())
-        await service.submit([wire(one) for one in world.said if one.operation.id not in held])
-
-
-async def fail_to_send(peer: bytes, council: bytes, paper: bytes) -> bool:
-    return False
-
-
-def build_applicant() -> tuple[World, World, list[Person]]:
-    """Return a federation, and a council with its members that has decided to join it and knows its address."""
-    parent, (child, people) = found_parent(), found_test_commune("mill")
-    decide(child, people, {"kind": "join", "parent": parent.council.id})
-    parent_address = CouncilAddress(parent.council.id, "The valley", ((ABOVE.node, ()),)).text()
-    child.say(
-        people[0],
-        "comment.write",
-        {"on": child.council.id, "text": 0},
-        (child.council.id,),
-        texts=(f"Come!\n{parent_address}",),
-    )
-    return parent, child, people
 
 
 async def test_application_is_submitted_once_there_is_a_delegate(tmp_path: Path) -> None:

@@ -26,13 +26,7 @@ from tests.support.federations.federations import (
     found_test_commune,
     seat_council,
 )
-from tests.unit.engine.federation.test_seat_applications import (
-    ABOVE,
-    build_applicant,
-    create_service,
-    fail_to_send,
-    submit_logs,
-)
+from tests.support.federations.seat_applicants import ABOVE, build_applicant, create_service, fail_to_send, submit_logs
 
 pytestmark = pytest.mark.trio
 

@@ -11,7 +11,7 @@ from tests.life.commune import MemoryService
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.table_tests import for_each_row
-from tests.unit.views.queries.test_ballots import ADA, BEN
+from tests.support.nodes.council_on_node import ADA, BEN
 
 
 @for_each_row(

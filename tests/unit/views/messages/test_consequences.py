@@ -30,8 +30,8 @@ from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from tests.attacks.councils import leave
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, TELLERS, CouncilOnNode
-from tests.unit.views.queries.test_proposals import admit, membership
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, TELLERS, CouncilOnNode
+from tests.support.nodes.proposals_on_node import admit, membership
 
 pytestmark = pytest.mark.trio
 

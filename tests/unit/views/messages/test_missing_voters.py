@@ -6,8 +6,7 @@ import pytest
 
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import open_pages, plain_page_text
 
 pytestmark = pytest.mark.trio
 ADA, BEN, CYD, DOV, EVE = map(Person, ("Ada", "Ben", "Cyd", "Dov", "Eve"))

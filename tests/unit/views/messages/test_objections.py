@@ -6,8 +6,8 @@ from node.views.messages.motions.objections import list_objections, parse_object
 from node.views.pending.inbox import list_inbox_items
 from node.views.queries.news import list_news
 from tests.support.councils.small_councils import Person
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
-from tests.unit.views.queries.test_proposals import hall, membership, move_adoption
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
+from tests.support.nodes.proposals_on_node import hall, membership, move_adoption
 
 __all__ = ["hall"]
 

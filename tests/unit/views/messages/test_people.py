@@ -9,8 +9,8 @@ from protocol.ids import format_did_key
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
 from tests.support.councils.small_councils import Person, attachment
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
-from tests.unit.views.queries.test_proposals import hall
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
+from tests.support.nodes.proposals_on_node import hall
 
 __all__ = ["hall"]
 

@@ -8,9 +8,9 @@ from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode
-from tests.unit.views.queries.test_proposals import hall as founded
-from tests.unit.views.queries.test_proposals import membership, proposal_answer
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, HOUR, CouncilOnNode
+from tests.support.nodes.proposals_on_node import hall as founded
+from tests.support.nodes.proposals_on_node import membership, proposal_answer
 
 __all__ = ["founded"]
 

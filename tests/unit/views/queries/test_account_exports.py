@@ -11,9 +11,9 @@ from node.features.year.queries import get_period_sums
 from node.views.messages.people import PeopleNames
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, COUNCIL_ACCOUNT, MEMBER_ACCOUNT
 from tests.support.councils.small_councils import Person
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
+from tests.support.nodes.proposals_on_node import membership
 from tests.unit.views.messages.test_strongly_affected import founded, hall
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
-from tests.unit.views.queries.test_proposals import membership
 
 __all__ = ["founded", "hall"]
 

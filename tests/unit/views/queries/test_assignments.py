@@ -12,9 +12,9 @@ from node.views.queries.motions.decisions import list_decisions
 from node.views.schemas.annotations import UndertakingAnswer
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, HOUR, CouncilOnNode
+from tests.support.nodes.proposals_on_node import membership, move_adoption, proposal_answer
 from tests.unit.views.messages.test_strongly_affected import founded, hall
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode
-from tests.unit.views.queries.test_proposals import membership, move_adoption, proposal_answer
 
 __all__ = ["founded", "hall"]
 

@@ -4,9 +4,9 @@ import pytest
 
 from node.views.messages.discussion.comment_texts import list_earlier_texts
 from node.views.schemas import CommentAnswer
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
+from tests.support.nodes.proposals_on_node import proposal_answer
 from tests.unit.views.messages.test_strongly_affected import founded, hall
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
-from tests.unit.views.queries.test_proposals import proposal_answer
 
 __all__ = ["founded", "hall"]
 

@@ -9,9 +9,9 @@ from node.views.pending.inbox import list_inbox_items
 from node.views.schemas import CommentAnswer
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
+from tests.support.nodes.proposals_on_node import membership, proposal_answer
 from tests.unit.views.messages.test_strongly_affected import founded, hall
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
-from tests.unit.views.queries.test_proposals import membership, proposal_answer
 
 __all__ = ["founded", "hall"]
 

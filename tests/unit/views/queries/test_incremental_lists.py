@@ -6,8 +6,8 @@ from node.views.queries.ballots.ballots import list_ballots
 from node.views.queries.councils import list_epochs
 from node.views.queries.discussion.proposals import list_proposals
 from protocol.ids import format_operation_id
-from tests.unit.views.queries.test_ballots import ADA, BEN, HOUR, CouncilOnNode
-from tests.unit.views.queries.test_proposals import hall
+from tests.support.nodes.council_on_node import ADA, BEN, HOUR, CouncilOnNode
+from tests.support.nodes.proposals_on_node import hall
 
 __all__ = ["hall"]
 

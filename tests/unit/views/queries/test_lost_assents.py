@@ -19,8 +19,8 @@ from node.views.queries.motions.related_items import list_related_items
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
-from tests.unit.views.queries.test_proposals import hall, membership
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
+from tests.support.nodes.proposals_on_node import hall, membership
 from tests.vectors.council_histories import charter_change, decide
 
 __all__ = ["hall"]

@@ -8,11 +8,11 @@ from msgspec import to_builtins
 
 from node.formats.parsing.pledges import build_pledge_question
 from protocol.ids import format_operation_id
+from tests.support.councils.farm_councils import build_classes
 from tests.support.councils.small_councils import wire
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune
 from tests.support.federations.federations import VALLEY, build_mandate, decide, found_parent
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import build_classes, plain_page_text
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio

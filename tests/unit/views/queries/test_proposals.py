@@ -19,54 +19,18 @@ from node.views.queries.motions.assent_operations import build_assent_plan, buil
 from node.views.queries.motions.decisions import list_decisions
 from node.views.queries.motions.lost_assents import list_lost_assents
 from node.views.queries.news import list_news
-from node.views.schemas import ProposalAnswer
 from protocol.council.epoch.transition import revocation_message
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, derive_public_key, sign
-from tests.support.councils.small_councils import Person, World, seed, small_charter, wire
+from tests.support.councils.small_councils import Person, seed, wire
 from tests.support.federations.federation_ballots import YES, FederationBallot
 from tests.support.harness.step_counter import count_instructions
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, HOUR, TELLERS, CouncilOnNode
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, HOUR, CouncilOnNode
+from tests.support.nodes.proposals_on_node import admit, hall, membership, move_adoption, proposal_answer
+
+__all__ = ["hall"]
 
 pytestmark = pytest.mark.trio
-
-
-@pytest.fixture
-async def hall(tmp_path: Path) -> CouncilOnNode:
-    """A council of Ada, Ben and Cleo, in which more than half must agree to adopt a text."""
-    clock = [1_790_000_000_000]
-    service = CouncilService(Store(tmp_path / "db"), lambda: clock[0], derive_public_key(seed("node", "here")))
-    service.load()
-    world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}), tellers=TELLERS[:1])
-    staged = CouncilOnNode(service, world, clock, [TELLERS[0]])
-    await admit(staged, BEN, ADA)
-    await admit(staged, CLEO, ADA, BEN)
-    return staged
-
-
-async def admit(hall: CouncilOnNode, who: Person, *by: Person) -> bytes:
-    """Let the members `by` admit a person, and return the id of her membership."""
-    request = hall.world.request(hall.world.invite(by[0]), who)
-    motion = hall.world.move(by[0], {"kind": "admit", "request": request}, (request,))
-    for other in by[1:]:
-        hall.world.assent(other, motion)
-    await hall.settle()
-    assert request in hall.council.head.members
-    return request
-
-
-def membership(hall: CouncilOnNode, who: Person) -> bytes:
-    return hall.council.head.persons()[who.key]
-
-
-def move_adoption(hall: CouncilOnNode, who: Person, proposal: bytes, version: bytes | None = None) -> bytes:
-    version = version or proposal
-    effect = {"kind": "adopt", "proposal": proposal, "version": version}
-    return hall.world.move(who, effect, (proposal, version))
-
-
-def proposal_answer(hall: CouncilOnNode, proposal: bytes, newest: int | None = None) -> ProposalAnswer:
-    return proposals.build_proposal_answer(hall.service, hall.council, hall.council.talk.proposals[proposal], newest)
 
 
 def proposal_state(hall: CouncilOnNode, proposal: bytes, who: Person) -> str:

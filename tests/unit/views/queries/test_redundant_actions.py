@@ -2,8 +2,8 @@
 
 from node.views.queries.motions.redundant_actions import find_redundant_reason
 from tests.attacks.councils import found_with_members
+from tests.support.councils.program_keys import enrol
 from tests.support.councils.small_councils import seed
-from tests.unit.council.membership.test_program_keys import enrol
 
 
 def test_ineffective_enrolment_of_a_program_has_a_reason() -> None:

@@ -31,11 +31,11 @@ from protocol.council.epoch.transition import revocation_message
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
+from tests.support.councils.farm_councils import ADA, BEN, CYD
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import PageClient, open_pages
 from tests.support.services.notification_services import FakePushService, Phone, encode_base64, encode_point
 from tests.unit.council.federation.test_founder_handover import leave
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD
 from tests.vectors.council_histories import PunctualWitness, open_ballot
 
 HOUR = 3_600_000

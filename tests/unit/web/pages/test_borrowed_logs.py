@@ -14,7 +14,7 @@ from tests.support.councils.small_councils import seed
 from tests.support.federations.reading_passes import sign_pass
 from tests.support.federations.towers import DAY, build_tower
 from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_higher_delegates import create_calendar, deliver, get_path
+from tests.support.pages.tier_pages import create_calendar, deliver, get_path
 from tests.vectors.council_histories import open_ballot
 
 pytestmark = pytest.mark.trio

@@ -5,10 +5,9 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import format_operation_id
+from tests.support.assemblies.assembly_pages import ROOF, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
-from tests.support.pages.page_client import open_pages
-from tests.unit.features.test_assembly_pages import ROOF, build_assembly_path
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.vectors.council_histories import cast_in_ballot
 
 pytestmark = pytest.mark.trio

@@ -21,9 +21,9 @@ from node.views.schemas.ballot_drafts import BallotAsked
 from protocol.council.operations.committees import Reform
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.small_councils import Person
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, HOUR, CouncilOnNode
+from tests.support.nodes.proposals_on_node import hall, membership
 from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode
-from tests.unit.views.queries.test_proposals import hall, membership
 from tests.unit.web.pages.test_feature_combinations import pass_motion
 
 __all__ = ["hall"]

@@ -7,8 +7,8 @@ import pytest
 
 from node.formats.i18n.languages import Language
 from protocol.ids import format_operation_id
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
+from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio

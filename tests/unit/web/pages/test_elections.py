@@ -14,9 +14,8 @@ from protocol.council.assembly.elections import build_election_terms
 from protocol.council.voting.certificate import build_certificate
 from protocol.ids import format_operation_id
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
-from tests.support.pages.page_client import open_pages
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.support.pages.proof_checker import check_files
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 from tests.vectors.council_histories import cast_in_ballot
 
 QUESTION = TickedElection("schulze-winning/1", ["Ben", "Cyd", "Nona", NO_ONE], 2, {"status_quo": 3})

@@ -16,21 +16,21 @@ from node.web.pages import paper_votes
 from node.web.search_index import SearchIndex
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, revoke
-from tests.attacks.test_roll import enrol, rekey
+from tests.support.councils import farm_councils
+from tests.support.councils.farm_councils import make_council
+from tests.support.councils.roll_changes import enrol, rekey
 from tests.support.councils.small_councils import Person
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
+from tests.support.nodes.proposals_on_node import admit, hall, membership, move_adoption, proposal_answer
 from tests.support.pages.page_client import open_pages
 from tests.unit.views.queries.test_assignments import DAY, date_in_days, pending_assignments, write_assignment
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
-from tests.unit.views.queries.test_proposals import admit, hall, membership, move_adoption, proposal_answer
-from tests.unit.web.pages import test_pledge_rounds
-from tests.unit.web.pages.test_pledge_rounds import make_council
 
 __all__ = ["hall"]
 
 pytestmark = pytest.mark.trio
 
 DAN = Person("Dan")
-FARMERS = test_pledge_rounds.ADA, test_pledge_rounds.BEN, test_pledge_rounds.CYD
+FARMERS = farm_councils.ADA, farm_councils.BEN, farm_councils.CYD
 
 
 async def pass_motion(hall: CouncilOnNode, effect: dict[str, Any], *who: Person, needs: tuple[bytes, ...] = ()) -> None:

@@ -14,7 +14,7 @@ from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate, submit_application
 from tests.support.federations.towers import DAY, build_tower, set_clocks
-from tests.unit.web.pages.test_higher_delegates import get_path, list_forms, open_hall
+from tests.support.pages.tier_pages import get_path, list_forms, open_hall
 from tests.unit.web.pages.test_start_federation import LEA, build_commune, found_valley, open_valley
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]

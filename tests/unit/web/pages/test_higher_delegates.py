@@ -2,8 +2,6 @@
 
 import json
 import re
-from contextlib import asynccontextmanager
-from html import unescape
 from itertools import pairwise, product
 
 import pytest
@@ -15,43 +13,18 @@ from node.web.notifications.email_digests import build_digest
 from protocol.council.operations.seats import HandUp
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from tests.attacks.councils import membership, revoke
-from tests.support.councils.small_councils import World, wire
+from tests.support.councils.small_councils import World
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate
 from tests.support.federations.towers import DAY, build_tower, set_clocks
-from tests.support.pages.page_client import open_pages
+from tests.support.pages.tier_pages import create_calendar, deliver, get_path, list_forms, open_hall
 from tests.vectors.council_histories import open_ballot
 
 pytestmark = pytest.mark.trio
 
 
-async def deliver(pages, tiers):
-    set_clocks(tiers)
-    for tier in tiers:
-        known = pages.node.service.councils.get(tier.id, ())
-        await pages.node.service.submit([wire(one) for one in tier.world.said if one.operation.id not in known])
-
-
-@asynccontextmanager
-async def open_hall(folder, tiers):
-    """Open the pages of the first council, on a node that has all the logs."""
-    set_clocks(tiers)
-    async with open_pages(folder, tiers[0].world) as pages:
-        await deliver(pages, tiers)
-        yield pages
-
-
-def get_path(tier):
-    return f"//c/{format_operation_id(tier.id)}"
-
-
 def get_delegate_path(child, parent):
     return f"{get_path(child)}/federation/{format_operation_id(parent.id)}/delegate"
-
-
-def list_forms(page, action):
-    forms = re.findall(f'<form[^>]*data-act="{action}"[^>]*>', page)
-    return [{name: unescape(value) for name, value in re.findall(r'data-(\w+)="([^"]*)"', form)} for form in forms]
 
 
 def appoint(child, parent, *people, **terms):
@@ -75,12 +48,6 @@ def build_region(*days):
     for commune, length in zip(communes, days, strict=True):
         appoint(commune, district, commune.people[0], until=now + length * DAY)
     return tiers
-
-
-async def create_calendar(pages, who, tier, device=0):
-    await pages.press(who, f"{get_path(tier)}/calendar", {"open": True}, device=device)
-    me = pages.hall.find_membership(pages.node.service.councils[tier.id], who.device())
-    return f"//calendar/{pages.hall.calendar_links.find_secret(me)}.ics"
 
 
 def get_end(child, parent):

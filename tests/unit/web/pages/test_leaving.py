@@ -12,12 +12,12 @@ from node.views.queries.news import list_news
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
 from tests.life.stories import commune_after
-from tests.support.pages.page_client import open_pages
-from tests.unit.views.queries.test_ballots import CouncilOnNode
+from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
+from tests.support.nodes.council_on_node import CouncilOnNode
+from tests.support.nodes.proposals_on_node import hall
+from tests.support.nodes.proposals_on_node import membership as member
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.unit.views.queries.test_lost_assents import upgrade_rules
-from tests.unit.views.queries.test_proposals import hall
-from tests.unit.views.queries.test_proposals import membership as member
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
 
 __all__ = ["hall"]
 

@@ -5,10 +5,10 @@ import re
 import pytest
 
 from protocol.ids import format_operation_id
+from tests.support.assemblies.assembly_pages import ROOF
 from tests.support.assemblies.small_assemblies import ADA, BEN, DAY, MINUTE, AssemblyCouncil
-from tests.support.pages.page_client import open_pages
-from tests.unit.features.test_assembly_pages import ROOF
-from tests.unit.web.pages.test_pledge_rounds import make_council, plain_page_text
+from tests.support.councils.farm_councils import make_council
+from tests.support.pages.page_client import open_pages, plain_page_text
 
 pytestmark = pytest.mark.trio
 

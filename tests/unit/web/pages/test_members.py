@@ -10,10 +10,10 @@ from node.views.queries.members.member_activity import list_contributions
 from protocol.ids import format_operation_id
 from tests.pages.halls import admit_member, request_to_join
 from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
+from tests.support.nodes.proposals_on_node import hall as founded
+from tests.support.nodes.proposals_on_node import membership
 from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
-from tests.unit.views.queries.test_proposals import hall as founded
-from tests.unit.views.queries.test_proposals import membership
 
 __all__ = ["founded"]
 

@@ -9,8 +9,8 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.nodes.council_on_node import ADA, BEN
 from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.views.queries.test_ballots import ADA, BEN
 from tests.unit.web.pages.test_decided import adopt_text
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 

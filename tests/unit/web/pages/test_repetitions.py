@@ -9,8 +9,8 @@ import pytest
 from protocol.ids import format_operation_id
 from tests.life.page_links import serve_pages
 from tests.life.stories import commune_after
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, hold_pledge_round, make_council, plain_page_text
+from tests.support.councils.farm_councils import ADA, BEN, hold_pledge_round, make_council
+from tests.support.pages.page_client import open_pages, plain_page_text
 
 pytestmark = pytest.mark.trio
 

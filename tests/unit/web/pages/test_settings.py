@@ -8,8 +8,8 @@ import pytest
 from protocol.ids import format_did_key
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World
+from tests.support.nodes.council_on_node import ADA, BEN, CLEO
 from tests.support.pages.page_client import open_pages
-from tests.unit.views.queries.test_ballots import ADA, BEN, CLEO
 
 pytestmark = pytest.mark.trio
 

@@ -22,8 +22,8 @@ from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, template_charter, wire
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF
 from tests.support.federations.federations import build_mandate, decide, submit_application
+from tests.support.files.source_files import ROOT
 from tests.support.pages.page_client import PageClient, open_pages
-from tests.unit.test_conventions import ROOT
 
 LEA = Person("Lea")
 START = "Start with these communes"

@@ -8,8 +8,7 @@ import pytest
 from protocol.ids import format_operation_id
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World, small_charter
-from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.unit.web.pages.test_proposal_list import DAY, read_rows
 
 pytestmark = pytest.mark.trio

@@ -16,9 +16,8 @@ from tests.life.page_elements import parse_page
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.federations.delegate_federations import DelegateFederation
-from tests.support.pages.page_client import open_pages
+from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.unit.web.pages.test_matters import open_commune_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, decide, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio

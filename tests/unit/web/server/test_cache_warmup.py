@@ -8,8 +8,8 @@ from trio.testing import MockClock
 
 from node.web.search_index import SearchIndex
 from node.web.server.cache_warmup import keep_caches_warm
-from tests.unit.views.queries.test_ballots import ADA, BEN, CouncilOnNode
-from tests.unit.views.queries.test_proposals import hall
+from tests.support.nodes.council_on_node import ADA, BEN, CouncilOnNode
+from tests.support.nodes.proposals_on_node import hall
 
 __all__ = ["hall"]
 

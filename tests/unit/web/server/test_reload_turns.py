@@ -14,8 +14,8 @@ from node.web.server.reload_turns import ReloadTurns
 from node.web.visits import Visit
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
+from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council
 
 pytestmark = pytest.mark.trio
 
