@@ -8,9 +8,10 @@ from node.features.accounts.amounts_messages import format_duration
 from node.features.till.payments_queries import build_payment
 from node.formats.i18n.languages import Language
 from node.views.messages.people import PeopleNames
-from node.views.queries.motions.riders import list_confirmed_entries
+from node.views.queries import hooks
 from protocol.council.accounting.accounts import is_between_members
-from protocol.council.accounting.signed_entry import SignedEntry
+from protocol.council.accounting.book import Book
+from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
 from protocol.council.units import MINUTES
@@ -21,11 +22,28 @@ def describe_closings(service: CouncilSource, council: Council, version: bytes) 
     if not council.book.closes(version):
         return []
     names = PeopleNames(service, council)
-    entries = list_confirmed_entries(council.book, version)
+    entries = _list_confirmed_entries(council.book, version)
     return [
         names.language.gettext("Deciding this closes our accounts for a period."),
         *(_describe_entry(service, council, names, entry) for entry in entries),
     ]
+
+
+@hooks.list_riders.implement
+def list_riders(council: Council, version: bytes) -> list[hooks.Rider]:
+    """List a version's closings, of which the first applies."""
+    confirmed = [entry.id for entry in _list_confirmed_entries(council.book, version)]
+    return [hooks.Rider(close.body, confirmed) for close in council.book.closes(version)]
+
+
+def _list_confirmed_entries(book: Book, version: bytes) -> list[SignedEntry[Entry]]:
+    """List the entries that a version's closings would count without the usual confirmations, in log order."""
+    ids = set[bytes]()
+    for close in book.closes(version):
+        ids.update(close.body.entries or ())
+        # A closing is judged by its own past, from which its author can leave out an objection or a revocation.
+        ids.update(id for id in book.counted_before(close.id) if not book.counts(id))
+    return sorted(filter(None, map(book.entry, ids)), key=get_log_position)
 
 
 def _describe_entry(service: CouncilSource, council: Council, names: PeopleNames, entry: SignedEntry[Entry]) -> str:

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from node.views.schemas.news import NewsAnswer
     from protocol.council.council import Council
     from protocol.council.discussion.proposals import Proposal
+    from protocol.council.operations.base import Body
     from protocol.council.voting.ballot import Ballot
     from protocol.ids import Membership
 
@@ -31,6 +32,13 @@ class HideRequest(NamedTuple):
     time: int
     hidden: bool
     reason: int | None
+
+
+class Rider(NamedTuple):
+    """Data that takes effect with a text. confirmed: the ids of entries that would count without confirmations."""
+
+    body: Body
+    confirmed: Sequence[bytes] = ()
 
 
 @function_hook("queries")
@@ -59,6 +67,11 @@ def find_carried_data(service: CouncilSource, council: Council, version: bytes, 
 @list_hook("queries")
 def list_adoption_effects(service: CouncilSource, council: Council, version: bytes, /) -> Iterable[str]:
     """List sentences on what adopting a version does besides its words and files, which need not mention it."""
+
+
+@function_hook("queries")
+def list_riders(council: Council, version: bytes, /) -> Iterable[Rider]:
+    """List what adopting a version puts into effect, the prevailing one first. If it changes, members read it again."""
 
 
 @list_hook("queries")

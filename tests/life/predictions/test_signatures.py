@@ -17,7 +17,7 @@ pytestmark = pytest.mark.slow
 
 PLANTED = [
     ("people", "ballot / false consent / page", council_formats, "list_skipped", lambda *_: []),
-    ("amounts", "report / debt / page", closing_queries, "list_confirmed_entries", lambda *_: []),
+    ("amounts", "report / debt / page", closing_queries, "_list_confirmed_entries", lambda *_: []),
     ("term limit", "ballot / postdated / page", early_close, "exceeds_term_limit", lambda *_: False),
     ("dates", "middle tier / backdated / terminal", waiting_details, "_list_term_dates", lambda *_: []),
     ("term limit", "motion / postdated / terminal", obsolete_motions, "find_misleading_reason", lambda *_: None),
