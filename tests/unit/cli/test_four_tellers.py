@@ -106,4 +106,4 @@ def test_commands_warn_of_tellers_that_are_off_and_name_them(tmp_path: Path, clo
         clock.pass_by(660)
         for command in ((), ("doctor",)):
             (line,) = (one for one in ana.moot(*command).out.splitlines() if "A new vote is waiting for" in one)
-            assert all(peer in line for peer in absent)
+            assert all(f"…{peer[-8:]}" in line for peer in absent)

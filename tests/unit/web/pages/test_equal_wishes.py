@@ -5,6 +5,7 @@ import pytest
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.federations.federations import decide, found_test_commune, submit_application
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.signing_scenes import ADA, BEN, CLEO, Commune, press_agree, type_command
 
 DAN = Person("Dan")
@@ -39,11 +40,7 @@ def list_decided(us):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "wishes",
-    [
-        terms_days_apart,
-        different_reasons,
-        *(pytest.param(one, marks=pytest.mark.exhaustive) for one in (terms_seconds_apart, shares_in_another_order)),
-    ],
+    repetitions([terms_days_apart, different_reasons, terms_seconds_apart, shares_in_another_order], quick=2, long=0),
 )
 def test_a_waiting_command_joins_the_same_wish_made_apart(tmp_path, wishes):
     us = Commune()
