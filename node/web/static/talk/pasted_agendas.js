@@ -5,16 +5,23 @@ import { cleanList, readOrdinal, removeBullet } from "./pasted_lists.js";
 import { splitList } from "../base/typed_text.js";
 
 // The groups are a word as in "TOP 2", the number, a sub-item as in "2.1" or "2a", and the sign that ends the mark.
-const NUMBER = /^((?:TOP|Top|Item|Punkt|Point|Punto|البند) ?)?\(?([0-9٠-٩]{1,2})((?:\.[0-9٠-٩]{1,2})+|[. ]?[a-z](?=[.)])|\.?[a-z])?(\.\)|[.):]|\.? ?[-–—])?(?: |(?<=[.)])(?=\p{Lu}))/u;
+const NUMBER = /^((?:TOP|Top|Item|Punkt|Point|Punto|البند) ?)?\(?([0-9٠-٩]{1,2})((?:\.[0-9٠-٩]{1,2})+|[. ]?[a-z](?=[.)])|\.?[a-z])?(\.\)|[.):]|\.? ?[-–—])?(?: |(?=\p{Lu}))/u;
 // "A. Smith" is a name, so a capital needs a bracket.
 const LETTER = /^\(?([a-z]|[A-Z](?=\)))(?:\.\)|[.)]) /;
 const ROMAN = /^\(?(?=[ivx])(x{0,2}(?:ix|iv|v?i{0,3}))[.)] /i;
 // A number that is further ahead is more likely a date, as in "15. Mai".
 const MAX_STEP = 5;
 
+// Without a space, only a full stop or a bracket ends a mark: "2.Roof" has one, and "3D printer" has none.
+/** @type {(line: string) => RegExpExecArray | null} */
+function findNumber(line) {
+  const mark = NUMBER.exec(line);
+  return mark && /[ .)]$/.test(mark[0]) ? mark : null;
+}
+
 /** @type {(lines: string[]) => string[]} */
 function removeNumbers(lines) {
-  const marks = lines.map((line) => NUMBER.exec(line));
+  const marks = lines.map(findNumber);
   const signed = marks.filter((mark) => mark?.[1] || mark?.[4]);
   let highest = signed[0] ? readOrdinal(signed[0][2]) : 0;
   let countsUp = false;
