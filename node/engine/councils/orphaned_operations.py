@@ -17,7 +17,7 @@ import trio
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.signature_pool import JOB_SIZE
 from node.engine.councils.submission_result import Rejected, WaitingForDependencies
-from node.engine.councils.waiting_bundles import BUNDLE_PATTERN
+from node.engine.councils.waiting_bundles import BUNDLE_PATTERN, is_from_log
 from node.engine.storage.salvage import SalvageReader
 from node.errors import Refused
 from node.support import private_files
@@ -192,12 +192,12 @@ class OrphanSubmitter:
                             return False
                         has_begun = True
                         if attachments or len(batch) == JOB_SIZE:
-                            done &= await self._submit_batch(bundle, batch, attachments)
+                            done &= await self._submit_batch(file, bundle, batch, attachments)
                             batch = []
                             attachments = []
                         batch.append(item.encode())
         bundle.finish()
-        return await self._submit_batch(bundle, batch, attachments) and done
+        return await self._submit_batch(file, bundle, batch, attachments) and done
 
     def _can_begin(self, operation: Operation) -> bool:
         """Return whether a bundle can be submitted, given its first operation.
@@ -207,12 +207,16 @@ class OrphanSubmitter:
         return not operation.council or operation.council in self._service.councils
 
     async def _submit_batch(
-        self, bundle: Bundle, batch: Sequence[bytes], attachments: Sequence[LargeAttachment]
+        self, file: Path, bundle: Bundle, batch: Sequence[bytes], attachments: Sequence[LargeAttachment]
     ) -> bool:
         assert bundle.head is not None
         council = bundle.head.council
         done = True
-        for outcome in await self._service.submit(batch):
+        outcomes = await self._service.submit(batch)
+        if is_from_log(file) and any(isinstance(outcome, Rejected) for outcome in outcomes):
+            # A log can hold what only peers may send, such as a text beyond a quota, and all the rest builds on it.
+            outcomes = await self._service.submit(batch, self._service.node)
+        for outcome in outcomes:
             if isinstance(outcome, Rejected):
                 log.warning("An operation that was saved beside the log was refused: %s", outcome.refusal)
             done &= not isinstance(outcome, Rejected | WaitingForDependencies)

@@ -28,7 +28,7 @@ from node.testing import LOOPBACK, address, connected, node_at, settled
 from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
 from protocol.log.operation import Envelope, select_inline_contents
 from tests.network.councils import HALL, keys_of
-from tests.support.councils.small_councils import Person, World, wire
+from tests.support.councils.small_councils import Person, World, small_charter, wire
 from tests.support.nodes.homes import Home
 
 # All tests damage copies of one database, so they share one worker.
@@ -404,3 +404,25 @@ def test_repair_command_reports_its_result(home: Config, world: World) -> None:
     (line,) = done["councils"]
     assert line["name"] == "Mill Lane"
     assert line["operations"] == 119
+
+
+@pytest.mark.trio
+async def test_an_operation_that_only_peers_may_send_does_not_block_a_restore(tmp_path: Path) -> None:
+    world = World(charter=small_charter(limits={"devices": 2, "nodes": 2, "storage": 1 << 20}))
+    world.proposal(ADA, text="x" * ((1 << 20) + 1))
+    world.admit(Person("Ben"), ADA)
+    config = Config(tmp_path / "home", LOOPBACK)
+    async with node_at(config.home) as node:
+        await node.service.submit([wire(world.said[0])])
+        await node.service.submit([wire(one) for one in world.said], ADA.node)
+        assert len(node.service.councils[world.council.id]) == len(world.said)
+    create_backup(config, tmp_path / "all.backup", 1)
+    with closing(sqlite3.connect(config.database_path)) as db:
+        db.execute("update operations set raw = x'00' where row = 1")
+        db.commit()
+    repair_database(config)
+    restore_backup(config, tmp_path / "all.backup")
+    async with node_at(config.home) as node:
+        with trio.fail_after(20):
+            await OrphanSubmitter(node.service, config.home, 0.0).submit_all()
+        assert len(node.service.councils[world.council.id]) == len(world.said)
