@@ -187,9 +187,8 @@ class _DatabaseRepair:
             self._reader.copy_tables(new)
             self._store = Store(new)
             cleanup.pop_all()
-        self._council_ids: dict[int, bytes] = {
-            number: council for council, number in self._store.load_council_numbers().items()
-        }
+        self._council_numbers: dict[bytes, int] = dict(self._store.load_council_numbers())
+        self._council_ids: dict[int, bytes] = {number: council for council, number in self._council_numbers.items()}
         self._references: dict[int, tuple[Council, bytes, tuple[ContentRef, ...]]] = {}
         self._orphans: dict[bytes, list[OrphanedOperation]] = {}
         self._batch = StoreBatch()
@@ -246,6 +245,10 @@ class _DatabaseRepair:
                 self._get_council(council).lost += 1
             return
         repaired = self._get_council(operation.council or operation.id)
+        number = self._council_numbers.get(repaired.id, saved.council)
+        if number != saved.council:
+            self._note_damage("operations were saved under another council's number")
+            saved = SavedOperation(saved.row, number, saved.id, saved.raw)
         if self._council_ids.setdefault(saved.council, repaired.id) != repaired.id:
             repaired.lost += 1  # The row has another council's number, so it is damaged.
             return
@@ -278,6 +281,10 @@ class _DatabaseRepair:
             self._references[saved.row] = (repaired.council, operation.id, operation.contents)
         if len(self._batch.operations) >= _BATCH_SIZE:
             self._flush_batch()
+
+    def _note_damage(self, message: str) -> None:
+        if message not in self._result.damage:
+            self._result.damage.append(message)
 
     def _keep_orphan(self, council: RepairedCouncil, envelope: Envelope, row: int) -> None:
         """Keep an intact operation that builds on missing ones, so that it can be added once these are back.

@@ -426,3 +426,13 @@ async def test_an_operation_that_only_peers_may_send_does_not_block_a_restore(tm
         with trio.fail_after(20):
             await OrphanSubmitter(node.service, config.home, 0.0).submit_all()
         assert len(node.service.councils[world.council.id]) == len(world.said)
+
+
+def test_a_changed_council_number_is_corrected(home: Config, world: World) -> None:
+    with closing(sqlite3.connect(home.database_path)) as db:
+        db.execute("update operations set council = 9 where row in (1, 50)")
+        db.commit()
+    report = repair_database(home)
+    assert len(report.damage) == 1
+    assert report.councils[world.council.id].operations == len(world.said)
+    trio.run(start_and_stop, home.home)
