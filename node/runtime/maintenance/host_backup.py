@@ -79,13 +79,20 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
 def restore_host(config: Config, folder: Path) -> int:
     """Restore a server and the councils that it hosts from `folder`, and return the number of councils.
 
-    Raise `Refused` as `restore_backup` does. Councils that were restored before the error stay, so this can be
-    repeated.
+    Raise `Refused` as `restore_backup` does. If a council cannot be restored, the others still are, since the next
+    backup would take them for deleted. This can be repeated.
     """
     restore_backup(config, find_server_backup(folder))
     files = [file for file in sorted(folder.glob(f"*{_SUFFIX}")) if is_room_label(file.stem)]
+    refusals = list[Refused]()
     for file in files:
-        restore_backup(Config(config.home / "rooms" / file.stem), file)
+        try:
+            restore_backup(Config(config.home / "rooms" / file.stem), file)
+        except Refused as refused:
+            refusals.append(refused)
+    if refusals:
+        summary = f"Councils restored: {len(files) - len(refusals)} of {len(files)}."
+        raise Refused(refusals[0].rule, "\n".join([*(refused.message for refused in refusals), summary]))
     return len(files)
 
 

@@ -8,6 +8,7 @@ import pytest
 from node.engine.home.backup_reminder import find_last_copy_time
 from node.engine.home.config import Config
 from node.engine.storage.store import Store
+from node.errors import Refused
 from node.runtime.maintenance.host_backup import back_up_host, restore_host
 from node.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of
@@ -84,3 +85,20 @@ async def test_the_backup_of_a_deleted_council_stays_for_a_month(
     monkeypatch.setattr("node.runtime.maintenance.host_backup.time.time", lambda: later)
     back_up_host(host, folder, NOW)
     assert list_files(folder) == ["host.backup"]
+
+
+@pytest.mark.trio
+async def test_one_damaged_file_does_not_keep_the_other_councils_from_being_restored(tmp_path: Path) -> None:
+    host = Config(tmp_path / "host", LOOPBACK)
+    folder = tmp_path / "kept"
+    async with node_at(host.home):
+        pass
+    for label in (MILL, FORD):
+        await write_council(host.home / "rooms" / label, World())
+    back_up_host(host, folder, NOW)
+    os.truncate(folder / f"{MILL}.backup", 5000)
+    fresh = Config(tmp_path / "fresh", LOOPBACK)
+    with pytest.raises(Refused, match=MILL):
+        restore_host(fresh, folder)
+    assert back_up_host(fresh, folder, NOW + 1).written == 1
+    assert not list(folder.glob("*.deleted"))
