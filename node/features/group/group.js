@@ -1,6 +1,7 @@
 // Groups among members: start one, ask more people, and join. form_actions.js passes these functions on.
 import { decode, encode } from "./codec.js";
 import { parseOperation, parsePerson, unhex } from "./ids.js";
+import { insistMatches } from "./mismatch.js";
 import { envelope } from "./operation.js";
 import { possession } from "./proofs.js";
 import { Away, call, place, say } from "./submit_operation.js";
@@ -49,8 +50,9 @@ export async function joinGroup({ path, council, device }, { group, choice, dept
 }
 
 // Enrol the computer to which the council is moving as a node of a group, so that it keeps a copy of the group.
-export async function takeGroupAlong({ device }, { group }) {
-  const { node, possession, addresses } = await call(`/c/${group}/groups/along`, {});
+export async function takeGroupAlong({ device }, { group, shown }) {
+  const { node, possession, addresses } = await call(`/c/${group}/groups/along?shown=${shown}`, {});
+  insistMatches(node === shown);
   await say(device, group, "node.enrol", { node: unhex(node), possession: unhex(possession), addresses });
   return {};
 }

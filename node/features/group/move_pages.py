@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from litestar import post
+from litestar.params import FromQuery
 
 from node.errors import Refused
 from node.views.messages.people import PeopleNames
@@ -38,6 +39,7 @@ def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
             context = {
                 "id": f"move-{id}",
                 "group": id,
+                "computer": move.node.hex(),
                 "keeper": PeopleNames(visit.service, council).administrator(move.node) or language.gettext("Someone"),
                 "deadline": move.until if visit.service.clock() < move.until else None,
                 "comes": group_moves.is_moving_along(group, move),
@@ -81,13 +83,17 @@ def _get_move(visit: Visit) -> PlannedMove:
 
 
 @post("/c/{council:str}/groups/along", status_code=200)
-async def take_group_along(visit: VisitDependency) -> NodeKeyProof:
+async def take_group_along(visit: VisitDependency, shown: FromQuery[str] = "") -> NodeKeyProof:
     """Tell the computer to which the council moves to fetch this group, and return that computer's proof of its key.
 
     With the proof, the reader registers the computer in the group, so that it may keep a copy. Raises `Refused` if the
-    computer does not answer.
+    computer does not answer, or if a member has chosen another one meanwhile.
+
+    shown: the key of the computer about which the page asked, in hex.
     """
     move = _get_move(visit)
+    if shown and shown != move.node.hex():
+        raise Refused("tellers-changed", "That change of tellers is out of date.")
     ask_to_follow = visit.hall.ask_to_follow
     proof = None if ask_to_follow is None else await ask_to_follow(move.node, visit.council.id, visit.me)
     if proof is None:

@@ -1,0 +1,61 @@
+"""Tests that one member cannot change where the others send a hosted council or a group."""
+
+import re
+from contextlib import asynccontextmanager
+
+import pytest
+
+from node.engine.home.hosted_room import HostedRoom, HostNotice
+from node.web.council_move import HomeComputer, format_move_text
+from protocol.council.charter import NEWEST_RULES
+from protocol.council.operations.kinds import node_message
+from protocol.keys import NODE_DOMAIN, sign
+from tests.attacks.councils import membership
+from tests.support.councils.small_councils import Teller, World, public_key, small_charter
+from tests.support.pages.page_client import open_pages
+from tests.unit.features.test_groups import ADA, BEN, CYD, found_group
+
+pytestmark = pytest.mark.trio
+
+
+@asynccontextmanager
+async def open_room(tmp_path, invitation="allowed"):
+    """Open the pages of a hosted council of three."""
+    world = World(ADA, small_charter(rules=[NEWEST_RULES]), named=True)
+    world.admit(BEN, ADA)
+    world.admit(CYD, ADA, BEN)
+    async with open_pages(tmp_path, world) as pages:
+        pages.hall.room = HostedRoom("https://mill.valley.test", HostNotice("Valley"), move=invitation)
+        yield pages
+
+
+def prove_node(world, owner, node_seed):
+    return sign(node_seed, NODE_DOMAIN, node_message(membership(world, owner), public_key(node_seed)))
+
+
+async def choose(pages, who, owner=None, node_seed=None):
+    """Choose the computer of `owner` for the move, with a teller's key that `who` has. Return the status."""
+    owner = owner or who
+    node_seed = node_seed or owner.node_seed
+    proof = prove_node(pages.world, owner, node_seed)
+    home = HomeComputer(public_key(node_seed).hex(), proof.hex(), [], Teller(who.name).key.hex(), "00" * 64)
+    return (await pages.press(who, "/move/computer", {"text": format_move_text(home)}))[0]
+
+
+async def test_a_group_goes_only_to_the_computer_that_its_card_named(tmp_path):
+    asked = []
+
+    async def follow(node, group, member):
+        asked.append(node)
+        return bytes(64), []
+
+    async with open_room(tmp_path) as pages:
+        pages.hall.ask_to_follow = follow
+        path = f"//c/{await found_group(pages)}/groups/along"
+        assert await choose(pages, BEN) == 200
+        card = await pages.page(ADA)
+        shown = "".join(re.findall(r'data-act="takeGroupAlong"[^>]* data-shown="(\w+)"', card))
+        assert (await pages.press(ADA, f"{path}?shown={shown}", {}))[0] == 200
+        assert await choose(pages, CYD) == 200
+        status, reply = await pages.press(ADA, f"{path}?shown={shown}", {})
+        assert (status, reply.get("rule"), asked) == (400, "tellers-changed", [BEN.node])
