@@ -16,7 +16,9 @@ from node.web.components.tellers.tellers import TellerOffer, is_handover_to
 from node.web.council_move import HomeComputer, MovingCouncil, find_replacement, format_move_text, parse_move_text
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
+from protocol.council.operations.kinds import node_message
 from protocol.ids import format_operation_id
+from protocol.keys import NODE_DOMAIN, verify
 
 _TAKEOVER_URL = "http://localhost:4749/bring?council="
 """The address of the page on which the group's own computer takes over a hosted council.
@@ -94,6 +96,15 @@ def _find_motion(visit: Visit) -> str | None:
     return None if motion is None else format_operation_id(motion)
 
 
+def _is_offered_to_reader(visit: Visit, home: HomeComputer) -> bool:
+    """Return whether a computer has agreed to be the reader's. Anyone else could give it a teller's key of theirs."""
+    try:
+        node = bytes.fromhex(home.node)
+        return verify(node, NODE_DOMAIN, node_message(visit.me, node), bytes.fromhex(home.possession))
+    except ValueError:
+        return False
+
+
 @post("/c/{council:str}/move/computer", status_code=200, sync_to_thread=False)
 def choose_home_computer(visit: VisitDependency, data: JSONBody[HomeComputerText]) -> HomeComputer:
     """Store to which computer a hosted council is to move, and return that computer's public keys and addresses.
@@ -103,6 +114,8 @@ def choose_home_computer(visit: VisitDependency, data: JSONBody[HomeComputerText
     if visit.hall.room is None or visit.council.charter.chooses:
         raise AccessDenied
     home = parse_move_text(data.text, HomeComputer)
+    if not visit.hall.room.move or not _is_offered_to_reader(visit, home):
+        raise AccessDenied
     visit.hall.local.service.save_fact(_get_fact_name(visit), json.encode(home))
     save_planned_move(visit.hall.local.service, visit.council.id, bytes.fromhex(home.node))
     return home

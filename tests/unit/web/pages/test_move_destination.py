@@ -6,6 +6,7 @@ from contextlib import asynccontextmanager
 import pytest
 
 from node.engine.home.hosted_room import HostedRoom, HostNotice
+from node.views.queries.group_moves import find_planned_move
 from node.web.council_move import HomeComputer, format_move_text
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.operations.kinds import node_message
@@ -59,3 +60,15 @@ async def test_a_group_goes_only_to_the_computer_that_its_card_named(tmp_path):
         assert await choose(pages, CYD) == 200
         status, reply = await pages.press(ADA, f"{path}?shown={shown}", {})
         assert (status, reply.get("rule"), asked) == (400, "tellers-changed", [BEN.node])
+
+
+async def test_no_one_puts_their_own_teller_key_on_anothers_computer(tmp_path):
+    async with open_room(tmp_path) as pages:
+        assert await choose(pages, BEN) == 200
+        assert await choose(pages, CYD, owner=BEN) == 403
+
+
+async def test_groups_are_not_told_of_a_move_that_the_host_has_not_allowed(tmp_path):
+    async with open_room(tmp_path, invitation="") as pages:
+        assert await choose(pages, CYD) == 403
+        assert find_planned_move(pages.node.service) is None
