@@ -4,6 +4,7 @@ The member who runs that computer could read a group there. So a group is only c
 the computer as a node of the group, and the council's move waits until the groups have said whether they move too.
 """
 
+from itertools import takewhile
 from typing import Final, NamedTuple
 
 import msgspec
@@ -78,7 +79,17 @@ def find_planned_move(service: CouncilSource) -> PlannedMove | None:
     """
     move = _load_move(service)
     council = None if move is None else service.councils.get(move.council)
-    return move if move is not None and council is not None and move.node in council.head.listed() else None
+    if move is None or council is None or move.node not in council.head.listed():
+        return None
+    # No group is asked before the computer is registered, so their time to answer cannot begin earlier.
+    until = max(move.until, _find_listing_time(council, move.node) + _ANSWER_MS)
+    return msgspec.structs.replace(move, until=until)
+
+
+def _find_listing_time(council: Council, node: bytes) -> int:
+    """Return the time of the epoch since which a council lists a node, in ms, or 0 if it does not."""
+    listing = list(takewhile(lambda link: node in link.nodes(), reversed(council.branch.links)))
+    return council.time_of(listing[-1].operation) if listing else 0
 
 
 def is_moving_along(group: Council, move: PlannedMove) -> bool:

@@ -6,13 +6,14 @@ from contextlib import asynccontextmanager
 import pytest
 
 from node.engine.home.hosted_room import HostedRoom, HostNotice
-from node.views.queries.group_moves import find_planned_move
+from node.views.queries.group_moves import find_planned_move, get_groups_status
 from node.web.council_move import HomeComputer, format_move_text
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.operations.kinds import node_message
 from protocol.keys import NODE_DOMAIN, sign
+from protocol.time_units import DAY_MS
 from tests.attacks.councils import membership
-from tests.support.councils.small_councils import Teller, World, public_key, small_charter
+from tests.support.councils.small_councils import Teller, World, public_key, seed, small_charter, wire
 from tests.support.pages.page_client import open_pages
 from tests.unit.features.test_groups import ADA, BEN, CYD, found_group
 
@@ -72,3 +73,20 @@ async def test_groups_are_not_told_of_a_move_that_the_host_has_not_allowed(tmp_p
     async with open_room(tmp_path, invitation="") as pages:
         assert await choose(pages, CYD) == 403
         assert find_planned_move(pages.node.service) is None
+
+
+async def test_the_groups_week_begins_when_they_are_asked(tmp_path):
+    async with open_room(tmp_path) as pages:
+        world = pages.world
+        await found_group(pages)
+        laptop = seed("node", "laptop")
+        assert await choose(pages, CYD, node_seed=laptop) == 200
+        world.clock += 8 * DAY_MS
+        assert find_planned_move(pages.node.service) is None
+        asked = world.clock
+        listing = {"node": public_key(laptop), "possession": prove_node(world, CYD, laptop), "addresses": []}
+        world.say(CYD, "node.enrol", listing)
+        world.epoch(world.clock)
+        await pages.node.service.submit([wire(one) for one in world.said])
+        assert find_planned_move(pages.node.service).until >= asked + 7 * DAY_MS
+        assert get_groups_status(pages.hall.local).until is not None
