@@ -5,7 +5,7 @@ A gateway is a public server that forwards phones to halls, the web servers of c
 
 import logging
 from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import asynccontextmanager, closing
+from contextlib import AsyncExitStack, asynccontextmanager, closing
 from pathlib import Path
 
 import pytest
@@ -229,3 +229,16 @@ async def test_phone_on_plain_http_is_redirected_to_https(home: Path, monkeypatc
         assert b"location: https://mill.gate.test/open" in await fetch(b"Mill.gate.test")
         assert await fetch(b"elsewhere.test") == await fetch(b"ash.gate.test") == b""
         assert len(await setup.visit()) == 16
+
+
+async def test_phones_from_one_address_cannot_take_all_places_of_a_name(
+    home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("node.runtime.gateway.server._MAX_PHONES_PER_SOURCE", 3)
+    async with run_gateway_with_hall(home) as setup, AsyncExitStack() as phones:
+        while True:
+            phone = await phones.enter_async_context(await setup.phone(source="127.0.0.2"))
+            if not await phone.receive_some(100):
+                break
+        assert len(setup.called) == 3
+        assert len(await setup.visit(source="127.0.0.3")) == 16

@@ -80,10 +80,10 @@ A node accepts 64 streams from one peer.
 _MAX_CONNECTIONS: Final = 4096
 _MAX_PER_ADDRESS: Final = 512
 """The maximum number of phones connected from one IP address. All mobile phones of a town can share one address."""
-_MAX_PER_HALL: Final = 256
-"""The maximum number of phones connected to one hall, which is as many as the hall serves.
+_MAX_PHONES_PER_SOURCE: Final = 256
+"""The maximum number of phones connected to one name from one IP address.
 
-As many nodes can connect in addition, so that phones cannot keep them out.
+A name has twice as many places for phones. Nodes have as many again, so that phones cannot keep them out.
 """
 _MAX_NODES_PER_SOURCE: Final = 64
 """The maximum number of nodes connected to one name from one IP address, so that they cannot take all its places."""
@@ -170,7 +170,8 @@ class GatewayServer:
         self._visits: Counter[str] = Counter()
         self._relayed_bytes: Counter[str] = Counter()
         self._client_limits = ConnectionLimits(_MAX_CONNECTIONS, _MAX_PER_ADDRESS)
-        self._hall_limits = ConnectionLimits(_MAX_CONNECTIONS, _MAX_PER_HALL)
+        self._hall_limits = ConnectionLimits(_MAX_CONNECTIONS, 2 * _MAX_PHONES_PER_SOURCE)
+        self._phone_limits = ConnectionLimits(_MAX_CONNECTIONS, _MAX_PHONES_PER_SOURCE)
         self._node_limits = ConnectionLimits(_MAX_CONNECTIONS, _MAX_NODES_PER_SOURCE)
         self._acceptor = PhoneAcceptor()
         self._bandwidth: defaultdict[str, BandwidthLimit] = defaultdict(BandwidthLimit)
@@ -384,14 +385,11 @@ class GatewayServer:
             case (ClientHello() as hello, bytes(received)):
                 name = hello.name
                 keeper = self._find_keeper(hello)
-                node_slot = (
-                    self._node_limits.reserve_slot(f"{token} {name} {keeper!r}")
-                    if NODE_PROTOCOL in hello.protocols
-                    else contextlib.nullcontext(True)
-                )
+                limits = self._node_limits if NODE_PROTOCOL in hello.protocols else self._phone_limits
+                name_slot = limits.reserve_slot(f"{token} {name} {keeper!r}")
                 # Count phones only from here on, so that a hall's own connections for them are not counted as well.
-                with self._client_limits.reserve_slot(token) as has_slot, node_slot as has_node_slot:
-                    if not (has_slot and has_node_slot):
+                with self._client_limits.reserve_slot(token) as has_slot, name_slot as has_name_slot:
+                    if not (has_slot and has_name_slot):
                         return
                     if (
                         self.rooms is not None
