@@ -208,13 +208,15 @@ class NameRegistry:
     def restore_name(self, label: str, hall: bytes, receipt: bytes) -> None:
         """Register a host name again for the node with the key `hall`, if that node proves that it had the name.
 
-        This is needed after the gateway was restored from a backup older than the lease. Nothing happens if the name is
-        registered already.
+        This is needed after the gateway was restored from a backup older than the lease. Nothing happens if the name
+        has a holder, or if its invitation was revoked.
 
         label: the name without the gateway's domain.
         receipt: the proof, which this gateway issued to that node earlier with `create_receipt`.
         """
-        if label not in self.by_label and not self.error and compare_digest(receipt, self.create_receipt(label, hall)):
+        record = self.by_label.get(label)
+        is_free = record is None or bool(record.invited and not record.hall)
+        if is_free and not self.error and compare_digest(receipt, self.create_receipt(label, hall)):
             self._save_name(label, RegisteredName(hall, int(self._now())))
 
     def find_hall(self, label: str) -> bytes | None:

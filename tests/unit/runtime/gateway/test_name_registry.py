@@ -207,3 +207,19 @@ def test_heavy_traffic_is_delayed_without_delaying_others() -> None:
     assert limit.spend(3_000_000) == pytest.approx(1)
     now[0] = 60.0
     assert limit.spend(3_000_000) == 0
+
+
+def test_a_backup_from_between_an_invitation_and_its_use_does_not_lend_the_name_again(home: Home) -> None:
+    names = home.names()
+    secret = names.invite("mill")
+    backup = home.file.read_bytes()
+    names.redeem_invitation("mill", secret, MILL)
+    home.file.write_bytes(backup)
+    home.store.save_fact("gate names", backup)
+    restored = home.names()
+    restored.restore_name("mill", MILL, names.create_receipt("mill", MILL))
+    with pytest.raises(Malformed):
+        restored.redeem_invitation("mill", secret, ASH)
+    with pytest.raises(Refused, match="already belongs to a hall"):
+        restored.invite("mill")
+    assert restored.find_hall("mill") == MILL
