@@ -405,6 +405,9 @@ class GatewayServer:
         if NODE_PROTOCOL not in hello.protocols or ACME_PROTOCOL in hello.protocols:
             return None
         keepers = self._names.list_keepers(self._find_label(hello.name))
+        if self.rooms is not None and self.rooms.has_name(hello.name):
+            # The hosted council is listed too, since it is a teller, but it has no connection to this gateway.
+            keepers.intersection_update(self._host.list_direct_peers())
         return next((keeper for keeper in keepers if format_node_key(keeper) in hello.protocols), None)
 
     def _is_for_hall(self, hello: ClientHello) -> bool:

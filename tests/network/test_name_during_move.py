@@ -1,0 +1,51 @@
+"""Test: whom a hosted council's name leads to while the council moves to a computer of its own, and afterwards."""
+
+import re
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+from urllib.parse import unquote
+
+import pytest
+import trio
+
+from node.engine.transport.gateway_dial import request_node
+from node.runtime.gateway.invitation import GatewayInvitation, parse_invitation
+from node.web.council_move import MovingCouncil, parse_move_text
+from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
+from tests.support.councils.small_councils import World, small_charter
+from tests.support.harness.clocks import use_clock
+from tests.support.nodes.hosted_rooms import MILL
+from tests.warm_moot import PreloadedMoot
+
+
+async def is_reached(move: MoveScenario, node: bytes) -> bool:
+    """Return whether another node reaches `node` at the council's name."""
+    async with await trio.open_tcp_stream("127.0.0.1", move.host.port) as stream:
+        return await request_node(stream, f"{MILL}.{move.host.domain}", node)
+
+
+def allow_move(move: MoveScenario) -> GatewayInvitation:
+    """Allow the move, and return the invitation that any member can then read on the pages."""
+    assert move.host.moot("gate", "move", MILL).code == 0
+    (text,) = set(re.findall(r"bring\?council=([^\"]+)", move.see(CLEO)))
+    return parse_invitation(parse_move_text(unquote(text), MovingCouncil).gateway)
+
+
+@pytest.mark.xdist_group("names")
+@pytest.mark.long
+def test_the_name_leads_to_the_computer_that_counts(tmp_path: Path, resolving_moot: PreloadedMoot) -> None:
+    world = World(charter=small_charter(durations={"notice": 0, "discussion": 0, "grace": 1}))
+    world.admit(BEN, ADA)
+    world.admit(CLEO, ADA, BEN)
+    with use_clock(resolving_moot.clock), closing(MoveScenario(tmp_path, resolving_moot, world)) as move:
+
+        def ask_host() -> dict[str, Any]:
+            return dict(move.host.moot("gate", "list", "--json").json)
+
+        move.start()
+        allow_move(move)
+        move.let_copy(move.bring())
+        move.until(lambda: "The computer has a copy of everything" in move.see(ADA))
+        move.until(lambda: ask_host()["names"][0]["keepers"])
+        assert trio.run(is_reached, move, world.teller.node)
