@@ -10,8 +10,11 @@ import pytest
 import trio
 
 from node.engine.transport.gateway_dial import request_node
+from node.runtime.gateway.gate_request import ask_gateway
 from node.runtime.gateway.invitation import GatewayInvitation, parse_invitation
 from node.web.council_move import MovingCouncil, parse_move_text
+from protocol.ids import format_node_key
+from tests.network.libp2p_hosts import host_settings, run_hosts
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
 from tests.support.councils.small_councils import World, small_charter
 from tests.support.harness.clocks import use_clock
@@ -32,6 +35,14 @@ def allow_move(move: MoveScenario) -> GatewayInvitation:
     return parse_invitation(parse_move_text(unquote(text), MovingCouncil).gateway)
 
 
+async def claim_name(invitation: GatewayInvitation) -> bool:
+    """Use an invitation on a computer that the council has not chosen. Return whether it gets the name."""
+    async with run_hosts(host_settings(9)) as (other,):
+        await other.dial(f"/ip4/127.0.0.1/tcp/{invitation.port}/p2p/{format_node_key(invitation.peer)}")
+        answer = await ask_gateway(other, invitation.peer, ["use", MILL, invitation.secret])
+    return isinstance(answer, list) and answer[0] == "lent"
+
+
 @pytest.mark.xdist_group("names")
 @pytest.mark.long
 def test_the_name_leads_to_the_computer_that_counts(tmp_path: Path, resolving_moot: PreloadedMoot) -> None:
@@ -45,7 +56,15 @@ def test_the_name_leads_to_the_computer_that_counts(tmp_path: Path, resolving_mo
 
         move.start()
         allow_move(move)
-        move.let_copy(move.bring())
+        answer = move.bring()
+        second = allow_move(move)
+        move.let_copy(answer)
         move.until(lambda: "The computer has a copy of everything" in move.see(ADA))
         move.until(lambda: ask_host()["names"][0]["keepers"])
         assert trio.run(is_reached, move, world.teller.node)
+
+        assert trio.run(claim_name, second)
+        move.agree(BEN, move.ask_everyone())
+        move.until(lambda: ask_host()["host"]["councils"][0]["state"] == "moved")
+        assert ask_host()["names"][0]["state"] == "here", "the other computer is off"
+        assert "Hosted by" not in move.see(CLEO, "/computers")

@@ -7,7 +7,7 @@ phones store under it.
 import re
 import secrets
 import time
-from collections.abc import Callable, Mapping, Set
+from collections.abc import Callable, Collection, Mapping, Set
 from hashlib import blake2b, sha256
 from hmac import compare_digest
 from pathlib import Path
@@ -195,6 +195,26 @@ class NameRegistry:
         # Keep the hash of the used invitation, so that the hall can repeat a request whose answer was lost.
         self._save_name(
             label, RegisteredName(hall, int(self._now()), record.invited, before=former_halls, circles=circles)
+        )
+
+    def settle_move(self, label: str, tellers: Collection[bytes]) -> None:
+        """Leave a hosted council's name only to a computer that the council has moved to, and end its invitation.
+
+        Any member can read that invitation and use it. If none of the nodes in `tellers` has done so, the name is
+        revoked.
+        """
+        record = self.by_label.get(label)
+        if record is None:
+            return
+        holders = (*record.before, record.hall)
+        chosen = next((node for node in reversed(holders) if node in tellers), None)
+        if chosen is None:
+            self.revoke_name(label)
+            return
+        before = tuple(node for node in holders if node != chosen)
+        circles = replace_keeper(record.circles, record.hall, chosen)
+        self._save_name(
+            label, msgspec.structs.replace(record, hall=chosen, before=before, circles=circles, until=0, move=False)
         )
 
     def create_receipt(self, label: str, hall: bytes) -> bytes:

@@ -18,7 +18,7 @@ import logging
 import re
 import socket
 from collections import Counter, defaultdict
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Collection, Iterator
 from dataclasses import dataclass, field
 from functools import partial
 from secrets import token_bytes
@@ -120,6 +120,9 @@ class _PhoneCall:
 class HostedPages(Protocol):
     """Interface of the server for the councils that this computer hosts: their pages, and a start page."""
 
+    on_move: Callable[[str, Collection[bytes]], None]
+    """Called with a council's label and the nodes of its new tellers, before `has_moved` becomes true."""
+
     @property
     def administration(self) -> HostInterface:
         """The interface through which this server's administrator manages hosted councils, for example to close one."""
@@ -185,6 +188,8 @@ class GatewayServer:
         self._share_limiter = KeyedRateLimiter(_SHARE_BURST, _SHARE_RATE, trio.current_time)
         host.reserve_places(names.has_name)
         host.reserve_places(names.is_keeper)
+        if rooms is not None:
+            rooms.on_move = names.settle_move
 
     async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
         """Serve halls (web servers of groups) and phones until cancelled.

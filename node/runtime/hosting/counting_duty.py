@@ -56,6 +56,11 @@ class CountingDuty:
         handovers = [(group, teller) for group in groups for teller in tellers if teller.node in group.head.listed()]
         return all([await self._exchange.hand_over_group(group, teller) for group, teller in handovers])
 
+    def list_successors(self) -> tuple[bytes, ...]:
+        """Return the nodes of the tellers that have replaced this server."""
+        moved = filter(self._is_replaced_in, self._node.service.councils.values())
+        return tuple(teller.node for council in moved for teller in council.head.tellers)
+
     async def serve(self, answer: Callable[[], Awaitable[None]], refuse: Callable[[], Awaitable[None]]) -> None:
         """Serve the hosted council's pages only while this server counts its votes. Run until cancelled.
 

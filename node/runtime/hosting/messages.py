@@ -140,12 +140,14 @@ class RoomState(Message, frozen=True):
     used: when one of them last used it (s since 1970).
     moved: whether another computer counts its votes now, and has everything that this one had.
     council: the hash of its id, or empty if there is none yet.
+    tellers: the nodes that count its votes in place of this server.
     """
 
     people: int
     used: int
     moved: bool = False
     council: str = ""
+    tellers: tuple[bytes, ...] = ()
 
 
 class RestRequest(Message, frozen=True):

@@ -341,7 +341,7 @@ async def _wait_until_unneeded(
         moved = await duty.has_moved()
         if (people, day, moved) != state:
             state = people, day, moved
-            await phones.report(RoomState(people, tasks.used, moved, tasks.name_council()))
+            await phones.report(RoomState(people, tasks.used, moved, tasks.name_council(), duty.list_successors()))
         if tasks.is_removable() or (phones.gives_way and people <= 1):
             await phones.report(RemovalRequest())
         phones.gives_way = False

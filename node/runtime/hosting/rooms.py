@@ -5,7 +5,7 @@ import logging
 import os
 import socket
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, TypeVar
@@ -139,6 +139,8 @@ class Rooms:
         """Why no hosted council can start, as a sentence to show. Empty if there is no problem."""
         self.shared_user = ""
         """Why all hosted councils use the same Unix user, as a clause to show. Empty if each has its own."""
+        self.on_move: Callable[[str, Collection[bytes]], None] = lambda *_: None
+        """Called with a council's label and the nodes of its new tellers, before `has_moved` becomes true."""
         launcher.setblocking(False)
         self._launcher = launcher
         self._home = home
@@ -439,11 +441,12 @@ class Rooms:
                 room.answered.set()
                 report: RoomReport = msgspec.json.decode(data, type=RoomReport)
                 match report:
-                    case RoomState(people, used, moved, council):
+                    case RoomState(people, used, moved, council, tellers):
                         with self._tasks.isolate("the use of a room"):  # A full disk must not end the process.
                             self.registry.record_use(label, people, used)
                             self.registry.record_council(label, council)
                             if moved:
+                                self.on_move(label, tellers)
                                 self.registry.record_move(label)
                                 room.end()
                     case RestRequest(phones) if phones == room.phones:

@@ -223,3 +223,15 @@ def test_a_backup_from_between_an_invitation_and_its_use_does_not_lend_the_name_
     with pytest.raises(Refused, match="already belongs to a hall"):
         restored.invite("mill")
     assert restored.find_hall("mill") == MILL
+
+
+@pytest.mark.parametrize("claimants", [(), (MILL,), (ASH,), (MILL, ASH), (ASH, MILL)])
+def test_after_a_move_only_a_teller_can_have_the_name(home: Home, claimants: tuple[bytes, ...]) -> None:
+    names = home.names()
+    for node in claimants:
+        names.redeem_invitation("mill", names.invite("mill", move=True), node)
+    unused = names.invite("mill", move=True)
+    names.settle_move("mill", [MILL])
+    with pytest.raises(Malformed):
+        names.redeem_invitation("mill", unused, ASH)
+    assert names.find_hall("mill") == (MILL if MILL in claimants else None)
