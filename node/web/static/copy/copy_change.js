@@ -69,7 +69,7 @@ export class CopyChange {
           this.changed.set(`absorbed ${hex(effect.ballot)}`, true);
           this.watch([hex(effect.ballot)]);
         }
-        if (effect.kind === "erase") await this.erase(hex(effect.operation), effect.attachment);
+        if (effect.kind === "erase") await this.erase(hex(effect.operation), [effect.attachment]);
         if (effect.kind !== "adopt" && effect.kind !== "in-force") continue;
         const [proposal, version] = [effect.proposal, effect.version].map(hex), text = { version, title: titled.get(version), depth: epoch.depth };
         adopted[proposal] = effect.referred ? { ...adopted[proposal], referred: text } : { inForce: text };
@@ -149,12 +149,14 @@ export class CopyChange {
     const all = [...this.state.held, ...reports.map(([id, index, by]) => [hex(id), index, hex(by)])];
     if (!all.length) return;
     const texts = Object.values(await this.getTable("adopted")).flatMap(Object.values), erased = await this.getTable("erased"), held = new Map();
+    const due = new Map();
     for (const report of all) {
       const [id, index] = report;
       if (erased[id]?.includes(index)) continue;
       if (await this.isProtected(texts, report)) held.set(`${id} ${index}`, report);
-      else await this.erase(id, index);
+      else due.set(id, [...(due.get(id) ?? []), index]);
     }
+    for (const [id, indexes] of due) await this.erase(id, indexes);
     this.state.held = [...held.values()];
   }
 
@@ -168,13 +170,14 @@ export class CopyChange {
     return titled?.body.title === index && !wasErasedBefore;
   }
 
-  async erase(id, index) {
+  async erase(id, indexes) {
     const [erased = {}, old] = await this.get(["erased", `operation ${id}`]);
-    erased[id] = [...new Set([...(erased[id] ?? []), index])];
+    erased[id] = [...new Set([...(erased[id] ?? []), ...indexes])];
     this.changed.set("erased", erased);
     const operation = old && (await parseEnvelope(old));
-    if (operation?.described[index]?.[0] !== 0) return;
-    const bytes = pack(operation, operation.contents.map((content, place) => (place === index ? null : content)));
+    const attachments = indexes.filter((index) => operation?.described[index]?.[0] === 0);
+    if (!attachments.length) return;
+    const bytes = pack(operation, operation.contents.map((content, place) => (attachments.includes(place) ? null : content)));
     this.state.bytes -= old.length - bytes.length;
     this.changed.set(`operation ${id}`, bytes);
   }
