@@ -100,3 +100,24 @@ def test_each_person_signs_in_with_a_pin(phones: Phones, hall: RunningHall) -> N
     )
     list_keys = "import(STATIC + '/browser_storage.js').then(({ names }) => names()).then((all) => all.filter((name) => !/^(shut|end) /.test(name)))"
     assert computer.evaluate(list_keys) == []
+
+
+def test_pin_opens_nothing_of_the_person_before(phones: Phones) -> None:
+    computer = phones.new()
+    phones.aside(computer)
+    script = """async () => {
+      const { keep, kept } = await import(STATIC + "/browser_storage.js");
+      const { come, sharedDevice } = await import(STATIC + "/pin_lock.js");
+      const read = () => Promise.all(["words", "said ballot"].map(kept));
+      const ben = await sharedDevice("2718", "Ben", "ben");
+      const kofi = await sharedDevice("1618", "Kofi", "kofi", { words: "his words" });
+      const seen = [];
+      for (const enter of [() => come(kofi.shut, "1618"), () => come(ben.shut, "2718"), () => sharedDevice("3141", "Cleo", "cleo")]) {
+        await come(kofi.shut, "1618");
+        await keep("said ballot", "his vote");
+        await enter();
+        seen.push(await read());
+      }
+      return [...seen, await come(kofi.shut, "1618").then(read)];
+    }"""
+    assert computer.evaluate(script) == [["his words", "his vote"], [None, None], [None, None], ["his words", None]]

@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 import pytest
 from playwright.sync_api import Page, expect
 
+from node.engine.home.recovery_words import seed_to_words
 from node.web.error_messages import REFUSAL_MESSAGES
 from protocol.ids import OperationId, format_operation_id, parse_operation_id
 from protocol.log.operation import Draft
@@ -250,3 +251,20 @@ def test_opening_sign_in_pages_leaves_the_device_key_unchanged(phones: Phones, h
                 expect(phone.get_by_text("Someone is already signed in on this phone.")).to_be_visible()
         phone.goto(f"{hall.url}/nothing")
         assert phone.evaluate(read_key) == expected
+
+
+@pytest.mark.long
+def test_pin_does_not_replace_the_key_of_an_applicant(phones: Phones, hall: RunningHall) -> None:
+    computer = phones.new()
+    computer.goto(f"{hall.url}/open#{create_invitation(hall, Person('letter for Ines'))[1]}")
+    computer.get_by_label("Your name").fill("Ines")
+    computer.get_by_role("button", name="Ask to join").click()
+    expect(computer.locator("#words li")).to_have_count(24)
+    computer.goto(f"{hall.url}/phone")
+    computer.get_by_label("Your 24 recovery words").fill(seed_to_words(BEN.seed))
+    computer.get_by_text("Other people use this computer too").click()
+    computer.get_by_label("Choose a 4-digit PIN").fill("2718")
+    computer.get_by_role("button", name="It’s me").click()
+    expect(computer.locator("#said")).to_contain_text("Someone is already signed in on this phone.")
+    computer.goto(hall.url)
+    expect(computer.get_by_role("heading", name="Thank you, Ines.")).to_be_visible()
