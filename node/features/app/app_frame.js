@@ -3,7 +3,7 @@
 import { earlier } from "./files.js";
 import { operationText } from "./ids.js";
 import { keepFile } from "./shared_files.js";
-import { Away, call, handIn, handInAll, place, preparedAll } from "./submit_operation.js";
+import { Away, call, handIn, handInAll, isUnanswered, place, preparedAll } from "./submit_operation.js";
 import { ask } from "./moved_buttons.js";
 import { idIn, wishes } from "./app_requests.js";
 
@@ -72,7 +72,7 @@ export async function permit({ council, device }, _, __, form) {
     if (together) await handInAll(council, signed.map(({ bytes }) => bytes));
     else for (const operation of signed) await handIn(council, operation);
   } catch (error) {
-    if (!(error instanceof Away)) request.signed = null;  // it was refused, and has to be signed again
+    if (!isUnanswered(error)) request.signed = null;  // it was refused, and has to be signed again
     throw error;
   }
   request.ids = idsOf(request);

@@ -4,7 +4,7 @@ import { parseOperation, parsePerson, unhex } from "./ids.js";
 import { insistMatches } from "./mismatch.js";
 import { envelope } from "./operation.js";
 import { possession } from "./proofs.js";
-import { Away, call, place, say } from "./submit_operation.js";
+import { call, isUnanswered, place, say } from "./submit_operation.js";
 
 // Found a group and choose its first members in one step. If the response is lost, the next press sends the same
 // operations again.
@@ -26,7 +26,7 @@ export async function startGroup({ path, council, device }, { me }, formData) {
     const { council: founded } = await call(`${path}/groups`, pending.bytes, "application/cbor");
     return { go: `/c/${founded}/us` };
   } catch (error) {
-    if (!(error instanceof Away)) pending = null;
+    if (!isUnanswered(error)) pending = null;
     throw error;
   }
 }

@@ -2,7 +2,7 @@
 // these functions on to the pages.
 import { compare } from "./codec.js";
 import { parseOperation } from "./ids.js";
-import { Away, call, handInAll, signAll } from "./submit_operation.js";
+import { call, handInAll, isUnanswered, signAll } from "./submit_operation.js";
 
 // One line goes up because the member gave something, and the other goes down because the member received it.
 const line = (who, amount) => ["member", parseOperation(who), amount];
@@ -14,7 +14,7 @@ const signed = new Map();
 async function submitBatch({ device, council }, key, operations) {
   if (!signed.has(key)) signed.set(key, await signAll(device, council, operations));
   await handInAll(council, signed.get(key)).catch((error) => {
-    if (!(error instanceof Away)) signed.delete(key);
+    if (!isUnanswered(error)) signed.delete(key);
     throw error;
   });
   signed.delete(key);

@@ -4,7 +4,7 @@ import { whole } from "./amounts.js";
 import { typed } from "./order_articles.js";
 import { compare } from "./codec.js";
 import { operationText, parseOperation } from "./ids.js";
-import { Away, call, handInAll, place, prepared } from "./submit_operation.js";
+import { call, handInAll, isUnanswered, place, prepared } from "./submit_operation.js";
 
 export async function offer({ path, say }, _, formData, form) {
   const { money, articles } = await call(`${path}/orders/articles`, { rows: typed(form), unit: formData.get("unit") });
@@ -55,7 +55,7 @@ export async function billed({ council, device }, data) {
   const { order, parts } = data, key = [order, parts].join();
   if (!signed.has(key)) signed.set(key, await signBillAndShares(council, device, data));
   await handInAll(council, signed.get(key)).catch((error) => {
-    if (!(error instanceof Away)) signed.delete(key);
+    if (!isUnanswered(error)) signed.delete(key);
     throw error;
   });
   signed.delete(key);

@@ -6,7 +6,7 @@ import { keyOf } from "../base/key.js";
 import { envelope } from "../base/operation.js";
 import { person, prepareEnd } from "../keys/person_key.js";
 import { proofs } from "../keys/proofs.js";
-import { Away, call, place, say } from "../sending/submit_operation.js";
+import { call, isUnanswered, place, say } from "../sending/submit_operation.js";
 
 export async function loadOwnKey(expected, formData) {
   const personKey = await person(formData.get("words"));
@@ -26,7 +26,7 @@ export async function foundSuccessor({ path, device }, { me, person: expected, m
   const personKey = await loadOwnKey(expected, formData), settings = { name: formData.get("name"), people: Number(formData.get("people")) };
   founding ??= await signFounding(personKey, device, await call(`${path}/continue/draft`, settings), me);
   await call(`${path}/continue/found`, founding.bytes, "application/cbor").catch((error) => {
-    if (!(error instanceof Away)) founding = null;
+    if (!isUnanswered(error)) founding = null;
     throw error;
   });
   await prepareEnd(personKey, device, founding.id, founding.id);

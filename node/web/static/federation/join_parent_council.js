@@ -4,7 +4,7 @@ import { keep, kept } from "../base/browser_storage.js";
 import { operationText, parseOperation } from "../base/ids.js";
 import { loadOwnKey, signFounding } from "../deciding/further_council.js";
 import { leaving } from "../keys/proofs.js";
-import { Away, call, checkAll } from "../sending/submit_operation.js";
+import { call, checkAll, isUnanswered } from "../sending/submit_operation.js";
 
 // A council that was rescued twice needs this decision for a new seat (`needs_resume` in
 // node/engine/councils/continuation.py).
@@ -49,7 +49,7 @@ export async function foundAbove(context, { me, old = "", ...terms }, formData) 
   }
   const parent = operationText(pending.id);
   const { way, reason } = await call(`${path}/above/found${old && `?old=${old}`}`, pending.bytes, "application/cbor").catch((error) => {
-    if (!(error instanceof Away)) pending = null;
+    if (!isUnanswered(error)) pending = null;
     throw error;
   });
   await together(context, { ...terms, parent, way, reason, spent: "" }, formData);

@@ -7,7 +7,7 @@ import { person } from "../keys/person_key.js";
 import { leaving } from "../keys/proofs.js";
 import { recordsOf } from "../voting/signed_ballots.js";
 import { checkStart, nameTellers } from "./start_checks.js";
-import { Away, call, signAll } from "../sending/submit_operation.js";
+import { call, isUnanswered, signAll } from "../sending/submit_operation.js";
 
 // Return the operation by which the founder leaves. Only another phone than the one that founded needs her words.
 async function draftLeaving(council, form) {
@@ -52,7 +52,7 @@ let unconfirmed = null;
 export async function startFederation(context, { shown, then }, _, form) {
   if (unconfirmed?.shown !== shown) unconfirmed = { shown, batch: await signStart(context, JSON.parse(shown), form) };
   await call(`${context.path}/start`, encode(unconfirmed.batch), "application/cbor").catch((error) => {
-    if (!(error instanceof Away)) unconfirmed = null;
+    if (!isUnanswered(error)) unconfirmed = null;
     throw error;
   });
   return { go: then };

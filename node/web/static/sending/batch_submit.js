@@ -1,6 +1,6 @@
 // Many entries with one press, a few at a time. If the connection breaks, the next press continues: operations that
 // were being sent are sent again as they were signed, so nothing is recorded twice.
-import { Away, handInAll, signAll } from "./submit_operation.js";
+import { handInAll, isUnanswered, signAll } from "./submit_operation.js";
 
 const BATCH_SIZE = 40;  // operations, of a few hundred bytes each
 
@@ -10,7 +10,7 @@ export const afresh = () => ([sentKeys, inFlight] = [new Set(), null]);
 
 async function deliver(council) {
   await handInAll(council, inFlight.signed).catch((error) => {
-    if (!(error instanceof Away)) inFlight = null;  // sign them again next time
+    if (!isUnanswered(error)) inFlight = null;  // sign them again next time
     throw error;
   });
   for (const key of inFlight.marks) sentKeys.add(key);

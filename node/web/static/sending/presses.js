@@ -3,7 +3,7 @@ import * as drafts from "./drafts.js";
 import { hex } from "../base/ids.js";
 import { createName, isBegun, noteFailure, recallFrom, remove, ruleOf, runWork, sendItem, store } from "./outbox.js";
 import { isTemporary, withLock } from "./retries.js";
-import { Away, warnOnLeaving } from "./submit_operation.js";
+import { Away, isUnanswered, warnOnLeaving } from "./submit_operation.js";
 
 // The outbox has taken over, and the form can be emptied.
 export class Queued extends Away {}
@@ -23,7 +23,7 @@ function createItem({ context, owner }, form, work) {
 // Send from memory, on a shared computer or a phone whose storage fails.
 async function sendUnstored({ context, findTask }, item) {
   const result = await runWork({ ...context, recall: recallFrom(unstoredNotes) }, item, findTask).catch((error) => {
-    if (!(error instanceof Away)) unstoredNotes = {};
+    if (!isUnanswered(error)) unstoredNotes = {};
     throw error;
   });
   unstoredNotes = {};

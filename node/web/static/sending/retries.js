@@ -1,12 +1,11 @@
 // @ts-check
 // Time limits and retries for all that waits to be sent: the outbox (outbox.js), and votes (vote_queue.js).
 import { withinSeconds } from "../base/browser_storage.js";
-import { Away } from "./submit_operation.js";
+import { Away, isUnanswered } from "./submit_operation.js";
 
 // The hall takes one upload of a member at a time, and may still count one that broke off.
 /** @type {(error: any) => boolean} */
-export const isTemporary = (error) =>
-  error instanceof Away || error.status >= 500 || [408, 429].includes(error.status) || error.rule === "upload" || ["storage", "full"].includes(error.message);
+export const isTemporary = (error) => isUnanswered(error) || error.rule === "upload" || ["storage", "full"].includes(error.message);
 
 // Return the result of a request, or throw `Away` if it takes too long, as on a connection that died unnoticed. Its
 // signal then frees the connection. So does `cancelled`.

@@ -38,6 +38,10 @@ async function noteCouncils(key, councils) {
 // There is no connection to the hall.
 export class Away extends Error {}
 
+// Return whether a request has failed without a verdict. What it sent may have arrived, now or earlier, and must not be
+// signed again.
+export const isUnanswered = (error) => error instanceof Away || error.status >= 500 || [408, 429].includes(error.status);
+
 // This includes scripts that could not be loaded. Each browser has its own message for that.
 const isAway = (error) => error instanceof Away || (error instanceof TypeError && /fetch|load|import/i.test(error.message));
 
@@ -143,7 +147,7 @@ export function voice(device, council) {
       try {
         return { id: await handIn(council, attempt.made), depth: attempt.at.depth };
       } catch (error) {
-        if (error instanceof Away) throw error;
+        if (isUnanswered(error)) throw error;
         signed = signed.filter((other) => other !== attempt);  // it is too old by now, and is signed again
       }
     }
