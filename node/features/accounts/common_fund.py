@@ -12,6 +12,7 @@ from protocol.council.accounting.accounts import (
     MEMBER_ACCOUNT,
     PLACE_ACCOUNT,
     Account,
+    is_between_members,
 )
 from protocol.council.operations.accounts import Entry, EntryLine
 from protocol.council.units import is_money
@@ -85,9 +86,10 @@ def make_entry_lines(credited: tuple[str, bytes], debited: tuple[str, bytes], am
 def find_movement(body: Entry) -> FundMovement | None:
     """Classify an accounting entry's effect on the shared money, such as a purchase, with its amount and member.
 
-    Return None if the entry is not in money, or is only between members.
+    Return None if the entry is not in money, or is between two members. One among more members is `other`, because the
+    page of shared costs cannot show it.
     """
-    if not is_money(body.unit) or all(kind == MEMBER_ACCOUNT for kind, _, _ in body.lines):
+    if not is_money(body.unit) or is_between_members(body):
         return None
     total = sum(amount for _, _, amount in body.lines if amount > 0)
     place = next((name.decode() for kind, name, _ in body.lines if kind == PLACE_ACCOUNT and name != TILL), "")
@@ -100,7 +102,8 @@ def find_movement(body: Entry) -> FundMovement | None:
         ("", 0),
     )
     if deposit[0] and {kind for kind, _, _ in body.lines} == {HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT}:
-        return FundMovement("other", None, deposit[1], place=place, deposit_owner=deposit[0])
+        amount = deposit[1] if len(body.lines) == 2 else total
+        return FundMovement("other", None, amount, place=place, deposit_owner=deposit[0])
     if len(body.lines) > 2:
         return FundMovement("other", None, total, place=place)
     (debit_kind, debit_name, _), (credit_kind, credit_name, amount) = sorted(body.lines, key=lambda line: line[2])

@@ -19,7 +19,7 @@ from node.views.pending.feature import (
     QuickAnswer,
     Responsibility,
 )
-from protocol.council.accounting.accounts import MEMBER_ACCOUNT
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT, is_between_members
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.operations.accounts import Entry
 from protocol.council.units import MINUTES
@@ -142,10 +142,9 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
         total = sum(amount for *_, amount in body.lines if amount > 0)
         amount = format_duration(total, language) if body.unit == MINUTES else language.money(total, body.unit)
         asked_names = language.format_list(sorted(snapshot.names.person(Membership(who)).name for who in pending.asked))
-        is_between_members = all(kind == MEMBER_ACCOUNT for kind, *_ in body.lines)
         if body.unit == MINUTES:
             page = "hours"
-        elif is_between_members:
+        elif is_between_members(body):
             page = "money"
         else:
             page = "till"

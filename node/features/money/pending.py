@@ -10,7 +10,7 @@ from node.features.money.debts_queries import group_debts_by_currency, list_debt
 from node.formats.i18n.languages import gettext_noop
 from node.views.pending import hooks
 from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Debt, Feature, ItemKind, PendingItem
-from protocol.council.accounting.accounts import MEMBER_ACCOUNT
+from protocol.council.accounting.accounts import is_between_members
 from protocol.council.operations.accounts import Entry
 from protocol.council.units import is_money
 from protocol.ids import Membership
@@ -31,7 +31,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     treasurers = snapshot.members & snapshot.council.book.keepers()
     for unconfirmed in list_unconfirmed_entries(snapshot):
         entry = unconfirmed.entry
-        if not is_money(entry.body.unit) or any(kind != MEMBER_ACCOUNT for kind, *_ in entry.body.lines):
+        if not is_money(entry.body.unit) or not is_between_members(entry.body):
             continue
         is_payment = snapshot.council.book.bill_of(entry) is None
         request = ActionRequest(

@@ -50,7 +50,9 @@ def is_due(entry: NamedEntry) -> bool:
 
     Such an entry moves no money, so it has no receipt to check.
     """
-    return entry.heading == CONTRIBUTIONS_HEADING and all(line.account.sort != PLACE_ACCOUNT for line in entry.lines)
+    return entry.heading == CONTRIBUTIONS_HEADING and all(
+        line.account.sort == (COMMON_ACCOUNT if line.amount > 0 else HOUSEHOLD_ACCOUNT) for line in entry.lines
+    )
 
 
 def _map_spellings(council: Council, entry: bytes) -> dict[Account, str]:

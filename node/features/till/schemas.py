@@ -47,7 +47,7 @@ class MoveAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
     """The purpose of the money, such as `kitchen`. Empty if it is for everyone."""
     gave: list[str]
     had: list[str]
-    """The accounts that gave and received the money, if it was moved at the bank or is a contribution.
+    """The accounts that gave and received the money, if `sort` does not imply them, as at the bank.
 
     Otherwise empty.
     """
