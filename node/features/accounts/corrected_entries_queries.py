@@ -3,6 +3,7 @@
 from collections.abc import Callable, Mapping
 from typing import TypeVar
 
+from node.features.accounts.common_fund import find_movement
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.period_totals import reverse_lines
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT, TRANSIT_ACCOUNT, Account
@@ -45,10 +46,16 @@ def find_reversed_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[En
 def _find_reversal_pair(book: Book, entry: SignedEntry[Entry]) -> tuple[bytes, bytes] | None:
     """Return the ids of the accounting entry that was reversed and of `entry`, its reversal.
 
-    None if `entry` is not a reversal, or if it does not count because someone denied it.
+    None if `entry` is not a reversal, or if it does not count because someone denied it. A reversal in the common fund
+    that does not count yet needs a treasurer's signature, since any member can write one.
     """
     original = find_reversed_entry(book, entry)
-    return (original.id, entry.id) if original and (book.counts(entry.id) or not book.said(entry.id, no=True)) else None
+    if original is None:
+        return None
+    if book.counts(entry.id):
+        return original.id, entry.id
+    is_authorized = find_movement(entry.body) is None or book.is_signed_by_treasurer(entry.id)
+    return (original.id, entry.id) if is_authorized and not book.said(entry.id, no=True) else None
 
 
 @cached_sum(_find_reversal_pair)

@@ -275,6 +275,11 @@ class Book:
         """
         return {response.author for response in self._list_responses(id, no) if self._rights.holds(response.id)}
 
+    def is_signed_by_treasurer(self, id: bytes) -> bool:
+        """Return whether someone wrote or confirmed an entry while they were a treasurer."""
+        signers = [one for one in self._list_responses(id) if self._rights.holds(one.id, keeper=True)]
+        return bool(signers)
+
     def confirmed_at(self, id: bytes) -> int:
         """Return when a treasurer whom an entry does not pay first signed it, or else when it was written, in ms."""
         entry = self._entries[id]

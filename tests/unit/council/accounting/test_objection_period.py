@@ -272,3 +272,13 @@ def test_only_tellers_state_when_they_had_an_entry() -> None:
     none = report_entries(world, 1, text)
     without = world.council.without_effect
     assert (without[mine].rule, without[none].rule) == ("entries-teller", "book-entry")
+
+
+def test_silence_is_no_signature_of_a_treasurer() -> None:
+    world = found_house()
+    entry = write_entry(world, CYD, (None, 900), (BEN, -900), unit="EUR")
+    pass_days(world, entry)
+    assert world.council.book.counts(entry)
+    assert not world.council.book.is_signed_by_treasurer(entry)
+    confirm_entries(world, ADA, entry)
+    assert world.council.book.is_signed_by_treasurer(entry)
