@@ -6,7 +6,7 @@ from typing import TypeVar
 from node.features.accounts.common_fund import find_movement
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.period_totals import reverse_lines
-from protocol.council.accounting.accounts import MEMBER_ACCOUNT, TRANSIT_ACCOUNT, Account
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT, TRANSIT_ACCOUNT, Account, is_between_members
 from protocol.council.accounting.book import Book, SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
@@ -52,6 +52,8 @@ def _find_reversal_pair(book: Book, entry: SignedEntry[Entry]) -> tuple[bytes, b
     original = find_reversed_entry(book, entry)
     if original is None:
         return None
+    if is_between_members(entry.body) and not book.counts(original.id):
+        return None  # There is nothing to undo, so this is a new debt.
     if book.counts(entry.id):
         return original.id, entry.id
     is_authorized = find_movement(entry.body) is None or book.is_signed_by_treasurer(entry.id)
@@ -73,6 +75,18 @@ def list_corrected_entries(pairs: list[tuple[bytes, bytes]]) -> dict[bytes, byte
             corrected[original] = reversal
             reversals.add(reversal)
     return corrected
+
+
+def is_first_reversal(council: Council, entry: SignedEntry[Entry]) -> bool:
+    """Return whether `entry` reverses an entry that counts, and that is part of no other correction.
+
+    Only then may it be presented as undoing something. Any other opposite entry makes a new debt.
+    """
+    original = find_reversed_entry(council.book, entry)
+    if original is None or not council.book.counts(original.id):
+        return False
+    corrected = list_corrected_entries(council)
+    return corrected.get(original.id, entry.id) == entry.id and corrected.get(original.body.on or b"") != original.id
 
 
 def map_undone_payments(council: Council) -> dict[bytes, SignedEntry[Entry]]:

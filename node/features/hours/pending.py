@@ -7,6 +7,7 @@ from heapq import nsmallest
 from typing import Final
 
 from node.features.accounts.amounts_messages import format_duration
+from node.features.accounts.corrected_entries_queries import is_first_reversal
 from node.features.accounts.entries_pending import ENTRY_DISPUTED, UnconfirmedEntry, list_unconfirmed_entries
 from node.features.hours.intercouncil_queries import list_parent_hours
 from node.features.hours.queries import compute_balances, is_undo
@@ -57,7 +58,11 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         request = ActionRequest(kind, asked, unconfirmed.entry.time, unconfirmed.entry.author, together=True)
         if unconfirmed.asked:
             request = unconfirmed.announce(snapshot, request, _HELP_ANNOUNCED)
-        if unconfirmed.asked and is_undo(snapshot.council.book, unconfirmed.entry):
+        if (
+            unconfirmed.asked
+            and is_undo(snapshot.council.book, unconfirmed.entry)
+            and is_first_reversal(snapshot.council, unconfirmed.entry)
+        ):
             request = request._replace(says=ENTRY_DISPUTED, words=_describe_help(snapshot, unconfirmed))
         yield unconfirmed.build_item(
             snapshot, [request, *unconfirmed.build_denial_requests(snapshot, "unsaid")], confirmers

@@ -6,6 +6,7 @@ from datetime import date
 from typing import Final, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.features.accounts.corrected_entries_queries import is_first_reversal
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.silent_entries_queries import find_silence
 from node.features.hours.schemas import AlikeAnswer, EntryAnswer, HoursAnswer, SeveralAnswer
@@ -201,7 +202,7 @@ def _build_entry(
         text=attachment_text(service, council, entry.id, body.text),
         on=None if body.on is None else format_operation_id(body.on),
         gift=council.book.is_gift(entry),
-        undoes=is_undo(council.book, entry),
+        undoes=is_undo(council.book, entry) and is_first_reversal(council, entry),
         undone=entry.id in undone,
         waits=None if awaited is None else names.person(awaited),
         left=awaited is not None and awaited not in council.head.members,

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
-from node.features.accounts.corrected_entries_queries import find_reversed_entry
+from node.features.accounts.corrected_entries_queries import is_first_reversal
 from node.features.accounts.entries_pending import ENTRY_DISPUTED, list_unconfirmed_entries
 from node.features.money.debts_queries import group_debts_by_currency, list_debts, list_debts_by_member
 from node.formats.i18n.languages import gettext_noop
@@ -43,7 +43,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             says=_PAYMENT_RECORDED if is_payment else None,
         )
         request = unconfirmed.announce(snapshot, request, _PAYMENT_ANNOUNCED if is_payment else _SHARE_ANNOUNCED)
-        if find_reversed_entry(snapshot.council.book, entry):
+        if is_first_reversal(snapshot.council, entry):
             request = request._replace(says=ENTRY_DISPUTED, words=_describe_payment(snapshot, entry.body))
         requests = [request]
         confirmers = NO_MEMBERS
