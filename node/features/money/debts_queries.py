@@ -280,20 +280,63 @@ def _find_recorded_payments(
     """Return the latest valid settlement plan in the currency `unit`, and the ids of the entries that it covers.
 
     A plan is a list of payments that clears all debts. One that would leave a debt is ignored: it was made up, or
-    another entry came in between. If no plan is valid, return None and an empty set.
+    another entry came in between. So is one that makes someone pay more than they owed. If no plan is valid, return
+    None and an empty set.
 
     entries: the entries about money between members in this currency.
     """
+    valid: SignedEntry[Even] | None = None
+    valid_ids = frozenset[bytes]()
+    for plan in reversed(list(_list_candidate_plans(council, unit, entries))):
+        settled_ids = council.book.settled(plan)
+        payments = _list_payments(council, plan)
+        if _passes_money_on(payments):
+            covered = [item for item in entries if item.entry.id in settled_ids]
+            earlier = [] if valid is None else _list_payments(council, valid)
+            if _exceeds_debts(council, payments, covered, earlier, valid_ids):
+                continue
+        valid = plan
+        valid_ids = settled_ids
+    return valid, valid_ids
+
+
+def _list_candidate_plans(council: Council, unit: str, entries: Sequence[MemberEntry]) -> Iterator[SignedEntry[Even]]:
+    """Yield the plans that clear all debts, the latest first, back to one that is valid whatever came before it."""
     for plan in reversed(council.book.evens()):
-        if plan.body.unit == unit:
-            settled_ids = council.book.settled(plan)
-            if not any(
-                sum_balances(
-                    [*_list_payments(council, plan), *(item.given for item in entries if item.entry.id in settled_ids)]
-                ).values()
-            ):
-                return plan, settled_ids
-    return None, frozenset()
+        if plan.body.unit != unit:
+            continue
+        settled_ids = council.book.settled(plan)
+        payments = _list_payments(council, plan)
+        covered = [item.given for item in entries if item.entry.id in settled_ids]
+        if not any(sum_balances([*payments, *covered]).values()):
+            yield plan
+            if not _passes_money_on(payments):
+                return
+
+
+def _passes_money_on(payments: Sequence[Transfer]) -> bool:
+    """Return whether someone both pays and receives, and so pays more than their net debt."""
+    return not {payment.who for payment in payments}.isdisjoint(payment.whom for payment in payments)
+
+
+def _exceeds_debts(
+    council: Council,
+    payments: Sequence[Transfer],
+    covered: Sequence[MemberEntry],
+    earlier: Sequence[Transfer],
+    earlier_ids: frozenset[bytes],
+) -> bool:
+    """Return whether a plan's `payments` make someone pay more than they owed by the entries in `covered`.
+
+    earlier, earlier_ids: the payments of the plan that applied until then, and the ids of the entries that it covers.
+    """
+    debts = _compute_owed(_drop_undone_entries(council, covered, earlier_ids), earlier, earlier_ids, TallyCache())
+    excess = Counter[bytes]()
+    for payment in payments:
+        excess[payment.who] += payment.amount
+    for (debtor, _), amount in (*debts.pairs.items(), *debts.fixed.items()):
+        excess[debtor] -= amount
+    return any(amount > 0 for amount in excess.values())
 
 
 def _list_payments(council: Council, plan: SignedEntry[Even]) -> list[Transfer]:
