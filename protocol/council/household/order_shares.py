@@ -8,7 +8,6 @@ arrived than were ordered, except that the shares of members who have left since
 
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from fractions import Fraction
-from heapq import heapify, heappop, heappush
 from types import MappingProxyType
 from typing import NamedTuple, TypeVar
 
@@ -109,14 +108,16 @@ def _fill_packs(
         total = total if total >= minimum else 0
     if not total:
         return dict.fromkeys(shares, 0)
-    would_take = [(extra_costs[person], person) for person in shares if shares[person] < wishes[person][1]]
-    heapify(would_take)
-    for _ in range(wanted, total):
-        _, person = heappop(would_take)
-        shares[person] += 1
-        extra_costs[person] += price
-        if shares[person] < wishes[person][1]:
-            heappush(would_take, (extra_costs[person], person))
+    limits = {person: maximum - wants for person, (wants, maximum) in wishes.items()}
+    if price:
+        people = sorted(shares, key=lambda person: (extra_costs[person] % price, person))
+        starts = {person: extra_costs[person] // price for person in people}
+    else:  # Free pieces raise no one's costs, so each person takes all that they would before the next begins.
+        people = sorted(shares, key=lambda person: (extra_costs[person], person))
+        starts = {person: rank * total for rank, person in enumerate(people)}
+    for person, number in _deal_in_rounds(total - wanted, starts, limits).items():
+        shares[person] += number
+        extra_costs[person] += number * price
     _reduce_shares(shares, wanted - total)
     return shares
 
@@ -127,9 +128,36 @@ def _reduce_shares(shares: dict[bytes, int], pieces: int, first: Collection[byte
     shares: person -> their number of pieces. It is updated in place.
     first: people who lose all their pieces before anyone else loses one.
     """
-    heap = [(person not in first or not number, -number, person) for person, number in shares.items()]
-    heapify(heap)
-    for _ in range(pieces):
-        is_spared, number, person = heappop(heap)
-        shares[person] -= 1
-        heappush(heap, (is_spared or number == -1, number + 1, person))
+    largest = max(shares.values(), default=0)
+    starts = {person: (0 if person in first else largest) - shares[person] for person in sorted(shares)}
+    for person, number in _deal_in_rounds(pieces, starts, shares).items():
+        shares[person] -= number
+
+
+def _deal_in_rounds(pieces: int, starts: Mapping[bytes, int], limits: Mapping[bytes, int]) -> dict[bytes, int]:
+    """Return how many pieces each person gets if they are dealt in rounds of one for each person.
+
+    The last round is found by bisection, because one member can order hundreds of thousands of pieces.
+
+    starts: person -> the first round in which they take part, in the order of dealing.
+    limits: person -> the most pieces that they take. These must add up to at least `pieces`.
+    """
+    if pieces <= 0:
+        return {}
+
+    def deal_before(end: int) -> dict[bytes, int]:
+        return {person: min(max(end - start, 0), limits[person]) for person, start in starts.items()}
+
+    last = min(starts.values())
+    too_late = max(starts.values()) + pieces
+    while too_late - last > 1:  # `bisect` cannot index this many rounds on a 32-bit computer.
+        middle = (last + too_late) // 2
+        if sum(deal_before(middle).values()) < pieces:
+            last = middle
+        else:
+            too_late = middle
+    dealt = deal_before(last)
+    takers = [person for person, number in deal_before(last + 1).items() if number > dealt[person]]
+    for person in takers[: pieces - sum(dealt.values())]:
+        dealt[person] += 1
+    return dealt
