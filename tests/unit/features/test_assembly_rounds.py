@@ -28,7 +28,7 @@ from tests.support.federations.federations import decide
 from tests.support.nodes.homes import Home
 from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 from tests.support.pages.proof_checker import check_files
-from tests.vectors.council_histories import cast_in_ballot, charter_change
+from tests.vectors.council_histories import accept_anyway, cast_in_ballot, charter_change
 
 EVERYONE = (ADA, BEN, CYD, DOV)
 
@@ -329,3 +329,30 @@ async def test_members_are_asked_for_the_shares_of_a_newcomer(tmp_path: Path) ->
         assert "Eve has no shares yet" in await read(hall, ADA, "")
         us.world.move(ADA, {"kind": "shares", "shares": [[us.member(eve), 0]]})
         assert "Eve has no shares yet" not in await read(hall, BEN, "")
+
+
+@pytest.mark.trio
+async def test_one_answer_only_goes_to_simultaneous_votes_that_ask_the_same(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = us.call(
+        ("The barn", "approval/1", None, None, False),
+        ("Board", "schulze-winning/1", None, "board", False, {"seats": 2}),
+    )
+    us.reach(call)
+    candidates = [(who.name, us.member(who)) for who in (CYD, DOV)]
+
+    def open_vote(item: int, **terms: Any) -> str:
+        vote = us.open(call, item, **terms)
+        if not us.world.council.box.ballots[vote].accepted():  # Several tellers can accept both.
+            accept_anyway(us.world, us.tellers, vote)
+        return format_operation_id(vote)
+
+    expected = [
+        [open_vote(0, question={"rule": "approval/1", "options": ["Sell", "Keep"]})],
+        [open_vote(0, question={"rule": "approval/1", "options": ["Keep", "Sell"]})],
+        [open_vote(1, **build_election_terms("board", candidates, 2, "No one"))],
+        [open_vote(1, **build_election_terms("board", candidates, 1, label)) for label in ("No one", "Niemand")],
+    ]
+    async with open_pages(tmp_path, us.world) as hall:
+        page = await hall.page(CYD, build_assembly_path(call))
+    assert [form.split() for form in re.findall(r'data-ballots="([^"]+)"', page)] == expected
