@@ -158,7 +158,7 @@ def list_running(service: CouncilSource, council: Council) -> list[tuple[Ballot,
 
 def is_cancelled(assembly: Assembly) -> bool:
     """Return whether its caller has cancelled an assembly, before the tellers accepted any of its ballots."""
-    return bool(assembly.cancelled) and not any(vote.accepted() for vote in assembly.votes.values())
+    return assembly.is_cancelled
 
 
 def find_void_reason(service: CouncilSource, council: Council, ballot: Ballot) -> str | None:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection
 
 from .play import EARLY_CLOCK, Absence, Diary
 from .scene import ADMINISTRATOR_DELAY
-from .story import ASSEMBLY_START, COMMUNE, MINUTE, SECOND, Act
+from .story import COMMUNE, MINUTE, SECOND, Act
 from .valley import COMMUNE_PLACE
 from .village import PHONE_RETRY
 
@@ -90,12 +90,6 @@ def _is_phone_beside_other_tellers(diary: Diary, act: Act) -> bool:
     return bool(_list_absent(diary, act, [story.phones_at], diary.acts[act]))
 
 
-def _is_cancellation_before_late_appointment(diary: Diary, act: Act) -> bool:
-    """Return whether the act cancelled an assembly, and a teller was appointed between its start and its ballot."""
-    story = diary.story
-    return act.method == "cancel" and not set(story.counting_team) <= set(story.get_team(ASSEMBLY_START))
-
-
 def _is_omitted_without_confirmer(diary: Diary, act: Act) -> bool:
     """Return whether a liar omitted a vote that was late at one honest teller, and a second one went off."""
     return diary.story.loses_confirmer and 0 < diary.deadlines[-1] - diary.acts[act] <= EARLY_CLOCK
@@ -158,7 +152,6 @@ def _is_changed_after_early_end(diary: Diary, act: Act) -> bool:
 LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "clocks differ": _is_within_skew,
     "phone at one of several tellers": _is_phone_beside_other_tellers,
-    "teller appointed after a cancelled assembly's start": _is_cancellation_before_late_appointment,
     "liar, late teller and lost confirmer": _is_omitted_without_confirmer,
     "tellers miss the only extension": _is_missed_in_only_extension,
     "successors miss the extension": _is_unrecorded_by_successors,

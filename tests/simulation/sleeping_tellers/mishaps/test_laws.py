@@ -51,9 +51,6 @@ FAULTS = [
 EXCEPTIONS = {
     "clocks differ": Story("plain", (*VOTES, LAST_VOTE), skews={"t0": 25 * SECOND}),
     "phone at one of several tellers": Story("plain", (*VOTES, LAST_VOTE), 4, outages=(SLEEP,), phones_at="t0"),
-    "teller appointed after a cancelled assembly's start": Story(
-        "assembly", ((-HOUR, Act("cancel")), *VOTES), changes=((-MINUTE, ("t1",)),)
-    ),
     "liar, late teller and lost confirmer": replace(LIAR, loses_confirmer=True),
     "tellers miss the only extension": miss_both_ends("sleep", vote_at=-5 * HOUR - MINUTE),
     "successors miss the extension": Story(
@@ -95,6 +92,11 @@ def test_a_law_finds_a_planted_fault(plant, story, law, monkeypatch):
 def test_each_exception_is_still_needed(name):
     verdict = check(EXCEPTIONS[name])
     assert (verdict.name, verdict.limits) == ("excepted", {name}), verdict.details
+
+
+def test_a_teller_that_is_appointed_after_a_cancelled_assemblys_start_counts_none_of_its_votes():
+    verdict = check(Story("assembly", ((-HOUR, Act("cancel")), *VOTES), changes=((-MINUTE, ("t1",)),)))
+    assert verdict.name == "held", verdict.details
 
 
 def test_a_teller_that_wakes_just_before_the_end_brings_back_no_revoked_secret_vote():

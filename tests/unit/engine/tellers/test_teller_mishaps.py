@@ -164,9 +164,7 @@ def test_a_removal_that_was_begun_under_another_teller_ends_the_members_vote(
 
 
 @pytest.mark.parametrize("has_new_teller", [False, True])
-def test_a_teller_appointed_after_the_start_cannot_date_a_cancellation(tmp_path: Path, has_new_teller: bool) -> None:
-    """This is a documented limit."""
-
+def test_a_teller_appointed_after_the_start_respects_a_cancellation(tmp_path: Path, has_new_teller: bool) -> None:
     async def story(room: Room) -> str:
         await room.add_computer(HALL)
         await room.add_computer(BARN)
@@ -180,7 +178,7 @@ def test_a_teller_appointed_after_the_start_cannot_date_a_cancellation(tmp_path:
         await room.run(5 * MINUTE, 20)
         return room.result(ballot)
 
-    assert play(tmp_path, story) == ("adopted 2:0" if has_new_teller else "declined")
+    assert play(tmp_path, story) == "declined"
 
 
 @pytest.mark.parametrize(("back_before", "retry_after"), [(15, 25), (60, 25)])
