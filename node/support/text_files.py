@@ -152,6 +152,9 @@ class LineError(Malformed):
         self.line = line
         self.cell = cell
 
+    def __reduce__(self) -> tuple[type[LineError], tuple[int, str, str, str]]:
+        return LineError, (self.line, self.rule, self.message.removeprefix(f"Line {self.line}: "), self.cell)
+
 
 def raise_file_error(line: int, rule: str, message: str, cell: str = "") -> NoReturn:
     """Raise `LineError` for ``line``, counted from 1.

@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from typing import Any, Literal
 
 import msgspec
-import trio
 from litestar import Response, get, post
 from litestar.params import FromPath, RawBody
 
@@ -26,6 +25,7 @@ from node.features.accounts.table_headings_messages import list_all_headings
 from node.formats.file_formats.accounts.expense_app_file import ImportedBalances, read_expense_file
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.parsing.dates import today
+from node.support.upload_reading import read_upload
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.upload_limits import check_value_count
@@ -96,7 +96,7 @@ async def preview_import(visit: VisitDependency, sort: FromPath[Sort], body: Raw
         try:
             data, unit, others, chosen = _parse_request(body)
             known = {person.name: person.membership for person in visit.people if person.membership is not None}
-            imported = await trio.to_thread.run_sync(
+            imported = await read_upload(
                 read_expense_file, data, MINUTES if sort == "hours" else unit, others, known, list_all_headings()
             )
         except Malformed as error:

@@ -5,7 +5,6 @@ from collections import Counter
 from typing import Any, Final
 
 import msgspec
-import trio
 from litestar import Response, get, post
 from litestar.params import RawBody
 
@@ -18,6 +17,7 @@ from node.formats.file_formats.archives.reader import MAX_SOURCE_BYTES, File, re
 from node.formats.file_formats.archives.source import Source, SourceGroup
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.i18n.languages import Language
+from node.support.upload_reading import read_upload
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.upload_limits import check_value_count
@@ -119,7 +119,7 @@ async def read_archive_files(visit: VisitDependency, body: RawBody) -> Response[
     with visit.hall.upload_slots.reserve(visit.me):
         try:
             files = _parse_files(body)
-            source = await trio.to_thread.run_sync(read_source, files)
+            source = await read_upload(read_source, files)
         except Malformed as error:
             message = describe_file_error(error, language, FILE_ERRORS)
             return Response({"rule": error.rule, "message": message}, status_code=400)
@@ -180,7 +180,7 @@ def _preview_groups(source: Source, comparison: ImportComparison, language: Lang
 
 def _preview_files(new_files: list[NewFile], uploads: list[File], language: Language) -> list[FilesPreview]:
     """Group the files that can be kept. Those with content that their text leaves out are not selected."""
-    positions = {id(data): position for position, (_, data) in enumerate(uploads)}
+    positions = {data: position for position, (_, data) in enumerate(uploads)}
     previews = []
     for is_hidden in (False, True):
         group = [
@@ -190,9 +190,7 @@ def _preview_files(new_files: list[NewFile], uploads: list[File], language: Lang
         ]
         if group:
             files = [
-                FilePreview(
-                    positions.get(id(new.file.data), new.file.data), new.number, new.label, new.entries, new.old
-                )
+                FilePreview(positions.get(new.file.data, new.file.data), new.number, new.label, new.entries, new.old)
                 for new in group
             ]
             previews.append(FilesPreview(describe_files([new.file for new in group], language), not is_hidden, files))

@@ -6,7 +6,6 @@ from datetime import UTC, datetime
 from typing import Final
 
 import msgspec
-import trio
 from litestar import Response, get, post
 from litestar.params import JSONBody, RawBody
 
@@ -21,6 +20,7 @@ from node.formats.file_formats.archives.people import (
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.i18n.languages import gettext_noop
 from node.support.name_matching import normalized_name
+from node.support.upload_reading import read_upload
 from node.views.queries.members.invitations import list_sent_invitations
 from node.web import hooks
 from node.web.components.members.expected_people import count_places, list_known_people
@@ -80,7 +80,7 @@ async def read_name_file(visit: VisitDependency, body: RawBody) -> Response[Memb
     today = datetime.fromtimestamp(visit.hall.local.clock() / 1000, UTC).date()
     with visit.hall.upload_slots.reserve(visit.me):
         try:
-            tables = await trio.to_thread.run_sync(read_member_tables, body, today)
+            tables = await read_upload(read_member_tables, body, today)
         except Malformed as error:
             return _build_refusal(error.rule, describe_file_error(error, get_reader(visit).language, _FILE_ERRORS))
     return Response(MemberList("\n".join(list_names(tables)), tables))

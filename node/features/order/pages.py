@@ -23,6 +23,7 @@ from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.i18n.languages import Language
 from node.formats.parsing.dates import today
 from node.support.text_files import parse_whole_number
+from node.support.upload_reading import read_upload
 from node.web import error_messages, hooks
 from node.web.hooks import SharedItem
 from node.web.pages.new_ballot_or_proposal import suggest_deadlines
@@ -287,8 +288,8 @@ def parse_offer(visit: VisitDependency, data: JSONBody[ArticlesRequest]) -> Resp
     return Response({"money": result[0], "articles": result[1]})
 
 
-@post("/c/{council:str}/orders/list", status_code=200, request_max_body_size=_MAX_LIST_BYTES, sync_to_thread=True)
-def read_list(visit: VisitDependency, body: RawBody) -> Response[Any]:
+@post("/c/{council:str}/orders/list", status_code=200, request_max_body_size=_MAX_LIST_BYTES)
+async def read_list(visit: VisitDependency, body: RawBody) -> Response[Any]:
     """Parse a wholesaler's price list into rows for the form of a new order, or return an error message.
 
     body: a spreadsheet file, or cells that were copied from one.
@@ -296,7 +297,7 @@ def read_list(visit: VisitDependency, body: RawBody) -> Response[Any]:
     language = get_reader(visit).language
     with visit.hall.upload_slots.reserve(visit.me):
         try:
-            price_list = parse_price_list(body)
+            price_list = await read_upload(parse_price_list, body)
         except Malformed as error:
             return _build_refusal(describe_file_error(error, language, told.LIST_ERRORS))
     if len(price_list.rows) > MAX_ARTICLES:

@@ -110,6 +110,19 @@ def raise_open_file_limit() -> None:
                 resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
 
 
+def limit_own_memory(max_bytes: int) -> None:
+    """On Linux, limit the memory of this process and of each child, and make them the first to end if it runs out."""
+    if sys.platform == "linux":
+        import resource
+
+        soft, hard = resource.getrlimit(resource.RLIMIT_DATA)
+        if not 0 <= soft < max_bytes:
+            resource.setrlimit(resource.RLIMIT_DATA, (max_bytes, hard))
+        resource.setrlimit(resource.RLIMIT_CORE, (0, 0))  # Some libraries abort at the limit.
+        with suppress(OSError):  # A sandbox may forbid this, and the limit still holds.
+            (_PROCESSES / "self" / "oom_score_adj").write_text("1000")
+
+
 def unlock_before_closing(file: int | BinaryIO) -> None:
     """Make sure that the lock of a file, if any, ends when it is closed next. Windows may otherwise keep it a while."""
     if sys.platform == "win32":

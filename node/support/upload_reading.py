@@ -1,0 +1,57 @@
+"""Read an uploaded file in a process of its own, with limits on time and memory.
+
+A small file can unpack to gigabytes, abort a library, or keep a regular expression busy for hours. In a thread, each of
+these would stop the whole node. The process has the node's rights, so the node trusts its answer.
+"""
+
+import logging
+import pickle
+import sys
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+from typing import Final, ParamSpec, TypeVar, cast
+
+import trio
+
+from node.support.own_files import has_program_changed
+from protocol.errors import Malformed
+
+log = logging.getLogger("folkmoot")
+
+_P = ParamSpec("_P")
+_T = TypeVar("_T")
+
+_MAX_SECONDS: Final = 300
+_MAX_BYTES: Final = 1 << 30
+_WORKER_PROGRAM: Final = (
+    "import sys; sys.path[:] = sys.argv[1:]; from node.support.upload_worker import main; main({}, {})"
+)
+_ROOT: Final = str(Path(__file__).resolve().parents[2])
+
+
+async def read_upload(read: Callable[_P, _T], *args: _P.args, **kwargs: _P.kwargs) -> _T:
+    """Return the result of `read`. Raise its `Malformed`, or one with the rule `file.size` if it exceeds a limit.
+
+    The function, its arguments and its result are pickled. If no process can run this version of the program, `read`
+    runs in a thread, without limits.
+    """
+    call = partial(read, *args, **kwargs)
+    if has_program_changed():
+        return await trio.to_thread.run_sync(call)
+    program = _WORKER_PROGRAM.format(_MAX_SECONDS, _MAX_BYTES)
+    command = [sys.executable, "-I", "-c", program, *filter(None, sys.path), _ROOT]
+    try:
+        process = await trio.run_process(
+            command, stdin=pickle.dumps(call), capture_stdout=True, capture_stderr=True, check=False
+        )
+    except (FileNotFoundError, PermissionError) as error:
+        log.warning("An uploaded file is read without limits, since Python cannot be started: %s", error)
+        return await trio.to_thread.run_sync(call)
+    if process.returncode:
+        log.warning("Reading an uploaded file ended with status %d: %r", process.returncode, process.stderr[:500])
+        raise Malformed("file.size", "This file contains too much to be read here. Keep only the table you need.")
+    outcome = pickle.loads(process.stdout)
+    if isinstance(outcome, Exception):
+        raise outcome
+    return cast("_T", outcome)

@@ -1,0 +1,70 @@
+"""Tests that an uploaded file cannot take the node's memory or time, however it is built."""
+
+import sys
+from pathlib import Path
+
+import pytest
+
+from node.features.order.price_list import parse_price_list
+from node.formats.file_formats.archives.reader import read_source
+from node.support import upload_reading
+from node.support.text_files import LineError, raise_file_error
+from node.support.upload_reading import read_upload
+from protocol.codec import encode
+from protocol.errors import Malformed
+from tests.attacks.councils import found_with_members
+from tests.support.files.workbooks import build_zip
+from tests.support.pages.page_client import open_pages
+
+pytestmark = pytest.mark.trio
+
+
+def build_swelling_sheet() -> bytes:
+    """Return a small spreadsheet with one repeated cell, which takes 300 MB when it is read."""
+    attributes = 'office:value-type="string" table:number-columns-repeated="3000"'
+    cell = f"<table:table-cell {attributes}><text:p>{'a' * 100_000}</text:p></table:table-cell>"
+    table = f'<table:table table:name="a"><table:table-row>{cell}</table:table-row></table:table>'
+    kind = "application/vnd.oasis.opendocument.spreadsheet"
+    return build_zip({"mimetype": kind, "META-INF/manifest.xml": "<a/>", "content.xml": table})
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux limits a process's memory")
+async def test_pages_refuse_a_file_that_takes_too_much_memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(upload_reading, "_MAX_BYTES", 120 << 20)
+    sheet = build_swelling_sheet()
+    bodies = {
+        "/archive/new": encode([["a.ods", sheet]]),
+        "/before/money": encode([sheet, "EUR", [], {}]),
+        "/letters/names": sheet,
+        "/orders/list": sheet,
+    }
+    world, (_, ben) = found_with_members("Ben")
+    async with open_pages(tmp_path, world) as hall:
+        for path, body in bodies.items():
+            status, answer = await hall.press(ben, path, body)
+            assert status == 400, path
+            assert "too much to be read" in answer["message"], path
+        status, answer = await hall.press(ben, "/before/money", encode([b"who,how much\nBen,4", "EUR", ["Ada"], {}]))
+        assert status == 200, answer
+
+
+async def test_a_file_that_takes_too_long_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(upload_reading, "_MAX_SECONDS", 0.5)
+    with pytest.raises(Malformed, match="too much to be read"):
+        await read_upload(read_source, [("a.md", b"# a" + b" " * 200_000 + b"b")])
+
+
+async def test_errors_reach_the_node_with_their_details() -> None:
+    with pytest.raises(RuntimeError, match="ZeroDivisionError"):
+        await read_upload(divmod, 1, 0)
+    with pytest.raises(LineError, match=r"^Line 3: no date$") as caught:
+        await read_upload(raise_file_error, 3, "bank.day", "no date", "soon")
+    assert (caught.value.line, caught.value.rule, caught.value.cell) == (3, "bank.day", "soon")
+
+
+async def test_a_file_is_read_alike_with_and_without_a_process(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    prices = b"article,price\nOats,1.20\n"
+    assert await read_upload(parse_price_list, prices) == parse_price_list(prices)
+    monkeypatch.setattr(sys, "executable", str(tmp_path / "missing"))
+    assert await read_upload(parse_price_list, prices) == parse_price_list(prices)
