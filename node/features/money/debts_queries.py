@@ -4,7 +4,7 @@ A settlement plan is a short list of payments that clears all debts.
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -274,6 +274,29 @@ def _build_people(names: PeopleNames, members: Iterable[bytes]) -> list[PersonAn
     return sorted((names.person(Membership(member)) for member in members), key=lambda person: person.name.casefold())
 
 
+class _PlanChecks(NamedTuple):
+    """Cached checks of settlement plans. Each reads all entries, and one unpaid debt can link years of plans.
+
+    rejoined: the returned members for which the results hold.
+    clears: a plan's id -> whether it clears all debts.
+    exceeds: (a plan's id, the id of the plan before it, the entries undone in between) -> whether it asks too much.
+    """
+
+    rejoined: Mapping[bytes, Membership]
+    clears: dict[bytes, bool]
+    exceeds: dict[tuple[bytes, bytes | None, frozenset[bytes]], bool]
+
+
+_PLAN_CHECKS: "WeakKeyDictionary[Council, _PlanChecks]" = WeakKeyDictionary()
+
+
+def _get_plan_checks(council: Council) -> _PlanChecks:
+    rejoined = list_returned_members(council)
+    if council not in _PLAN_CHECKS or _PLAN_CHECKS[council].rejoined != rejoined:
+        _PLAN_CHECKS[council] = _PlanChecks(rejoined, {}, {})
+    return _PLAN_CHECKS[council]
+
+
 def _find_recorded_payments(
     council: Council, unit: str, entries: Sequence[MemberEntry]
 ) -> tuple[SignedEntry[Even] | None, frozenset[bytes]]:
@@ -287,13 +310,20 @@ def _find_recorded_payments(
     """
     valid: SignedEntry[Even] | None = None
     valid_ids = frozenset[bytes]()
+    exceeds = _get_plan_checks(council).exceeds
+    corrected = list_corrected_entries(council)
+    correction_ids = {*corrected, *corrected.values()}
     for plan in reversed(list(_list_candidate_plans(council, unit, entries))):
         settled_ids = council.book.settled(plan)
         payments = _list_payments(council, plan)
         if _passes_money_on(payments):
-            covered = [item for item in entries if item.entry.id in settled_ids]
-            earlier = [] if valid is None else _list_payments(council, valid)
-            if _exceeds_debts(council, payments, covered, earlier, valid_ids):
+            undone = list_cancelled_entries(corrected, (correction_ids & settled_ids) - valid_ids)
+            key = (plan.id, None if valid is None else valid.id, frozenset(undone))
+            if key not in exceeds:
+                covered = [item for item in entries if item.entry.id in settled_ids]
+                earlier = [] if valid is None else _list_payments(council, valid)
+                exceeds[key] = _exceeds_debts(council, payments, covered, earlier, valid_ids)
+            if exceeds[key]:
                 continue
         valid = plan
         valid_ids = settled_ids
@@ -302,13 +332,16 @@ def _find_recorded_payments(
 
 def _list_candidate_plans(council: Council, unit: str, entries: Sequence[MemberEntry]) -> Iterator[SignedEntry[Even]]:
     """Yield the plans that clear all debts, the latest first, back to one that is valid whatever came before it."""
+    clears = _get_plan_checks(council).clears
     for plan in reversed(council.book.evens()):
         if plan.body.unit != unit:
             continue
-        settled_ids = council.book.settled(plan)
         payments = _list_payments(council, plan)
-        covered = [item.given for item in entries if item.entry.id in settled_ids]
-        if not any(sum_balances([*payments, *covered]).values()):
+        if plan.id not in clears:
+            settled_ids = council.book.settled(plan)
+            covered = [item.given for item in entries if item.entry.id in settled_ids]
+            clears[plan.id] = not any(sum_balances([*payments, *covered]).values())
+        if clears[plan.id]:
             yield plan
             if not _passes_money_on(payments):
                 return
