@@ -132,9 +132,11 @@ def test_a_stopped_teller_records_times_once_a_time_server_has_set_its_clock(tmp
         await hall.restore()
         hall.has_time_server = True
         hall.skew = 0
-        room.world.say(room.people[0], "ballot.withdraw", {"ballot": room.call}, (room.call,))
+        cancellation = room.world.say(room.people[0], "ballot.withdraw", {"ballot": room.call}, (room.call,))
+        arrival = room.world.clock
         await room.run_until(room.begins, HOUR)
         assert hall.teller.has_running_copy(room.id)
+        assert hall.teller.received(cancellation) == arrival
         hall.teller.resume_signing(room.id)
         return room.result(await room.open_item(120))
 
