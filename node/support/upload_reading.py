@@ -15,6 +15,7 @@ from typing import Final, ParamSpec, TypeVar, cast
 import trio
 
 from node.support.own_files import has_program_changed
+from node.support.upload_worker import STARTED
 from protocol.errors import Malformed
 
 log = logging.getLogger("folkmoot")
@@ -37,7 +38,7 @@ async def read_upload(read: Callable[_P, _T], *args: _P.args, **kwargs: _P.kwarg
     runs in a thread, without limits.
     """
     call = partial(read, *args, **kwargs)
-    if has_program_changed():
+    if not sys.executable or has_program_changed():
         return await trio.to_thread.run_sync(call)
     program = _WORKER_PROGRAM.format(_MAX_SECONDS, _MAX_BYTES)
     command = [sys.executable, "-I", "-c", program, *filter(None, sys.path), _ROOT]
@@ -48,10 +49,16 @@ async def read_upload(read: Callable[_P, _T], *args: _P.args, **kwargs: _P.kwarg
     except (FileNotFoundError, PermissionError) as error:
         log.warning("An uploaded file is read without limits, since Python cannot be started: %s", error)
         return await trio.to_thread.run_sync(call)
+    start = process.stdout.find(STARTED)
+    if start < 0 and process.returncode >= 0:  # A signal may mean that other uploads have used up the memory.
+        log.warning(
+            "An uploaded file is read without limits, since its reader did not start: %r", process.stderr[-500:]
+        )
+        return await trio.to_thread.run_sync(call)
     if process.returncode:
         log.warning("Reading an uploaded file ended with status %d: %r", process.returncode, process.stderr[:500])
         raise Malformed("file.size", "This file contains too much to be read here. Keep only the table you need.")
-    outcome = pickle.loads(process.stdout)
+    outcome = pickle.loads(memoryview(process.stdout)[start + len(STARTED) :])
     if isinstance(outcome, Exception):
         raise outcome
     return cast("_T", outcome)

@@ -9,6 +9,8 @@ from typing import Final
 from node.support.system import limit_own_memory
 from protocol.errors import Malformed
 
+STARTED: Final = b"\0started\0"
+"""Written before the file is read. Anything before it was printed while Python started."""
 _MAX_OUTCOME_BYTES: Final = 160 << 20
 """Enough for the largest import into an archive, which returns both its files and their texts."""
 
@@ -18,6 +20,9 @@ def main(max_seconds: float, max_bytes: int) -> None:
     # This timer needs neither Python's global lock nor the node, which may have been killed.
     faulthandler.dump_traceback_later(max_seconds, exit=True)
     limit_own_memory(max_bytes)
+    sys.stdout.flush()
+    sys.stdout.buffer.write(STARTED)
+    sys.stdout.buffer.flush()
     try:
         outcome = pickle.dumps(pickle.load(sys.stdin.buffer)())
     except Malformed as error:

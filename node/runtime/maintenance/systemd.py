@@ -112,6 +112,7 @@ class Unit:
             f"ExecStart={' '.join(_quote_word(word).replace('$', '$$') for word in self.command)}",
             "Restart=on-failure",
             "RestartSec=10",
+            "OOMPolicy=continue",  # Otherwise systemd stops the node when Linux kills a process that reads an upload.
             "TimeoutStartSec=10min",
             _COMMON_RESTRICTIONS.rstrip(),
         ]

@@ -7,6 +7,7 @@ import pytest
 
 from node.features.order.price_list import parse_price_list
 from node.formats.file_formats.archives.reader import read_source
+from node.runtime.maintenance.systemd import Unit
 from node.support import upload_reading
 from node.support.text_files import LineError, raise_file_error
 from node.support.upload_reading import read_upload
@@ -68,3 +69,15 @@ async def test_a_file_is_read_alike_with_and_without_a_process(tmp_path: Path, m
     assert await read_upload(parse_price_list, prices) == parse_price_list(prices)
     monkeypatch.setattr(sys, "executable", str(tmp_path / "missing"))
     assert await read_upload(parse_price_list, prices) == parse_price_list(prices)
+    monkeypatch.setattr(sys, "executable", None)
+    assert await read_upload(parse_price_list, prices) == parse_price_list(prices)
+
+
+@pytest.mark.parametrize("start", ["import a_missing_library", "print('Welcome')"])
+async def test_a_file_is_not_blamed_for_how_python_starts(start: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(upload_reading, "_WORKER_PROGRAM", f"{start}; {upload_reading._WORKER_PROGRAM}")
+    assert await read_upload(divmod, 7, 2) == (3, 1)
+
+
+async def test_systemd_is_told_to_keep_the_node_if_a_reader_runs_out_of_memory(tmp_path: Path) -> None:
+    assert "OOMPolicy=continue" in Unit(tmp_path, ("moot",)).text().splitlines()
