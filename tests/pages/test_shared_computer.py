@@ -121,3 +121,17 @@ def test_pin_opens_nothing_of_the_person_before(phones: Phones) -> None:
       return [...seen, await come(kofi.shut, "1618").then(read)];
     }"""
     assert computer.evaluate(script) == [["his words", "his vote"], [None, None], [None, None], ["his words", None]]
+
+
+def test_pin_in_an_old_tab_deletes_no_one_who_has_joined_since(phones: Phones) -> None:
+    computer = phones.new()
+    phones.aside(computer)
+    script = """async () => {
+      const { keep, kept, ownDevice } = await import(STATIC + "/browser_storage.js");
+      const { come, sharedDevice } = await import(STATIC + "/pin_lock.js");
+      const ben = await sharedDevice("2718", "Ben", "ben");
+      await ownDevice();
+      await keep("words", "her words");
+      return [await come(ben.shut, "2718").catch((error) => error.message), await kept("words")];
+    }"""
+    assert computer.evaluate(script) == ["taken", "her words"]
