@@ -29,6 +29,7 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     ada.get_by_role("button", name="That is right").click()
     expect(ada.get_by_label("SEK 50.00 N. Novak flat 21 May")).to_be_visible()
     preview_file(ada, HEAD + MAY)
+    expect(ada.get_by_label("Elverket power (1 more line)")).to_be_visible()  # The last preview had Novak too.
     expect(ada.get_by_label("SEK 50.00 N. Novak flat 21 May")).to_be_visible()
     expect(ada.get_by_role("button", name="That is right")).to_be_hidden()
     ada.get_by_label("SEK 50.00 N. Novak flat 21 May").select_option("A household that is not listed yet")
