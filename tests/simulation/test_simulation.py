@@ -16,7 +16,7 @@ from .node import Node
 from .people import Actor, SimulatedPerson
 from .simulation import InvariantViolation, Simulation, SimulationConfig
 
-SMALL = SimulationConfig(nodes=12, acts=150, cuts=2, crashes=15, restores=1, expulsions=12)
+SMALL = SimulationConfig(nodes=12, acts=150, cuts=2, crashes=15, restores=1, expulsions=20)
 
 
 @pytest.mark.long
