@@ -6,6 +6,7 @@ A *rival* is one that stands apart from the question, and would give another ans
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from fractions import Fraction
 from typing import Any, Final
 
 from node.engine.councils.history_index import list_instructing_ballots
@@ -179,7 +180,7 @@ class _Answer:
 
     def _is_followed(self) -> bool:
         told = self.tier.instruction
-        return told is not None and told.split == ((1, self.choice),)
+        return told is not None and told.split == ((Fraction(1), self.choice),)
 
     def _can_answer(self, ballot: Ballot) -> bool:
         has_vote = find_voting_seat(self.commune, ballot) is not None

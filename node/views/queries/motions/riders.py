@@ -9,13 +9,18 @@ from protocol.ids import digest
 def compute_riders_key(council: Council, version: bytes) -> str:
     """Return a digest of what a version's riders do, or an empty text if it has none. A mere repetition leaves it."""
     riders = _list_riders(council, version)
-    contents = dict.fromkeys(encode([{**rider.body.data(), "on": None}, list(rider.confirmed)]) for rider in riders)
+    contents = dict.fromkeys(map(_encode_effect, riders))
     return digest(encode(list(contents))).hex() if contents else ""
 
 
 def confirms_entries(council: Council, version: bytes) -> bool:
     """Return whether a rider would make entries of the accounts count without their confirmations."""
     return any(rider.confirmed for rider in _list_riders(council, version))
+
+
+def _encode_effect(rider: hooks.Rider) -> bytes:
+    fields = {name: value for name, value in rider.body.data().items() if name != "on"}
+    return encode([fields, list(rider.confirmed)])
 
 
 def _list_riders(council: Council, version: bytes) -> list[hooks.Rider]:
