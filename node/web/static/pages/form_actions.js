@@ -7,8 +7,8 @@ import { writeComment } from "../talk/messages.js";
 import { cast, ready } from "../voting/cast_vote.js";
 import { choiceOf, drafted, leave, prepare, voted, wait, words } from "../voting/ballot_choice.js";
 import { createInvitation } from "../keys/invitations.js";
-import { parseOperation, unhex } from "../base/ids.js";
-import { call, sayAll } from "../sending/submit_operation.js";
+import { parseOperation } from "../base/ids.js";
+import { call } from "../sending/submit_operation.js";
 
 export * from "../federation/parent_council.js";
 export * from "../deciding/absence.js";
@@ -35,6 +35,7 @@ export * from "../talk/paragraphs.js";
 export * from "../federation/join_parent_council.js";
 export * from "../federation/start_federation.js";
 export * from "../frame/notifications.js";
+export * from "../keys/phone_confirmation.js";
 export * from "./group_chat.js";
 export * from "./guest_settings.js";
 
@@ -91,14 +92,3 @@ export const uninvite = ({ say }, { invitation }) => say("council.uninvite", { i
 export async function print() {
   globalThis.print();
 }
-
-// Add a neighbour's new phone. It has signed the proofs, and the log accepts them from any member. The same press
-// revokes a lost phone.
-export const phone = ({ council, device: signer }, { membership, device, grant, possession, lost }) => {
-  const membershipId = unhex(membership);
-  const revocations = JSON.parse(lost).map(([lostDevice, lostGrant]) => ["device.revoke", { membership: membershipId, device: unhex(lostDevice), grant: unhex(lostGrant) }]);
-  const enrolled = { membership: membershipId, device: unhex(device), grant: unhex(grant), possession: unhex(possession) };
-  return sayAll(signer, council, [...revocations, ["device.enrol", enrolled]]);
-};
-
-export const doubtPhone = ({ path }, { device }) => call(`${path}/phones/doubt`, { device }).then(() => ({}));
