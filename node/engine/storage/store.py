@@ -404,16 +404,18 @@ class Store(NodeMetadata):
         before: return only those of operations in earlier rows.
         """
         end = 2**63 - 1 if before is None else min(before * KEYS_PER_OPERATION, 2**63 - 1)
-        query = "select key from wanted where council = ? and key < ? order by key desc limit ?"
-        rows = self._fetch_all(query, (council, end, limit))
-        return [AttachmentLocation(*divmod(as_int(key), KEYS_PER_OPERATION)) for (key,) in rows]
+        return self._select_missing(council, 0, end, limit)
 
     def iterate_missing_attachments(self, council: int, begin: int, end: int) -> Iterator[AttachmentLocation]:
         """Yield a council's missing attachments whose `key` is in `range(begin, end)`, the newest first."""
-        query = "select key from wanted where council = ? and key >= ? and key < ? order by key desc limit 64"
-        while rows := self._fetch_all(query, (council, begin, end)):
-            yield from (AttachmentLocation(*divmod(as_int(key), KEYS_PER_OPERATION)) for (key,) in rows)
-            end = as_int(rows[-1][0])
+        while places := self._select_missing(council, begin, end, limit=64):
+            yield from places
+            end = places[-1].key
+
+    def _select_missing(self, council: int, begin: int, end: int, limit: int) -> list[AttachmentLocation]:
+        query = "select key from wanted where council = ? and key >= ? and key < ? order by key desc limit ?"
+        rows = self._fetch_all(query, (council, begin, end, limit))
+        return [AttachmentLocation(*divmod(as_int(key), KEYS_PER_OPERATION)) for (key,) in rows]
 
     def list_rivals(self, council: int) -> list[tuple[bytes, bytes]]:
         """Return the stored operations from conflicting histories (branches) of a council, as `(id, envelope)`."""
