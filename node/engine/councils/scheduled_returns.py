@@ -14,6 +14,7 @@ from node.engine.councils.submission_result import Rejected
 from node.engine.councils.visitor_view import CouncilSource
 from protocol.codec import decode, encode
 from protocol.council.council import Council
+from protocol.errors import Malformed
 from protocol.ids import Membership
 from protocol.log.dag import NOT_ABSORBED
 from protocol.log.operation import Operation, decode_envelope
@@ -21,7 +22,7 @@ from protocol.log.operation import Operation, decode_envelope
 log = logging.getLogger("folkmoot.returning")
 
 _FACT_NAME: Final = "returning"
-_MAX_BYTES: Final = 1 << 20
+_MAX_RETURN_BYTES: Final = 4096  # A return has no fields or attachments. This leaves room for all its deps.
 _CHECK_INTERVAL: Final = 60.0  # In seconds. Returns are scheduled by the day, so this is precise enough.
 
 
@@ -44,7 +45,7 @@ def list_scheduled_returns(service: CouncilSource) -> list[ScheduledReturn]:
     """Return the signed `member.return` operations that this node will submit to end its members' absences."""
     raw = service.load_fact(_FACT_NAME)
     # Earlier programs saved a third value.
-    return [] if raw is None else [ScheduledReturn(*fields[:2]) for fields in decode(raw, _MAX_BYTES)]
+    return [] if raw is None else [ScheduledReturn(*fields[:2]) for fields in decode(raw, len(raw))]
 
 
 def find_return_time(service: CouncilSource, council: Council, membership: Membership) -> int | None:
@@ -66,8 +67,10 @@ def schedule_return(service: CouncilService, at: int, envelope: bytes) -> None:
     """Save a signed `member.return`, which ends a member's absence, to submit it at the time `at` (ms since 1970).
 
     The operation is dropped if the member comes back earlier. It replaces any that the same device has scheduled in the
-    same council.
+    same council. Raises `Malformed` if it is larger than a return needs to be.
     """
+    if len(envelope) > _MAX_RETURN_BYTES:
+        raise Malformed("size", f"the return has {len(envelope)} bytes, more than the {_MAX_RETURN_BYTES} allowed.")
     new = ScheduledReturn(at, envelope)
     operation = new.operation
     others = [

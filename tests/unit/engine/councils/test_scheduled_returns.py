@@ -3,13 +3,16 @@
 They sign their return beforehand, so their own computer need not be on.
 """
 
+from contextlib import suppress
 from pathlib import Path
 
 import trio
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.scheduled_returns import ReturnScheduler, list_scheduled_returns, schedule_return
-from protocol.log.operation import Envelope
+from protocol.codec import encode
+from protocol.errors import Malformed
+from protocol.log.operation import Content, Envelope
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.nodes.homes import open_service
 
@@ -108,5 +111,32 @@ def test_the_day_is_kept_until_the_absence_begins_in_a_forming_council(tmp_path:
     world.epoch()
     with open_service(tmp_path, world) as service:
         service.save_fact("returning", saved)
+        submit_due_returns(service, DAY)
+        assert service.find_envelope(world.council.id, back.operation.id) is not None
+
+
+def build_padded_returns(world: World) -> list[bytes]:
+    """Return encoded returns by nine of Ana's keys, which together have more than 1 MiB."""
+    padding = (Content(b"", bytes(120_000)),)
+    return [world.draft(ANA.device_seed(n), "member.return", {}, contents=padding).encode() for n in range(9)]
+
+
+def test_padded_returns_are_not_stored(tmp_path: Path) -> None:
+    world = found_council()
+    back = start_absence(world)
+    with open_service(tmp_path, world) as service:
+        schedule_return(service, DAY, back.encode())
+        for padded in build_padded_returns(world):
+            with suppress(Malformed):
+                schedule_return(service, 2 * DAY, padded)
+        assert [one.at for one in list_scheduled_returns(service)] == [DAY]
+
+
+def test_a_return_is_submitted_however_much_is_stored(tmp_path: Path) -> None:
+    world = found_council()
+    back = start_absence(world)
+    stored = [[2 * DAY, padded] for padded in build_padded_returns(world)]
+    with open_service(tmp_path, world) as service:
+        service.save_fact("returning", encode([*stored, [DAY, back.encode()]]))
         submit_due_returns(service, DAY)
         assert service.find_envelope(world.council.id, back.operation.id) is not None
