@@ -128,8 +128,10 @@ class StorageQuota:
     def get_author_free_bytes(self, author: bytes) -> float:
         """Return how many more bytes the owner of the key `author` may attach.
 
-        Returns infinity for a key without the right to write.
+        A program shares its member's quota. Returns infinity for a key without the right to write.
         """
+        if (program := self._council.head.programs.get(author)) is not None:
+            return self._get_owner_free_bytes(program.membership)
         standing = self._council.standings.at(author, self._council.head.number)
         return math.inf if standing is None else self._get_owner_free_bytes(standing.membership or standing.key)
 

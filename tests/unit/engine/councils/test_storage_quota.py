@@ -9,6 +9,7 @@ from node.engine.councils.submission_result import Accepted, Rejected
 from node.engine.storage.store import Store
 from protocol.errors import Refusal
 from protocol.log.operation import Content, Envelope
+from tests.support.councils.program_keys import Bot, enrol
 from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
 from tests.support.harness.step_counter import count_instructions
 
@@ -289,3 +290,19 @@ async def test_a_peers_proposal_over_the_quota_is_accepted(tmp_path: Path) -> No
     for source, expected in ((None, Rejected), (PEER, Accepted)):
         (outcome,) = await service.submit([wire(world.said[-1])], source)
         assert isinstance(outcome, expected)
+
+
+async def test_a_program_shares_the_quota_of_its_member(tmp_path: Path) -> None:
+    service = start_service(tmp_path / "store.db")
+    world = await fill_quota(service, None)
+    start = len(world.said)
+    enrol(world, BEN)
+    world.epoch()
+    await service.submit([wire(envelope) for envelope in world.said[start:]])
+    (fitting,) = await service.submit([wire(write_comment(world, Bot("Ben"), 60_000))])
+    assert isinstance(fitting, Accepted)
+    surplus = wire(write_comment(world, Bot("Ben"), 60_000))
+    (outcome,) = await service.submit([surplus])
+    assert isinstance(outcome, Rejected)
+    assert outcome.refusal.rule == "storage"
+    assert service.predict_outcome(surplus) == outcome
