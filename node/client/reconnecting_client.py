@@ -84,7 +84,6 @@ class ReconnectingClient(Client):
         other._lifetime.parent = self._lifetime
         other._streams = self._streams
         other.port = self.port
-        other._token = self._token
         return other
 
     def close(self) -> None:
@@ -152,8 +151,7 @@ class ReconnectingClient(Client):
         return self._repeat(partial(super()._request_json, method, *args, **options))
 
     def _new_connection(self, timeout: float) -> http.client.HTTPConnection:
-        if not self.port:
-            super()._find_node()
+        super()._find_node()  # If the node has stopped, another user may have its port, and must not get the token.
         return InterruptibleConnection(HOST, self.port, timeout=timeout)
 
     def _ask(
@@ -164,7 +162,7 @@ class ReconnectingClient(Client):
         return super()._ask(connection, method, *args, **options)
 
     def _find_node(self) -> None:
-        self.port = 0  # The first connection finds it.
+        self.port = 0  # Each new connection finds it.
         self._token = ""
 
     def _repeat(self, attempt: Callable[[], T]) -> T:
@@ -178,7 +176,6 @@ class ReconnectingClient(Client):
             try:
                 if number:
                     self._lifetime.check()
-                    super()._find_node()
                 return attempt()
             except Refused as error:
                 if error.rule not in NODE_IS_DOWN:
@@ -197,8 +194,3 @@ class ReconnectingClient(Client):
             if number == 1:
                 log.warning("The node of %s is not running. Waiting for it.", self._config.home)
         raise TimeoutError("The node is not running, or does not answer. What was signed still stands.")
-
-    def _build_no_node_error(self) -> Refused:
-        if self._should_wait():  # The usual error probes the node's lock, which could keep the node from starting.
-            return Refused("no-node", "Folkmoot is not running here.")
-        return super()._build_no_node_error()

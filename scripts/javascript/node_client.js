@@ -150,8 +150,8 @@ export class NodeClient {
   async #repeat(attempt, signal, mayWait = true) {
     for await (const number of paceAttempts()) {
       try {
-        // The node may have started again, on another port.
-        if (number || !this.#base) await this.#findNode();
+        // The node may have stopped or moved. Another user may then have its port, and must not get the token.
+        await this.#findNode();
         return await attempt();
       } catch (error) {
         if (!isNodeDown(error)) throw error;
