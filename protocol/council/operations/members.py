@@ -99,8 +99,8 @@ class EnrolProgram(Body, frozen=True):
 def are_program_kinds(kinds: list[str]) -> bool:
     """Return whether this is a valid list of the kinds of operations that a member's program may write.
 
-    The kinds have to be sorted and unique. None may decide or prevent anything, concern money, or change who may write:
-    `comment.write` is allowed, but `ballot.cast` and `book.entry` are not.
+    The kinds have to be sorted and unique. None may decide or prevent anything, write in the accounts, or change who
+    may write: `comment.write` and `order.say` are allowed, but `ballot.cast` and `book.entry` are not.
     """
     ascending = all(first < second for first, second in pairwise(kinds))
     return ascending and not any(
