@@ -119,3 +119,37 @@ async def test_pages_say_assembly_and_programs_get_its_formal_name(tmp_path: Pat
         assert item["says"] == "%(name)s has called a general assembly: %(words)s."
         german = Reader(us.world.clock, None, load_language("de"))
         assert "Versammlung" in describe_pending_item(msgspec.convert(item, TurnAnswer), german).words
+
+
+async def list_news_kinds(hall: PageClient, member: bytes, seen: int) -> list[str]:
+    """Return the kinds of the items for a member who last looked at the time `seen`."""
+    await hall.hears()
+    service = hall.node.service
+    return [item.kind for item in list_inbox_items(service, service.councils[hall.world.council.id], member, seen)]
+
+
+async def test_a_backdated_invitation_is_news_once_it_is_confirmed(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    now = us.world.clock
+    teller = us.tellers.pop()  # Only the caller's clock is wrong.
+    us.world.clock = now - 30 * DAY
+    call = us.call(ROOF, after=46 * DAY)
+    us.world.clock = now
+    us.tellers.append(teller)
+    us.wait(5000)
+    assert us.world.council.assemblies[call].confirmed
+    async with open_pages(tmp_path, us.world) as hall:
+        assert "assembly" in await list_news_kinds(hall, us.member(CYD), now)
+        assert "Ada has called an assembly" in await read(hall, CYD, "")
+        assert "assembly" not in await list_news_kinds(hall, us.member(CYD), us.world.clock)
+
+
+async def test_a_cancellation_is_news_for_those_who_have_read_the_invitation(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = us.call(ROOF)
+    us.wait(DAY)
+    seen = us.world.clock
+    us.world.say(ADA, "ballot.withdraw", {"ballot": call}, (call,))
+    async with open_pages(tmp_path, us.world) as hall:
+        assert "assembly-off" in await list_news_kinds(hall, us.member(CYD), seen)
+        assert "assembly-off" not in await list_news_kinds(hall, us.member(CYD), us.world.clock)
