@@ -413,3 +413,13 @@ async def test_a_second_vote_can_be_opened_on_the_next_day(tmp_path: Path) -> No
         page = plain_page_text(await hall.page(ADA, build_assembly_path(call)))
         assert "Second vote. Needed: 1" in page
         assert "How long can people vote? 10 minutes Open" in page, "shorter votes would be declined"
+
+
+async def test_no_one_presets_the_chairs_of_another_members_invitation(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    us.call(ROOF, after=-2 * DAY)  # Ada names herself and Ben. No one is told of a past assembly.
+    ada, ben, cyd = (format_operation_id(us.member(who)) for who in (ADA, BEN, CYD))
+    chairs = re.compile(r'<option value="(bafy\w+)" selected>')
+    async with open_pages(tmp_path, us.world) as hall:
+        assert chairs.findall(await hall.page(CYD, "/assembly/new"))[0] == cyd
+        assert chairs.findall(await hall.page(ADA, "/assembly/new")) == [ada, ben]
