@@ -114,8 +114,11 @@ class OpenVote(NamedTuple):
 
     @property
     def key(self) -> str:
-        """The suffix for the ids of its parts of the page, so that an update never swaps in another vote's form."""
-        return self.ballots[0][-12:]
+        """The suffix for the ids of its parts of the page, so that an update never swaps in another vote's form.
+
+        It is the whole id, since a chair could search for two openings whose ids end alike.
+        """
+        return self.ballots[0]
 
 
 def list_open_votes(visit: Visit, assembly: Assembly, items: Sequence[ItemStatus]) -> list[OpenVote]:

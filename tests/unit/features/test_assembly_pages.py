@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from node.features.assembly import queries
+from node.features.assembly import evening_pages, queries
 from node.features.assembly.evening_pages import USUAL_MINUTES
 from node.views.queries.ballots.ballot_results import build_ballot_result
 from node.views.queries.tellers.seals import compute_council_seal
@@ -423,3 +423,19 @@ async def test_no_one_presets_the_chairs_of_another_members_invitation(tmp_path:
     async with open_pages(tmp_path, us.world) as hall:
         assert chairs.findall(await hall.page(CYD, "/assembly/new"))[0] == cyd
         assert chairs.findall(await hall.page(ADA, "/assembly/new")) == [ada, ben]
+
+
+async def test_votes_whose_ids_end_alike_share_no_part_of_the_page(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    us = AssemblyCouncil()
+    call = us.call(ROOF, STATUTES)
+    us.reach(call)
+    us.open(call, 0)
+    us.open(call, 1)
+    # A chair finds two such openings in about 2**29 tries, which are too many for a test.
+    monkeypatch.setattr(evening_pages, "format_operation_id", lambda id: format_operation_id(id)[:-12] + 12 * "a")
+    async with open_pages(tmp_path, us.world) as hall:
+        page = await hall.page(CYD, build_assembly_path(call))
+    assert len(set(re.findall(r'id="(\w+)" data-live data-ballots=', page))) == 2, "updates find these parts by id"
+    assert len(set(re.findall(r'type="radio" name="(\w+)" value="yes"', page))) == 2
