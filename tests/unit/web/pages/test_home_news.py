@@ -125,6 +125,34 @@ async def test_marking_all_as_read_spares_what_arrived_after_the_page(tmp_path):
         assert (await cleo.topics())[0] == late
 
 
+async def test_postdated_message_that_was_marked_as_read_hides_no_later_news(tmp_path):
+    world = Street()
+    talk = world.talk(ADA, "Slugs")
+    world.clock += 3 * DAY
+    world.comment(BEN, talk, "Ducks.")
+    world.clock -= 3 * DAY
+    async with open_pages(tmp_path, world) as house:
+        cleo = Phone(house, CLEO)
+        ((row, time),) = re.findall(r'data-row="(\d+)" data-time="(\d+)"', await cleo.open())
+        await house.press(CLEO, "/news/read", {"row": int(row), "time": int(time)})
+        cleo.cookies |= house.given
+        world.adopt(world.proposal(ADA, "A bench"))
+        for _ in ("before the false date", "after it"):
+            world.clock += 2 * DAY
+            assert any(line.startswith("A bench") for line in await cleo.news())
+
+
+async def test_own_postdated_message_hides_no_news_on_a_new_phone(tmp_path):
+    world = Street()
+    talk = world.talk(ADA, "Slugs")
+    world.clock += 365 * DAY
+    world.comment(CLEO, talk, "Ducks.")
+    world.clock -= 365 * DAY
+    world.adopt(world.proposal(ADA, "A bench"))
+    async with open_pages(tmp_path, world) as house:
+        assert any(line.startswith("A bench") for line in await Phone(house, CLEO).news())
+
+
 async def test_rows_have_no_hidden_muted_or_erased_words(tmp_path):
     world = Street()
     talk, rude = world.talk(ADA, "Slugs"), world.talk(ADA, "Secret title")
