@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from node.web.components import pending_items
 from node.web.opened_pages import format_opened_pages, get_page_key, parse_opened_pages
 from node.web.pages import home_news
 from protocol.council.teller_tasks.next_action import TellerTasks
@@ -217,6 +218,21 @@ async def test_opened_decision_does_not_return_when_the_cookie_drops_its_page(tm
         for pages, lines in ((59, 1), (60, 0)):
             cleo.cookies["seen-pages1"] = format_opened_pages({get_page_key(str(n)): world.clock for n in range(pages)})
             assert len(await cleo.news()) == lines
+
+
+async def test_vote_that_shares_its_key_with_an_opened_page_keeps_its_card(tmp_path, monkeypatch):
+    world = Street(charter=small_charter(durations={"notice": 0, "discussion": 0}))
+    ballot = world.vote()
+    run_tellers(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], 0, "teller.accept")
+    # Its opener finds such an id in about 2**28 tries, which are too many for a test.
+    key = get_page_key(f"/c/{text_id(world.council.id)}/proposals")
+    monkeypatch.setattr(pending_items, "get_page_key", lambda _: key)
+    async with open_pages(tmp_path, world) as house:
+        cleo = Phone(house, CLEO)
+        card = f'data-item="{text_id(ballot)}"'
+        assert card in await cleo.open()
+        await cleo.open("/proposals")
+        assert card in await cleo.open()
 
 
 async def test_cookie_of_opened_pages_may_have_minutes_or_damage():
