@@ -62,7 +62,7 @@ from node.runtime.maintenance.backup_archive import (
 )
 from node.runtime.maintenance.backup_encryption import is_encrypted, make_damaged_refusal
 from node.runtime.maintenance.merge_databases import merge_databases
-from node.runtime.maintenance.repair import REPAIR_FACT, set_aside_database
+from node.runtime.maintenance.repair import REPAIR_FACT, has_changed_records, set_aside_database
 from node.runtime.startup.home_lock import lock_home
 from node.support import private_files
 from node.support.system import read_wall_clock
@@ -174,6 +174,11 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
         councils = operations = repaired_at = 0
         if config.database_path.exists():
             councils, operations = copy_database(config.database_path, copy)
+            if previous_made != inf and has_changed_records(copy):
+                raise Refused(
+                    "store",
+                    f"{config.database_path} is damaged, so {file} was not replaced. Repair it with 'moot repair', or choose another name for this backup.",
+                )
             with contextlib.closing(Store(copy)) as store:
                 repaired_at = int(store.load_fact(REPAIR_FACT) or b"0")
             digests[DATABASE_FILE] = hash_file(copy)

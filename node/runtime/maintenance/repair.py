@@ -125,6 +125,31 @@ def repair_database(config: Config, *, anew: bool = False) -> RepairResult:
     return result
 
 
+def has_changed_records(database: Path) -> bool:
+    """Return whether an operation or attachment in a database differs from what was signed. No node may be using it.
+
+    SQLite has no checksums, so it reads and copies such data without an error.
+    """
+    with contextlib.closing(SalvageReader(database)) as reader:
+        for row, _, id, raw in reader.list_operations():
+            try:
+                references = _decode_verified(id, raw).operation.contents
+                for index, salt, data in reader.list_attachments_of(row):
+                    if index < len(references) and references[index].sort == ATTACHMENT:
+                        verify_content(data, salt, references[index])
+            except Malformed:
+                return True
+        return bool(reader.damage)
+
+
+def _decode_verified(id: bytes, raw: bytes) -> Envelope:
+    """Decode a stored envelope. Raise `Malformed` if it has changed since it was saved under `id`."""
+    envelope = decode_envelope(raw)
+    if envelope.operation.id != id or not envelope.operation.signed():
+        raise Malformed("store", "an operation has a wrong hash or signature.")
+    return envelope
+
+
 def describe_repair(result: RepairResult) -> str:
     """Tell the user whether the database was damaged, whether it could be rebuilt, and where the old file was kept."""
     if not result.damage:
@@ -233,10 +258,7 @@ class _DatabaseRepair:
 
     def _salvage_operation(self, saved: SavedOperation) -> None:
         try:
-            envelope = decode_envelope(saved.raw)
-            operation = envelope.operation
-            if operation.id != saved.id or not operation.signed():
-                raise Malformed("store", "an operation has a wrong hash or signature.")
+            envelope = _decode_verified(saved.id, saved.raw)
         except Malformed:
             council = self._council_ids.get(saved.council)
             if council is None:
@@ -244,6 +266,7 @@ class _DatabaseRepair:
             else:
                 self._get_council(council).lost += 1
             return
+        operation = envelope.operation
         repaired = self._get_council(operation.council or operation.id)
         number = self._council_numbers.get(repaired.id, saved.council)
         if number != saved.council:

@@ -436,3 +436,27 @@ def test_a_changed_council_number_is_corrected(home: Config, world: World) -> No
     assert len(report.damage) == 1
     assert report.councils[world.council.id].operations == len(world.said)
     trio.run(start_and_stop, home.home)
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        "update operations set raw = x'00' where row = 50",
+        "update contents set data = x'00' where key = (select min(key) from contents)",
+    ],
+    ids=["operation", "attachment"],
+)
+def test_damage_that_sqlite_overlooks_replaces_no_backup(home: Config, tmp_path: Path, change: str) -> None:
+    file = tmp_path / "a.backup"
+    create_backup(home, file, 1)
+    before = file.read_bytes()
+    with closing(sqlite3.connect(home.database_path)) as db:
+        db.execute(change)
+        db.commit()
+    with pytest.raises(Refused, match="moot repair"):
+        create_backup(home, file, 2)
+    assert create_backup(home, tmp_path / "what is left", 2).councils == 1
+    repair_database(home)
+    earlier = create_backup(home, file, 3).earlier
+    assert earlier is not None
+    assert earlier.read_bytes() == before
