@@ -96,8 +96,8 @@ class RepairResult:
 def repair_database(config: Config, *, anew: bool = False) -> RepairResult:
     """Check a node's database, and repair it if anything is wrong. The node must not be running.
 
-    Raise `Refused` if `anew` is necessary but not set, if there never was a database, if a node is using it, or if
-    there is no disk space for a second one.
+    Raise `Refused` if `anew` is necessary but not set, if there never was a database, if a node is using it, if a
+    council has rules that this program does not know, or if there is no disk space for a second database.
 
     anew: whether to start with an empty database if nothing can be read, and to create new keys for a node that lost
         its own.
@@ -116,6 +116,9 @@ def repair_database(config: Config, *, anew: bool = False) -> RepairResult:
             except StoreFailed as error:
                 reason = str(error).removeprefix(f"{new_path}: ")
                 raise Refused("repair-write", f"{database} was not repaired, and has not changed: {reason}") from error
+            except UnknownRules as rules:
+                message = f"The council uses rules that this version of Folkmoot does not know ({rules}). Install the latest version, and try again."
+                raise Refused("verify-rules", message) from rules
             if result.damage:
                 unplaced.move_bundles(folder, config.home)
                 result.kept = set_aside_database(database)
@@ -287,12 +290,14 @@ class _DatabaseRepair:
                 repaired.council = founded if isinstance(founded, Council) else None
             else:
                 outcome = repaired.council.insert(envelope, verified=True)
+                if isinstance(outcome, operation_outcomes.WaitingOperation) and outcome.rules:
+                    raise UnknownRules(outcome.rules)
                 # Operations of an abandoned branch are moved out of the log when the node starts.
                 is_valid = isinstance(outcome, operation_outcomes.InsertedOperation) or bool(repaired.council.choices)
                 if not is_valid and isinstance(outcome, operation_outcomes.WaitingOperation):
                     self._keep_orphan(repaired, envelope, saved.row)
                     return
-        except (Malformed, UnknownRules):
+        except Malformed:
             is_valid = False
         if not is_valid:
             repaired.lost += 1

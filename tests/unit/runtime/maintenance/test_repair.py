@@ -25,6 +25,7 @@ from node.runtime.maintenance.repair import repair_database
 from node.runtime.run import Node, lock_home, read_clock
 from node.support.peer_addresses import parse_address
 from node.testing import LOOPBACK, address, connected, node_at, settled
+from protocol.council import charter as charters
 from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
 from protocol.log.operation import Envelope, select_inline_contents
 from tests.network.councils import HALL, keys_of
@@ -460,3 +461,24 @@ def test_damage_that_sqlite_overlooks_replaces_no_backup(home: Config, tmp_path:
     earlier = create_backup(home, file, 3).earlier
     assert earlier is not None
     assert earlier.read_bytes() == before
+
+
+@pytest.mark.parametrize("since", ["the founding", "a later epoch"])
+def test_an_older_program_does_not_take_newer_rules_for_damage(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, since: str
+) -> None:
+    ben = Person("Ben")
+    rules = ["folkmoot/1", "folkmoot/99"]
+    with monkeypatch.context() as newer:
+        newer.setattr(charters, "KNOWN_RULES", charters.KNOWN_RULES | {"folkmoot/99"})
+        world = World(ADA, small_charter(rules=rules) if since == "the founding" else small_charter())
+        world.admit(ben, ADA)
+        if since != "the founding":
+            effect = {"kind": "charter", "charter": {**world.council.charter.data(), "rules": rules}}
+            world.assent(ben, world.move(ADA, {**effect, "replaces": world.council.charter.digest()}))
+            assert world.epoch() is not None
+        config = trio.run(create_home, tmp_path / "home", world)
+    before = config.database_path.read_bytes()
+    with pytest.raises(Refused, match="Install the latest version"):
+        repair_database(config)
+    assert config.database_path.read_bytes() == before
