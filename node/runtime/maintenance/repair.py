@@ -218,6 +218,7 @@ class _DatabaseRepair:
         self._council_numbers: dict[bytes, int] = dict(self._store.load_council_numbers())
         self._council_ids: dict[int, bytes] = {number: council for council, number in self._council_numbers.items()}
         self._references: dict[int, tuple[Council, bytes, tuple[ContentRef, ...]]] = {}
+        self._abandoned: set[bytes] = set()
         self._orphans: dict[bytes, list[OrphanedOperation]] = {}
         self._batch = StoreBatch()
 
@@ -290,13 +291,17 @@ class _DatabaseRepair:
                 repaired.council = founded if isinstance(founded, Council) else None
             else:
                 outcome = repaired.council.insert(envelope, verified=True)
-                if isinstance(outcome, operation_outcomes.WaitingOperation) and outcome.rules:
-                    raise UnknownRules(outcome.rules)
-                # Operations of an abandoned branch are moved out of the log when the node starts.
-                is_valid = isinstance(outcome, operation_outcomes.InsertedOperation) or bool(repaired.council.choices)
-                if not is_valid and isinstance(outcome, operation_outcomes.WaitingOperation):
-                    self._keep_orphan(repaired, envelope, saved.row)
-                    return
+                if isinstance(outcome, operation_outcomes.WaitingOperation):
+                    if outcome.rules:
+                        raise UnknownRules(outcome.rules)
+                    if self._abandoned.isdisjoint(outcome.missing):
+                        self._keep_orphan(repaired, envelope, saved.row)
+                        return
+                is_valid = isinstance(outcome, operation_outcomes.InsertedOperation)
+                if not is_valid and repaired.council.choices:
+                    # Operations of an abandoned branch are moved out of the log when the node starts.
+                    self._abandoned.add(operation.id)
+                    is_valid = True
         except Malformed:
             is_valid = False
         if not is_valid:

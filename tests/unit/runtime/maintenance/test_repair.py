@@ -10,6 +10,7 @@ from contextlib import closing
 from functools import partial
 from pathlib import Path
 
+import msgspec
 import pytest
 import trio
 
@@ -482,3 +483,14 @@ def test_an_older_program_does_not_take_newer_rules_for_damage(
     with pytest.raises(Refused, match="Install the latest version"):
         repair_database(config)
     assert config.database_path.read_bytes() == before
+
+
+def test_a_gap_is_found_although_a_branch_was_once_chosen(home: Config, world: World) -> None:
+    with closing(Store(home.database_path)) as store:
+        store.save_fact(f"branches {world.council.id.hex()}", msgspec.msgpack.encode({9: bytes(32)}))
+    with closing(sqlite3.connect(home.database_path)) as db:
+        db.execute("delete from operations where id = ?", (world.said[100].operation.id,))
+        db.commit()
+    (council,) = repair_database(home).councils.values()
+    assert (council.operations, council.unplaced) == (100, len(world.said) - 101)
+    assert list(home.home.glob(BUNDLE_PATTERN))
