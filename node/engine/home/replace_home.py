@@ -31,6 +31,11 @@ _OLD_HOME_PATTERN: Final = "before-*"
 _TEMPORARY_NAMES: Final = (_INCOMPLETE_FOLDER, _COMPLETE_FOLDER, _ASIDE_FOLDER, _ENTERING_FOLDER, "lock")
 
 
+def serves_other_groups(config: Config) -> bool:
+    """Return whether a node lends host names, or hosts councils. It must then keep its keys and its data folder."""
+    return (config.home / "gate" / "names.json").exists() or any(config.home.glob("rooms/*"))
+
+
 def prepare_incoming_home(config: Config) -> Path:
     """Create and return an empty folder for the files, such as a backup, that will replace the node's data folder."""
     folder = config.home / _INCOMPLETE_FOLDER

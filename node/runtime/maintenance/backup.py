@@ -33,6 +33,7 @@ import msgspec
 from node.engine.councils.orphaned_operations import move_bundles
 from node.engine.home.config import Config
 from node.engine.home.keystore import Keystore, find_key_owner
+from node.engine.home.replace_home import serves_other_groups
 from node.engine.home.start_record import (
     FILE_FACT,
     RESTORE_FACT,
@@ -344,6 +345,8 @@ def restore_backup(config: Config, file: Path, passphrase: bytes | None = None) 
         with _open_folder_beside(config.home / "restore") as folder:
             check = partial(_check_backup, config, file, existing_files, has_lost_database)
             size, manifest = _unpack_backup(config, file, folder, check, passphrase)
+            if unused:
+                _check_server_keeps_keys(config, file, folder)
             if existing_files and not has_lost_database:
                 merged = merge_databases(folder / DATABASE_FILE, config.database_path, folder)
                 move_bundles(folder, config.home)
@@ -384,6 +387,7 @@ def verify_backup(config: Config, file: Path, passphrase: bytes | None = None) -
     """
     with _open_folder_beside(config.home / "restore") as folder:
         _, manifest = _unpack_backup(config, file, folder, lambda folder, manifest: None, passphrase)
+        _check_server_keeps_keys(config, file, folder)
         if DATABASE_FILE in manifest.files:
             Store(folder / DATABASE_FILE).close()  # This refuses the database of a newer version.
 
@@ -412,6 +416,21 @@ def is_unused_home(config: Config) -> bool:
     If its database was repaired, it counts as used.
     """
     return is_unused(config.database_path, REPAIR_FACT) and not Keystore(config.keys_dir).files()
+
+
+def _check_server_keeps_keys(config: Config, file: Path, unpacked: Path) -> None:
+    """Raise `Refused` if another node's backup would replace a gateway or a host, which has no council of its own.
+
+    unpacked: the folder with the files of the backup `file`.
+    """
+    if not serves_other_groups(config):
+        return
+    key = read_node_key(unpacked / NODE_KEY_FILE)
+    if key is None or key != (read_node_key(config.node_key_path) or find_node_key(config)):
+        raise Refused(
+            "restore-home",
+            f"Other groups use the server in {config.home}, and {file} is not its backup, so nothing was changed. Set MOOT_HOME to the folder that you want to restore.",
+        )
 
 
 def _set_aside_unused_files(config: Config) -> None:

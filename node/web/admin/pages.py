@@ -24,7 +24,7 @@ from node.api.streaming import build_stream
 from node.engine.councils.visitor_view import VisitorView
 from node.engine.federation.teller_offers import get_stays_on, list_counted_communes, set_stays_on
 from node.engine.home.backup_reminder import find_last_copy_time, record_copy
-from node.engine.home.replace_home import confirm_incoming_home, prepare_incoming_home
+from node.engine.home.replace_home import confirm_incoming_home, prepare_incoming_home, serves_other_groups
 from node.errors import Refused
 from node.formats.i18n.languages import Language
 from node.support.build import COMMIT, format_build, get_version
@@ -124,9 +124,10 @@ def _check_administrator(hall: Hall, request: BrowserRequest) -> None:
 def _get_first_user(hall: Hall, request: BrowserRequest) -> int:
     """Return the Unix user id of the local user who sends a request, while this node has no council yet.
 
-    Raises `AccessDenied` if there is a council, or if the user is not a person with an account on this computer.
+    Raises `AccessDenied` if there is a council, if other groups use this node, or if the user is not a person with an
+    account on this computer.
     """
-    if hall.service.councils:
+    if hall.service.councils or serves_other_groups(hall.local.config):
         raise AccessDenied
     return get_local_user(request)
 

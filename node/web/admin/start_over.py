@@ -4,22 +4,19 @@ This helps after a mistake in the name, after a trial, or if the founder's brows
 admit a new one.
 """
 
-from typing import Final
-
 from litestar import post
 
-from node.engine.home.replace_home import confirm_incoming_home, create_fresh_home, prepare_incoming_home
+from node.engine.home.replace_home import (
+    confirm_incoming_home,
+    create_fresh_home,
+    prepare_incoming_home,
+    serves_other_groups,
+)
 from node.errors import Refused
 from node.views.schemas import Accepted
 from node.web.auth.local_users import find_request_user, is_administrator, save_administrator
 from node.web.cookies import BrowserRequest
 from node.web.visits import AccessDenied, Hall, HallDependency
-
-_LEASED_NAMES_FILE: Final = "gate/names.json"
-"""The file with the host names that this node lends to other groups' web servers, if it forwards connections to them.
-
-If it exists, the node must keep its keys, by which these servers know it.
-"""
 
 
 def is_founder_alone(hall: Hall) -> bool:
@@ -32,14 +29,13 @@ def can_start_over(hall: Hall, request: BrowserRequest) -> bool:
     """Return whether an administrator at this computer can discard the council and found another.
 
     The founder has to be the only member, and this computer must not be a gateway, which lends host names to other
-    groups' web servers.
+    groups' web servers, or a host of councils.
     """
     config = hall.local.config
-    is_gateway = (config.home / _LEASED_NAMES_FILE).exists()
     return (
         not hall.address.secure
         and is_founder_alone(hall)
-        and not is_gateway
+        and not serves_other_groups(config)
         and is_administrator(find_request_user(request.scope), config.hall_path)
     )
 

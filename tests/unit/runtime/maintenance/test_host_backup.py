@@ -9,6 +9,7 @@ from node.engine.home.backup_reminder import find_last_copy_time
 from node.engine.home.config import Config
 from node.engine.storage.store import Store
 from node.errors import Refused
+from node.runtime.maintenance.backup import restore_backup, verify_backup
 from node.runtime.maintenance.host_backup import back_up_host, restore_host
 from node.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of
@@ -102,3 +103,19 @@ async def test_one_damaged_file_does_not_keep_the_other_councils_from_being_rest
         restore_host(fresh, folder)
     assert back_up_host(fresh, folder, NOW + 1).written == 1
     assert not list(folder.glob("*.deleted"))
+
+
+@pytest.mark.trio
+async def test_the_backup_of_one_council_does_not_replace_its_host(tmp_path: Path) -> None:
+    host = Config(tmp_path / "host", LOOPBACK)
+    folder = tmp_path / "kept"
+    async with node_at(host.home):
+        pass
+    await write_council(host.home / "rooms" / MILL, World())
+    back_up_host(host, folder, NOW)
+    keys = host.node_key_path.read_bytes()
+    for step in (restore_backup, verify_backup):  # The command verifies before it stops a running node.
+        with pytest.raises(Refused, match="nothing was changed"):
+            step(host, folder / f"{MILL}.backup")
+    assert restore_host(host, folder) == 1
+    assert host.node_key_path.read_bytes() == keys

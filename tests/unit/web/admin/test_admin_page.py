@@ -157,3 +157,9 @@ def test_findings_that_need_no_action_are_left_out() -> None:
         ("This computer does not set its clock automatically.", False),
     ]
     assert lines[1].typed == "Mill: odd. Ask them."
+
+
+def test_no_upload_replaces_a_host_of_councils(tmp_path: Path) -> None:
+    with run_in_thread(tmp_path / "home") as node:
+        (node.home.config.home / "rooms" / "abcdefghjk").mkdir(parents=True)
+        assert Browser.at(node.home.config).ask("POST", "/keeper/restore", b"a backup").status == 403
