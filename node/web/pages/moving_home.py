@@ -1,5 +1,6 @@
 """The page on which the members of a hosted council move it to a computer of their own."""
 
+import hmac
 from urllib.parse import quote
 
 from litestar import Response, get, post
@@ -25,6 +26,11 @@ _TAKEOVER_URL = "http://localhost:4749/bring?council="
 
 The data about the council is added at the end. The page opens on the computer whose browser requests it.
 """
+_ANSWER_MARK = "?computer="
+"""What that computer puts between the address to which it returns and its keys.
+
+That address ends with the reader's code, so computers of all versions return the code, this mark, and their keys.
+"""
 
 
 class HomeComputerText(Struct, frozen=True):
@@ -37,7 +43,7 @@ class HomeComputerText(Struct, frozen=True):
 def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response[str]:
     """Show the next step of moving a hosted council to the group's own computer.
 
-    computer: that computer's keys and addresses (`format_move_text`), when its page sends the browser back here.
+    computer: that computer's answer (see `_ANSWER_MARK`), when its page sends the browser back here.
     """
     room = visit.hall.room
     council = visit.council
@@ -60,7 +66,7 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
         votes=[find_ballot_title(visit.service, council, ballot) for ballot in list_open_votes(visit.service, council)],
         others=[" ".join(other.charter.name.split()) for other in others],
         bring=_TAKEOVER_URL + quote(format_move_text(_build_move(visit, room.move))),
-        answer=computer,
+        answer=computer if _has_reader_asked(visit, computer) else "",
         known=home is not None,
         copied=home is not None and visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node)),
         tellers=[] if home is None else [{"key": bytes.fromhex(home.teller), "node": bytes.fromhex(home.node)}],
@@ -78,8 +84,22 @@ def _build_move(visit: Visit, gateway: str) -> MovingCouncil:
         format_operation_id(visit.me),
         [(node.hex(), list(addresses)) for node, addresses in nodes],
         gateway,
-        f"{visit.hall.public_address.origin}{visit.path}/move",
+        f"{visit.hall.public_address.origin}{visit.path}/move?computer={_derive_code(visit)}",
     )
+
+
+def _derive_code(visit: Visit) -> str:
+    """Return a secret that only the reader's page contains, and that survives a restart."""
+    return hmac.digest(visit.hall.local.keys.host_seed, b"folkmoot move 1\n" + visit.me, "sha256").hex()
+
+
+def _has_reader_asked(visit: Visit, answer: str) -> bool:
+    """Return whether a computer answers the reader's own request.
+
+    Otherwise a link could make them register its sender's computer as theirs, which could then read everything.
+    """
+    code, _, _ = answer.rpartition(_ANSWER_MARK)
+    return hmac.compare_digest(code.encode(), _derive_code(visit).encode())
 
 
 def _get_fact_name(visit: Visit) -> str:
@@ -113,7 +133,8 @@ def choose_home_computer(visit: VisitDependency, data: JSONBody[HomeComputerText
     """
     if visit.hall.room is None or visit.council.charter.chooses:
         raise AccessDenied
-    home = parse_move_text(data.text, HomeComputer)
+    _, _, keys = data.text.rpartition(_ANSWER_MARK)
+    home = parse_move_text(keys, HomeComputer)
     if not visit.hall.room.move or not _is_offered_to_reader(visit, home):
         raise AccessDenied
     visit.hall.local.service.save_fact(_get_fact_name(visit), json.encode(home))

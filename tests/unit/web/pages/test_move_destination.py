@@ -2,12 +2,13 @@
 
 import re
 from contextlib import asynccontextmanager
+from urllib.parse import unquote
 
 import pytest
 
 from node.engine.home.hosted_room import HostedRoom, HostNotice
 from node.views.queries.group_moves import find_planned_move, get_groups_status
-from node.web.council_move import HomeComputer, format_move_text
+from node.web.council_move import HomeComputer, MovingCouncil, format_move_text, parse_move_text
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.operations.kinds import node_message
 from protocol.keys import NODE_DOMAIN, sign
@@ -90,3 +91,22 @@ async def test_the_groups_week_begins_when_they_are_asked(tmp_path):
         await pages.node.service.submit([wire(one) for one in world.said])
         assert find_planned_move(pages.node.service).until >= asked + 7 * DAY_MS
         assert get_groups_status(pages.hall.local).until is not None
+
+
+async def test_no_link_offers_its_reader_a_computer_that_someone_else_has_asked(tmp_path):
+    async with open_room(tmp_path) as pages:
+        proof = prove_node(pages.world, ADA, CYD.node_seed)
+        keys = format_move_text(HomeComputer(CYD.node.hex(), proof.hex(), [], Teller("Cyd").key.hex(), "00" * 64))
+
+        async def list_offers_to_ada(who):
+            """Open, as Ada, the address with which a computer answers the request of `who`."""
+            (text,) = re.findall(r'bring\?council=([^"]+)', await pages.page(who, "/move"))
+            address = parse_move_text(unquote(text), MovingCouncil).page
+            page = await pages.page(ADA, f"{address[address.index('/move') :]}?computer={keys}")
+            return re.findall(r'data-act="keepHome" data-computer="([^"]+)', page)
+
+        assert 'data-act="keepHome"' not in await pages.page(ADA, f"/move?computer={keys}")
+        assert await list_offers_to_ada(CYD) == []
+        (offer,) = await list_offers_to_ada(ADA)
+        status, reply = await pages.press(ADA, "/move/computer", {"text": offer})
+        assert (status, reply["node"]) == (200, CYD.node.hex())
