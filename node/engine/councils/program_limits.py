@@ -9,6 +9,7 @@ import msgspec
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.storage.store import Store
 
 _FACT_PREFIX = "program "
 
@@ -34,3 +35,10 @@ def find_program_limit(service: CouncilSource, key: bytes) -> list[str] | None:
     """
     raw = service.load_fact(_FACT_PREFIX + key.hex())
     return None if raw is None else msgspec.json.decode(raw, type=list[str])
+
+
+def copy_program_limits(older: Store, newer: Store) -> None:
+    """Copy the limits that the store `newer` has lost from an older store of the same node."""
+    for name, limit in older.load_facts(_FACT_PREFIX).items():
+        if newer.load_fact(name) is None:
+            newer.save_fact(name, limit)

@@ -183,6 +183,11 @@ class NodeMetadata(Database):
         rows = self._fetch_all("select value from facts where name = ?", (name,))
         return as_bytes(rows[0][0]) if rows else None
 
+    def load_facts(self, prefix: str) -> dict[str, bytes]:
+        """Return the stored values whose names begin with `prefix`, by name."""
+        rows = self._fetch_all("select name, value from facts where instr(name, ?) = 1", (prefix,))
+        return {str(name): as_bytes(value) for name, value in rows}
+
     def save_fact(self, name: str, value: bytes | None) -> None:
         """Save a value in the node's key-value table, or delete it if `value` is None.
 

@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 
 from node.engine.councils import branch_choice
 from node.engine.councils.orphaned_operations import OrphanedOperation, write_bundle
+from node.engine.councils.program_limits import copy_program_limits
 from node.engine.storage.salvage import SalvageReader
 from node.engine.storage.store import Store
 from node.errors import Refused
@@ -60,6 +61,7 @@ def merge_databases(older: Path, newer: Path, folder: Path) -> MergeResult:
         reader.close()
     with closing(Store(older)) as older_store, closing(Store(newer)) as newer_store:
         branch_choice.copy_choices(older_store, newer_store)
+        copy_program_limits(older_store, newer_store)
     return MergeResult(councils, operations, sum(map(len, orphans.values())), restored_notes)
 
 

@@ -13,6 +13,7 @@ import pytest
 
 from node.engine.councils.branch_choice import load_choices
 from node.engine.councils.orphaned_operations import OrphanSubmitter
+from node.engine.councils.program_limits import find_program_limit, limit_program
 from node.engine.home.config import Config
 from node.engine.home.start_record import find_node_key, is_database_restored, record_start
 from node.engine.storage.store import Store
@@ -234,3 +235,15 @@ async def test_a_restored_teller_with_an_empty_database_first_recovers_what_it_s
         await OrphanSubmitter(node.service, home.path, 0.0).submit_all()
         await node.service.submit(encode_log(world))
         assert "restored from a copy" in (node.teller.find_silence_reason(world.council.id) or "")
+
+
+async def test_a_programs_limit_returns_from_the_backup_after_a_repair(tmp_path: Path) -> None:
+    config = Config(tmp_path / "home", LOOPBACK)
+    async with node_at(config.home) as node:
+        limit_program(node.service, ADA.device(1), ["comment.write"])
+    create_backup(config, tmp_path / "backup", 1)
+    config.database_path.unlink()
+    repair_database(config, anew=True)
+    restore_backup(config, tmp_path / "backup")
+    async with node_at(config.home) as node:
+        assert find_program_limit(node.service, ADA.device(1)) == ["comment.write"]
