@@ -19,7 +19,7 @@ from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
 from protocol.log.operation import Draft, Envelope, decode_envelope
-from tests.support.councils.small_councils import Person, World, attachment, small_charter
+from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
 from tests.support.federations.federation_starts import found_valley
 from tests.support.files.source_files import ROOT, relative_path
 from tests.support.pages.page_client import PageClient, _asked, open_pages
@@ -172,6 +172,19 @@ async def test_a_date_that_other_nodes_have_accepted_does_not_block_a_bundle(
         route += "?carried=true"
     assert (await post(hall, route, batch))[1]["refused"] == []
     assert len(hall.node.service.councils[world.council.id]) == len(world.council)
+
+
+@pytest.mark.trio
+async def test_a_text_beyond_a_quota_does_not_block_a_bundle(tmp_path: Path) -> None:
+    world = World(ADA, small_charter(limits={"devices": 2, "nodes": 2, "storage": 1 << 20}))
+    route = "/v1/councils/{council}/operations"
+    async with open_pages(tmp_path, world) as hall:
+        world.proposal(ADA, text="x" * ((1 << 20) + 1))
+        assert (await post(hall, route, encode([wire(world.said[-1])])))[1]["refused"][0]["rule"] == "storage"
+        world.admit(BEN, ADA)
+        _, answer = await post(hall, f"{route}?carried=true", encode([wire(one) for one in world.said]))
+        assert (answer["refused"], answer["waiting"]) == ([], 0)
+        assert len(hall.node.service.councils[world.council.id]) == len(world.said)
 
 
 @pytest.mark.trio
