@@ -110,15 +110,16 @@ def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[st
     if code is None or hall.check_uses_left(code):
         raise AccessDenied
     council = hall.service.councils[code.council]
+    me = hall.find_membership(council, hall.find_device(request))
+    if me is not None and me != code.membership:
+        # The code is for someone else. Its cookie would make this the member's first page after the session has ended.
+        return Redirect("/", cookies=[hall.cookies.build_invitation_cookie("", 0)])
     if code.membership:
         return _render_key_renewal(hall, request, council, code.membership)
     envelope = hall.service.find_envelope(council.id, code.invitation)
     invitation = council.pending().invitations.get(code.invitation)
     if envelope is None or invitation is None:
         raise AccessDenied
-    if hall.find_membership(council, hall.find_device(request)) is not None:
-        # Otherwise the invitation's cookie would make this the member's first page after the session has ended.
-        return Redirect("/", cookies=[hall.cookies.build_invitation_cookie("", 0)])
     summary = next(
         entry
         for entry in councils.list_invitations(hall.service, council)

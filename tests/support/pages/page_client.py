@@ -106,10 +106,17 @@ class PageClient:
         return status, json.loads(body)
 
     async def post(
-        self, who: Person | None, path: str, payload: Any, *, brief: bool = False, device: int = 0
+        self,
+        who: Person | None,
+        path: str,
+        payload: Any,
+        *,
+        brief: bool = False,
+        device: int = 0,
+        cookies: Mapping[str, str] | None = None,
     ) -> tuple[int, bytes]:
         """Post data as `press` does, and return the status and the bytes of the response."""
-        cookies = {}
+        cookies = dict(cookies or {})
         if who is not None:
             cookie = self.hall.cookies.build_session_cookie(
                 self.hall.sessions.create_session(who.device(device), brief=brief)
