@@ -93,6 +93,12 @@ async def replace_operation(visit: VisitDependency, body: RawBody) -> Accepted:
 
     The body is the CBOR list `[old envelope, new envelope]`. Raises `AccessDenied` if their contents differ.
     """
+    async with visit.hall.storage.signing_again_lock:
+        return await _replace_once(visit, body)
+
+
+async def _replace_once(visit: Visit, body: bytes) -> Accepted:
+    """Submit the new operation in place of the lost one, unless that is back or was replaced already."""
     envelopes = decode(body, _MAX_BYTES)
     if not isinstance(envelopes, list) or [type(envelope) for envelope in envelopes] != [bytes, bytes]:
         raise Malformed("operations", "The body must be a list of two envelopes.")

@@ -67,6 +67,8 @@ class HallStorage:
         self.zone = ""
         """The time zone of the pages if the settings name none, such as `Europe/Berlin`. If empty, this computer's."""
         self.signature_limiter: Final = trio.CapacityLimiter(_MAX_SIGNATURE_CHECKS)
+        self.signing_again_lock: Final = trio.Lock()
+        """Held while a lost operation is replaced, so that two windows of a phone do not both replace it."""
         self.first_council_lock: Final = trio.Lock()
         """Held while a first council is added to this node.
 

@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import trio
 
 from node.engine.home.start_record import RESTORE_FACT
 from protocol.codec import encode
@@ -165,3 +166,23 @@ async def test_an_operation_of_a_plugin_is_signed_again(hall: PageClient) -> Non
     body = {"variety": {"attachment": 0}, "until": 5}
     status, id = await sign_again(hall, BEN, write_lost_operation(hall, BEN, "org.example.seeds.offer", body, "Beans"))
     assert (status, id in hall.node.service.councils[hall.world.council.id]) == (200, True)
+
+
+def sign_talk(hall: PageClient, dep: bytes, depth: int) -> Envelope:
+    """Return the same operation of Ada's, at the position in the log that is given."""
+    world = hall.world
+    draft = Draft(
+        world.council.id, ADA.device(), depth, (dep,), world.clock, "talk.open", {"title": 0}, (attachment("Yeast"),)
+    )
+    return draft.signed(ADA.device_seed())
+
+
+async def test_two_windows_at_once_replace_an_operation_only_once(hall: PageClient) -> None:
+    council = hall.node.service.get_council(hall.world.council.id)
+    heads = hall.node.service.get_heads(council.id)
+    old = sign_talk(hall, bytes(32), 99)
+    copies = [sign_talk(hall, council.id, 1), sign_talk(hall, heads.deps[0], heads.depth)]
+    async with trio.open_nursery() as nursery:
+        for new in copies:
+            nursery.start_soon(hall.press, ADA, "/again/signed", encode([wire(old), wire(new)]))
+    assert sum(new.operation.id in council for new in copies) == 1
