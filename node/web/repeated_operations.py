@@ -110,6 +110,9 @@ async def _replace_once(visit: Visit, body: bytes) -> Accepted:
         return Accepted()  # A phone's copy has brought the original.
     if visit.hall.local.teller.find_possible_sources(visit.council.id) is not None:
         raise AccessDenied  # The original may still arrive.
+    predicted = visit.service.predict_outcome(envelopes[1])
+    if isinstance(predicted, submission_result.AlreadyStored | submission_result.WaitingForDependencies):
+        raise AccessDenied  # Only a new operation counts against its author's quota, which has to limit the facts too.
     if not old.operation.signed() or _normalize_content(old, replaced) != _normalize_content(new, {}):
         raise AccessDenied
     raise_if_rejected(*await submit_from_browser(visit.hall, envelopes[1:]))

@@ -8,6 +8,7 @@ import pytest
 import trio
 
 from node.engine.home.start_record import RESTORE_FACT
+from node.web.rescue_uploads import load_signed_again
 from protocol.codec import encode
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, Envelope
@@ -186,3 +187,12 @@ async def test_two_windows_at_once_replace_an_operation_only_once(hall: PageClie
         for new in copies:
             nursery.start_soon(hall.press, ADA, "/again/signed", encode([wire(old), wire(new)]))
     assert sum(new.operation.id in council for new in copies) == 1
+
+
+async def test_invented_losses_store_nothing_without_a_new_operation(hall: PageClient) -> None:
+    council = hall.world.council.id
+    heads = hall.node.service.get_heads(council)
+    for new in (sign_talk(hall, heads.deps[0], heads.depth), sign_talk(hall, b"x" * 32, 50)):
+        for depth in (97, 98, 99):
+            await hall.press(ADA, "/again/signed", encode([wire(sign_talk(hall, bytes(32), depth)), wire(new)]))
+    assert len(load_signed_again(hall.hall.service, council)) == 1
