@@ -59,3 +59,16 @@ def test_operation_that_is_signed_while_others_are_resent_stays_stored(phone: Pa
     await m.repeat({ path: "", council: "lane", device: author }, 5, post);
     return (await m.kept("signed lane")).map(({ done }) => done);"""
     assert run(phone, SIGN_COMMENTS + script) == [5, None]
+
+
+def test_withdrawn_assent_is_not_sent_to_a_restored_hall(phone: Page) -> None:
+    script = """const { decode } = await import(`${STATIC}/codec.js`), sent = [];
+    const author = await m.settle([m.newKey]), council = new Uint8Array(32);
+    const sign = (time, kind, body) => m.envelope({ council, author, depth: 1, deps: [council], time, kind, body });
+    const assents = await Promise.all([1, 2].map((time) => sign(time, "motion.assent", { motion: council })));
+    const withdrawal = await sign(3, "motion.withdraw", { assent: assents[0].id });
+    await m.note("lane", [...assents, withdrawal].map(({ bytes }) => bytes));
+    const post = async (_, data) => decode(data).map((bytes) => sent.push(m.readHeader(bytes)[5]) && { state: "here" });
+    await m.repeat({ path: "", council: "lane", device: author }, 5, post);
+    return sent;"""
+    assert run(phone, script) == [2, 3]

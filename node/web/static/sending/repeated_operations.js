@@ -18,11 +18,12 @@ const COMPARED = /^(motion|proposal)\./;
 export async function repeat({ path, council, device }, backupTime, post, draft, mayBeLost = ({ at }) => at > backupTime - HOUR) {
   const all = (await kept(storageKey(council))) ?? [];
   const isOwn = (bytes) => hex(readHeader(bytes)[2]) === hex(device.publicKey);  // not a voter's on paper
+  const withdrawn = await findWithdrawnAssents(all);
   let hasGained = false;
   for (let hasProgress = true; hasProgress; ) {
     hasProgress = false;
     let room = MAX_BATCH_BYTES;
-    const batch = all.filter(({ at, done, bytes }) => mayBeLost({ at, bytes }) && done !== backupTime && isOwn(bytes) && (room -= bytes.length) > 0);
+    const batch = all.filter(({ at, done, bytes }) => mayBeLost({ at, bytes }) && done !== backupTime && isOwn(bytes) && !withdrawn.has(bytes) && (room -= bytes.length) > 0);
     if (!batch.length) break;
     const sent = batch.map(({ bytes }) => bytes), outcomes = await post(`${path}/again`, encode(sent));
     for (const [index, { state, named }] of outcomes.entries()) {
@@ -45,6 +46,16 @@ export async function repeat({ path, council, device }, backupTime, post, draft,
 
 // A server could ask for an agreement again, and leave out its withdrawal. ids: all that it has had.
 const isWithdrawn = ({ ids }, all) => all.map(({ bytes }) => readHeader(bytes)).some(([, , , , , , kind, body]) => kind === "motion.withdraw" && ids.includes(hex(body.assent)));
+
+// Return the envelopes of the withdrawn assents. One that is sent again could decide its motion before the withdrawal follows.
+async function findWithdrawnAssents(all) {
+  const found = new Set();
+  for (const { bytes, ids = [] } of all.filter((item) => readHeader(item.bytes)[6] === "motion.assent")) {
+    const id = hex(await hash(decode(bytes)[0]));
+    if (isWithdrawn({ ids: [...ids, id] }, all)) found.add(bytes);
+  }
+  return found;
+}
 
 // Return the new operation, or the old one if the new ids would change what it decides. Texts keep their salts, so that
 // other phones can tell from the two headers that they are the same.
