@@ -135,3 +135,16 @@ def test_pin_in_an_old_tab_deletes_no_one_who_has_joined_since(phones: Phones) -
       return [await come(ben.shut, "2718").catch((error) => error.message), await kept("words")];
     }"""
     assert computer.evaluate(script) == ["taken", "her words"]
+
+
+def test_same_invitation_and_pin_give_two_people_their_own_keys(phones: Phones) -> None:
+    computer = phones.new()
+    phones.aside(computer)
+    script = """async () => {
+      const { kept } = await import(STATIC + "/browser_storage.js");
+      const { sharedDevice } = await import(STATIC + "/pin_lock.js");
+      const ben = await sharedDevice("1234", "Ben", "poster", { words: "his words" });
+      const cleo = await sharedDevice("1234", "Cleo", "poster", { words: "her words" });
+      return [ben.shut === cleo.shut, await kept("words")];
+    }"""
+    assert computer.evaluate(script) == [False, "her words"]
