@@ -1,5 +1,7 @@
 """Tests of a shared computer: each person signs in with a PIN, and no one can act for the previous person."""
 
+import re
+
 import pytest
 from playwright.sync_api import Page, expect
 
@@ -148,3 +150,51 @@ def test_same_invitation_and_pin_give_two_people_their_own_keys(phones: Phones) 
       return [ben.shut === cleo.shut, await kept("words")];
     }"""
     assert computer.evaluate(script) == [False, "her words"]
+
+
+def test_new_pin_deletes_no_words_that_are_not_on_paper(phones: Phones) -> None:
+    computer = phones.new()
+    phones.aside(computer)
+    script = """async () => {
+      const { keep, kept, ownDevice } = await import(STATIC + "/browser_storage.js");
+      const { sharedDevice } = await import(STATIC + "/pin_lock.js");
+      await ownDevice();
+      await keep("words", "her words");
+      return [await sharedDevice("2718", "Ben", "begin").then(() => null, (error) => error.message), await kept("words")];
+    }"""
+    assert computer.evaluate(script) == ["taken", "her words"]
+
+
+def test_input_in_an_old_tab_lets_no_key_without_a_pin_expire(phones: Phones) -> None:
+    computer = phones.new()
+    phones.aside(computer)
+    script = """async () => {
+      const { kept, ownDevice } = await import(STATIC + "/browser_storage.js");
+      const { watch } = await import(STATIC + "/shared_computer.js");
+      await ownDevice();
+      const listen = self.addEventListener, listeners = {};
+      self.addEventListener = (type, listener) => (listeners[type] = listener);  // so that its end can be awaited
+      watch(() => {});
+      self.addEventListener = listen;
+      await listeners.keydown();
+      return "until" in (await kept("device"));
+    }"""
+    assert computer.evaluate(script) is False
+
+
+def test_old_sheet_of_words_deletes_no_later_words(phones: Phones, hall: RunningHall) -> None:
+    storage = "import(STATIC + '/browser_storage.js')"
+    store_words = f"(byte) => {storage}.then((m) => m.keep('words', new Uint8Array(32).fill(byte)))"
+    computer = phones.new()
+    phones.aside(computer)
+    computer.evaluate(store_words, 1)
+    computer.goto(f"{hall.url}/words")
+    button = computer.get_by_role("button", name="Yes, I have")
+    expect(button).to_be_enabled()
+    computer.evaluate(store_words, 2)  # in another tab
+    asked = re.search(r"what is word (\d+)\?", computer.locator("#paper").inner_text())
+    assert asked is not None
+    computer.get_by_label(asked[0]).fill(computer.locator("#words li").nth(int(asked[1]) - 1).inner_text())
+    button.click()
+    computer.wait_for_url(f"{hall.url}/")
+    assert computer.evaluate(f"{storage}.then((m) => m.kept('words')).then((seed) => seed?.[0])") == 2

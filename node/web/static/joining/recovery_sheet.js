@@ -1,6 +1,7 @@
 // Show people their 24 recovery words until they have them on paper. The node never sees them.
 import { tellForgetful } from "../frame/storage_warning.js";
 import { forget, kept } from "../base/browser_storage.js";
+import { hex } from "../base/ids.js";
 import { forgetWords } from "../keys/pin_lock.js";
 import { isWord, list, numbersOf, wordsOf } from "../keys/recovery_words.js";
 import { showLoadWarning } from "../frame/page_loaded.js";
@@ -27,7 +28,8 @@ if (phrase) {
       return;
     }
     await forgetWords(device);
-    await forget("words");
+    // Someone else may have joined in another tab since.
+    if (hex((await kept("words")) ?? []) === hex(seed)) await forget("words");
     location.replace("/");
   });
   form.querySelector(".do").disabled = false;

@@ -13,7 +13,8 @@ export function watch(leave) {
   const extendSession = async () => {
     if (Date.now() - lastInput < SESSION_MS / 20) return;
     lastInput = Date.now();
-    if (await kept("device")) await change("device", (device) => ({ ...device, until: lastInput + SESSION_MS }));
+    // The next user may have a key without a PIN, which must not expire.
+    if ((await kept("device"))?.until) await change("device", (device) => ({ ...device, until: lastInput + SESSION_MS }));
   };
   for (const type of ["pointerdown", "keydown"]) addEventListener(type, extendSession);
   const timer = setInterval(async () => {
