@@ -1,8 +1,8 @@
 // Shared costs: a bill with a share for each person, and money that one person gave another. form_actions.js passes
 // these functions on to the pages.
 import { compare } from "./codec.js";
-import { parseOperation } from "./ids.js";
-import { call, handInAll, isUnanswered, signAll } from "./submit_operation.js";
+import { operationText, parseOperation } from "./ids.js";
+import { call, handInAll, isUnanswered, place, prepared } from "./submit_operation.js";
 
 // One line goes up because the member gave something, and the other goes down because the member received it.
 const line = (who, amount) => ["member", parseOperation(who), amount];
@@ -11,8 +11,8 @@ const entry = (day, { who, whom, unit, amount }, more) =>
 
 // Signed batches that may have arrived although the connection broke. The next press sends the same bytes again.
 const signed = new Map();
-async function submitBatch({ device, council }, key, operations) {
-  if (!signed.has(key)) signed.set(key, await signAll(device, council, operations));
+async function submitBatch({ council }, key, signBatch) {
+  if (!signed.has(key)) signed.set(key, await signBatch());
   await handInAll(council, signed.get(key)).catch((error) => {
     if (!isUnanswered(error)) signed.delete(key);
     throw error;
@@ -24,12 +24,23 @@ const readAmount = (formData) => ({ amount: formData.get("amount"), unit: formDa
 const readText = (formData) => (formData.get("what") ?? "").trim();
 
 // The hall parses and divides the amount, so that the shares match those in the terminal to the cent.
-export async function paid(context, { me }, formData) {
-  const { unit, paid: total, parts } = await call(`${context.path}/money/shared`, { ...readAmount(formData), people: formData.getAll("people") });
+async function signSharedBill({ path, council, device }, me, formData) {
+  const { unit, paid: total, parts } = await call(`${path}/money/shared`, { ...readAmount(formData), people: formData.getAll("people") });
   const [day, text] = [formData.get("day"), readText(formData)];
   const body = { day, unit, paid: total, by: parseOperation(me), ...(text && { text: 0 }) };
-  const bill = await context.say("book.bill", body, { texts: text ? [text] : [] });
-  await submitBatch(context, bill, parts.map((part) => ["book.entry", entry(day, part, { on: parseOperation(bill) }), { needs: [bill] }]));
+  const at = await place(council);
+  const bill = await prepared(device, council, "book.bill", body, at, { texts: text ? [text] : [] });
+  const operations = [bill];
+  for (const part of parts) {
+    const deps = [...new Set([bill, operations.at(-1)])].map(({ id }) => operationText(id));
+    operations.push(await prepared(device, council, "book.entry", entry(day, part, { on: bill.id }), { ...at, deps, depth: at.depth + operations.length }));
+  }
+  return operations.map(({ bytes }) => bytes);
+}
+
+// The bill and its shares are sent in one request, since the page may be closed between two.
+export async function paid(context, { me }, formData) {
+  await submitBatch(context, JSON.stringify([...formData]), () => signSharedBill(context, me, formData));
 }
 
 // Record money that one member gave another, as a loan or a repayment.

@@ -49,3 +49,26 @@ def test_entry_is_signed_again_only_after_a_refusal(tmp_path):
     counts = json.loads(subprocess.check_output(["node", script]))
     expected = {"400": 2, "408": 1, "500": 1, "503": 1}
     assert counts == {"payment": expected, "shares": expected, "import": expected}
+
+
+BILL_SCRIPT = """import { decode } from "./codec.js";
+import { operationText } from "./ids.js";
+import { newKey } from "./key.js";
+import { paid } from "./money.js";
+import { readHeader } from "./recent_operations.js";
+import { voice } from "./submit_operation.js";
+
+const id = operationText(new Uint8Array(32)), device = await newKey(), requests = [], part = { who: id, whom: id, amount: 5 };
+globalThis.fetch = async (path, { body }) => {
+  if (path.endsWith("/operations")) requests.push(path === "/operations" ? [body] : decode(body));
+  return Response.json({ state: "accepted", deps: [id], depth: 1, now: 1, paid: 15, parts: [part, part] });
+};
+await paid({ device, council: id, path: "", ...voice(device, id) }, { me: id }, new FormData());
+console.log(JSON.stringify(requests.map((envelopes) => envelopes.map((bytes) => readHeader(bytes)[6]))));
+"""
+
+
+def test_bill_is_never_sent_without_its_shares(tmp_path):
+    script = tmp_path / "bill.mjs"
+    script.write_text(bundle_script("test.js", {**load_scripts(), "test.js": BILL_SCRIPT}))
+    assert json.loads(subprocess.check_output(["node", script])) == [["book.bill", "book.entry", "book.entry"]]
