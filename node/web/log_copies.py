@@ -29,6 +29,8 @@ _MAX_TEXT_BYTES: Final = 24 * 1024 * 1024
 _MAX_EPOCH_BYTES: Final = 4 * PAGE_BYTES
 _LOADED_AT_ONCE: Final = 32
 _MAX_COMPARED_EPOCHS: Final = 1000
+_MAX_ERASURES: Final = 30_000
+"""The erasures in one reply, about 2 MB. The others follow with the next replies."""
 
 _Id = Annotated[str, msgspec.Meta(pattern=r"\A[0-9a-f]{64}\Z")]
 _Erasure = tuple[bytes, int, bytes]
@@ -235,6 +237,7 @@ def _report_erasures(council: Council, reported: tuple[int, str] | None) -> dict
     """
     erasures = _list_erasures(council)
     count = reported[0] if reported is not None and _digest(erasures[: reported[0]]) == reported[1] else 0
+    erasures = erasures[: count + _MAX_ERASURES]
     return {"erased": [list(erasure) for erasure in erasures[count:]], "erasures": [len(erasures), _digest(erasures)]}
 
 
