@@ -85,3 +85,12 @@ async def test_empty_overlong_and_unreadable_lists_are_refused(tmp_path: Path) -
         assert plan["names"] == ["Roe, Vic, Jr."]
         status, error = await hall.press(ADA, "/letters/names", b"\x89PNG\r\n\x1a\n\0\0")
         assert status == 400
+
+
+async def test_code_stores_no_secret_that_is_longer_than_a_key(tmp_path) -> None:
+    world = World(named=True)
+    invitation = world.invite(ADA)
+    async with open_pages(tmp_path / "home", world) as hall:
+        body = {"invitation": format_operation_id(invitation.id), "seed": "00" * 30_000}
+        assert (await hall.post(ADA, "/letters", body))[0] == 400
+        assert not hall.hall.invitation_codes.has_invitation(invitation.id)
