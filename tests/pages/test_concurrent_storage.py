@@ -72,3 +72,11 @@ def test_withdrawn_assent_is_not_sent_to_a_restored_hall(phone: Page) -> None:
     await m.repeat({ path: "", council: "lane", device: author }, 5, post);
     return sent;"""
     assert run(phone, script) == [2, 3]
+
+
+def test_operation_is_resent_once_for_each_restore_of_a_backup(phone: Page) -> None:
+    script = """await m.note("lane", [first]);
+    const post = async () => [{ state: "here" }], gains = [];
+    for (const times of ["5 6", "5 6", "5 7"]) gains.push(await m.repeat({ path: "", council: "lane", device: author }, times, post));
+    return gains;"""
+    assert run(phone, SIGN_COMMENTS + script) == [True, False, True]

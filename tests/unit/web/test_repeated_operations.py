@@ -1,5 +1,6 @@
 """Tests of phones resubmitting what their owners signed after the backup from which the hall was restored."""
 
+import re
 from collections.abc import AsyncIterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -196,3 +197,12 @@ async def test_invented_losses_store_nothing_without_a_new_operation(hall: PageC
         for depth in (97, 98, 99):
             await hall.press(ADA, "/again/signed", encode([wire(sign_talk(hall, bytes(32), depth)), wire(new)]))
     assert len(load_signed_again(hall.hall.service, council)) == 1
+
+
+async def test_pages_tell_two_restores_of_one_backup_apart(hall: PageClient) -> None:
+    now = hall.world.clock
+    names = set()
+    for restored_at in (now - 1000, now):
+        hall.node.service.save_fact(RESTORE_FACT, b"%d %d" % (now - 2000, restored_at))
+        names.update(re.findall(r'data-restored="([^"]+)"', await hall.page(ADA, "/proposals")))
+    assert len(names) == 2

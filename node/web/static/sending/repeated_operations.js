@@ -12,10 +12,10 @@ const HOUR = 3600000, MAX_BATCH_BYTES = 900000;
 const COMPARED = /^(motion|proposal)\./;
 
 // Resend the operations that a restored hall may lack, and return whether it has gained any.
-// backupTime: when the backup was made, or when the rescue began.
+// occasion: the times of the backup and of its restore, as one text, or when the rescue began.
 // post: sends data to the hall.
 // draft: returns the position of a new operation in the log.
-export async function repeat({ path, council, device }, backupTime, post, draft, mayBeLost = ({ at }) => at > backupTime - HOUR) {
+export async function repeat({ path, council, device }, occasion, post, draft, mayBeLost = ({ at }) => at > parseInt(occasion) - HOUR) {
   const all = (await kept(storageKey(council))) ?? [];
   const isOwn = (bytes) => hex(readHeader(bytes)[2]) === hex(device.publicKey);  // not a voter's on paper
   const withdrawn = await findWithdrawnAssents(all);
@@ -23,7 +23,7 @@ export async function repeat({ path, council, device }, backupTime, post, draft,
   for (let hasProgress = true; hasProgress; ) {
     hasProgress = false;
     let room = MAX_BATCH_BYTES;
-    const batch = all.filter(({ at, done, bytes }) => mayBeLost({ at, bytes }) && done !== backupTime && isOwn(bytes) && !withdrawn.has(bytes) && (room -= bytes.length) > 0);
+    const batch = all.filter(({ at, done, bytes }) => mayBeLost({ at, bytes }) && done !== occasion && isOwn(bytes) && !withdrawn.has(bytes) && (room -= bytes.length) > 0);
     if (!batch.length) break;
     const sent = batch.map(({ bytes }) => bytes), outcomes = await post(`${path}/again`, encode(sent));
     for (const [index, { state, named }] of outcomes.entries()) {
@@ -33,7 +33,7 @@ export async function repeat({ path, council, device }, backupTime, post, draft,
         item.ids = [...(item.ids ?? []), hex(await hash(decode(item.bytes)[0]))];
         if (!isWithdrawn(item, all)) item.bytes = await signAgain({ path, council, device }, item.bytes, named, post, draft);
       }
-      Object.assign(item, { done: backupTime });
+      Object.assign(item, { done: occasion });
       hasProgress = true;
       hasGained ||= state !== "ended";
     }
