@@ -198,3 +198,17 @@ def test_old_sheet_of_words_deletes_no_later_words(phones: Phones, hall: Running
     button.click()
     computer.wait_for_url(f"{hall.url}/")
     assert computer.evaluate(f"{storage}.then((m) => m.kept('words')).then((seed) => seed?.[0])") == 2
+
+
+def test_sheet_of_words_closes_when_the_session_ends(phones: Phones, hall: RunningHall) -> None:
+    computer = phones.new()
+    computer.clock.install()
+    phones.aside(computer)
+    computer.evaluate("""async () => {
+      const { sharedDevice } = await import(STATIC + "/pin_lock.js");
+      await sharedDevice("1618", "Kofi", "kofi", { words: new Uint8Array(32) });
+    }""")
+    computer.goto(f"{hall.url}/words")
+    expect(computer.locator("#words li")).to_have_count(24)
+    computer.clock.fast_forward("11:00")
+    expect(computer.get_by_role("heading", name="Who are you?")).to_be_visible()
