@@ -10,7 +10,6 @@ from typing import Final
 
 import trio
 
-from node.engine.councils.continuation import find_predecessor
 from node.runtime.hosting.peer_exchange import PeerExchange
 from node.runtime.run import Node
 from node.web.open_rescue import find_past_rescue
@@ -75,8 +74,8 @@ class CountingDuty:
     def _is_replaced_in(self, council: Council) -> bool:
         """Return whether this server was a teller (vote counter) of the council, and has been replaced.
 
-        Always False for a subgroup, a continuation or a federation. One member can found these, so their move must not
-        take the pages away from all others.
+        Only the first council here counts, unless it is a subgroup or a federation. One member can found further ones,
+        with any charter, so their move must not take the pages away from all others.
         """
         node: Final = self._node.service.node
         return (
@@ -84,7 +83,7 @@ class CountingDuty:
             and council.charters[0].template != "federation"
             and all(teller.node != node for teller in council.head.tellers)
             and self._has_hosted(council)
-            and find_predecessor(self._node.service, council) is None
+            and council.id == next(iter(self._node.store.load_council_numbers()))
             and any(member.seat is None for member in council.head.members.values())
         )
 
