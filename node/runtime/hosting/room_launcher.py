@@ -156,12 +156,12 @@ class RoomLauncher:
             try:
                 self._homes.close_other_files()
                 user = self._homes.assign_user(label)
+                self._certificate.refresh()
+                pid = os.fork()
             except OSError as error:
                 log.error("The room %s cannot start: %s", label, error)
                 self._report(RoomEnded(label, None))
                 return
-            self._certificate.refresh()
-            pid = os.fork()
             if pid == 0:
                 self._run_room_and_exit(request, channel, user)
             self._running[pid] = label

@@ -15,7 +15,7 @@ from node.support import private_files
 from protocol.council.council import Council
 
 _FILE: Final = "wake.json"
-_MAX_BYTES: Final = 1000
+_MAX_BYTES: Final = 200  # A longer file could hold a number that does not fit into a float.
 
 
 class WakeRecord(msgspec.Struct, frozen=True):
@@ -64,11 +64,12 @@ def load_wake_record(home: Path) -> WakeRecord | None:
             os.close(folder_fd)
     except OSError:
         return None
-    with open(fd, "rb") as stream:
+    try:
         status = os.fstat(fd)
         if not stat.S_ISREG(status.st_mode) or status.st_uid != home.stat().st_uid:
             return None
-        try:
-            return msgspec.json.decode(stream.read(_MAX_BYTES), type=WakeRecord)
-        except msgspec.MsgspecError:
-            return None
+        return msgspec.json.decode(os.read(fd, _MAX_BYTES), type=WakeRecord)
+    except (OSError, ValueError, msgspec.MsgspecError):
+        return None
+    finally:
+        os.close(fd)

@@ -48,7 +48,8 @@ class WakeSchedule:
             self._plans[label] = _Plan(vote_end, float("inf") if record.later is None else record.later / 1000)
             return
         failures = self._failures[label] = self._failures.get(label, 0) + 1
-        pause = 0.0 if failures == 1 else min(2.0**failures, _MAX_PAUSE_SECONDS)
+        # The power is an integer, since a float would overflow after a thousand failures.
+        pause = 0.0 if failures == 1 else min(1 << failures, _MAX_PAUSE_SECONDS)
         self._plans[label] = _Plan(vote_end, now + pause)
 
     def remove_room(self, label: str) -> None:

@@ -1,0 +1,54 @@
+"""Tests: a hosted council that cannot start does not end its host."""
+
+import errno
+import os
+import socket
+from pathlib import Path
+
+import msgspec
+import pytest
+
+from node.engine.home.hosted_room import HostedRoom, HostNotice
+from node.runtime.hosting.messages import MAX_MESSAGE_BYTES, RoomEnded, StartRoom, create_socket_pair
+from node.runtime.hosting.room_certificate import RoomCertificate
+from node.runtime.hosting.room_homes import RoomHomes
+from node.runtime.hosting.room_launcher import RoomLauncher
+from node.runtime.hosting.wake_record import WakeRecord, load_wake_record, save_wake_record
+from node.runtime.hosting.wake_schedule import WakeSchedule
+from tests.support.nodes.hosted_rooms import MILL
+
+
+def test_the_launcher_reports_a_failed_fork_and_goes_on(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def fail_to_fork() -> int:
+        raise OSError(errno.ENOMEM, os.strerror(errno.ENOMEM))
+
+    monkeypatch.setattr("node.runtime.hosting.privileges.list_capabilities", set)  # as for an ordinary user
+    monkeypatch.setattr(os, "fork", fail_to_fork)
+    (tmp_path / "rooms" / MILL).mkdir(parents=True)
+    start = StartRoom(MILL, HostedRoom(f"https://{MILL}.valley.test", HostNotice("Valley")), 0, 0)
+    gateway, requests = create_socket_pair()
+    ours, theirs = create_socket_pair()
+    with gateway, requests, ours, theirs:
+        launcher = RoomLauncher(requests, RoomHomes(tmp_path), RoomCertificate(tmp_path))
+        socket.send_fds(gateway, [msgspec.json.encode(start)], [theirs.fileno()])
+        assert launcher._handle_request()
+        assert msgspec.json.decode(gateway.recv(MAX_MESSAGE_BYTES), type=RoomEnded) == RoomEnded(MILL, None)
+
+
+def test_a_room_that_has_failed_for_months_is_still_tried_every_hour() -> None:
+    schedule = WakeSchedule()
+    for _ in range(90 * 24):
+        schedule.add_room(MILL, WakeRecord(running=True), 0)
+    assert schedule.find_next_time() == 3600
+
+
+def test_a_folder_in_place_of_the_wake_record_is_ignored(tmp_path: Path) -> None:
+    (tmp_path / "wake.json").mkdir()
+    assert load_wake_record(tmp_path) is None
+
+
+def test_a_room_with_an_absurd_wake_time_starts_at_once(tmp_path: Path) -> None:
+    save_wake_record(tmp_path / MILL, WakeRecord(running=False, count=10**400))
+    schedule = WakeSchedule()
+    schedule.add_room(MILL, load_wake_record(tmp_path / MILL), 0)
+    assert schedule.list_due(0) == [MILL]
