@@ -2,6 +2,7 @@
 
 import os
 import signal
+import ssl
 import time
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from tests.support.councils.small_councils import World
 from tests.support.harness.clocks import Clock
 from tests.support.nodes.hosted_rooms import ADA, BEN, LANE, MILL, find_process, find_sleep
 from tests.support.nodes.hosts import HostHome, host_council, load_ballot, make_voting_council
+from tests.support.services.tls_certificates import create_certificate
 from tests.warm_moot import PreloadedMoot
 
 HOUR, DAY = 3_600_000, 86_400_000
@@ -132,3 +134,28 @@ def test_a_room_without_a_council_is_deleted_after_an_hour(
         village_clock.reach(created + HOUR - 100_000)
         village_clock.wait_for(lambda: None if home.exists() else True)
         assert village_clock.wall() // 1_000_000 >= created + HOUR
+
+
+@pytest.mark.long
+@pytest.mark.trio
+async def test_a_room_that_is_in_use_gets_a_renewed_certificate(
+    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock
+) -> None:
+    host = HostHome(tmp_path / "host")
+    world = World()
+    await host_council(host, MILL, world)
+    renewed = create_certificate(tmp_path / "renewed", f"*.{host.domain}")
+    with host.running(warm_moot):
+        ada = host.phone(MILL, ADA)
+        assert ada.sign_in() == 200  # This keeps the room running for ten minutes.
+        before = find_process(host, MILL)
+        for name in ("certificate.key", "certificate.pem"):
+            (host.path / "gate" / "wildcard" / name).write_bytes((tmp_path / "renewed" / name).read_bytes())
+        limit = village_clock.current_time() + 180
+        village_clock.pass_by(60)
+        village_clock.wait_for(
+            lambda: find_process(host, MILL) != before or village_clock.current_time() > limit or None
+        )
+        with ada.connect() as connection:
+            assert connection.getpeercert(binary_form=True) == ssl.PEM_cert_to_DER_cert(renewed)
+        assert ada.ask(f"/c/{format_operation_id(world.council.id)}")[0] == 200, "she is still signed in"

@@ -12,6 +12,7 @@ from node.engine.context import HostedCouncilStatus
 from node.engine.tellers.clock import Clock
 from node.errors import Refused
 from node.runtime.hosting.health import find_backup_problem, find_certificate_problem, find_disk_problem
+from node.runtime.hosting.room_certificate import RoomCertificate
 from node.runtime.hosting.room_registry import RoomRegistry
 from node.runtime.hosting.rooms import Rooms
 from node.runtime.hosting.start_link import StartLink
@@ -65,9 +66,11 @@ class HostAdministration:
     and return its new status.
     """
 
-    def __init__(self, node: Node, rooms: Rooms) -> None:
+    def __init__(self, node: Node, rooms: Rooms, certificate: RoomCertificate) -> None:
         self._node = node
         self._rooms = rooms
+        self._certificate = certificate
+        self._served_chain = certificate.chain
         self.most: Final = node.config.settings.rooms
         self._link = StartLink(node.store)
         self.is_start_secret: Final = self._link.matches
@@ -75,13 +78,14 @@ class HostAdministration:
             rooms.paused = _RESTORED_MESSAGE
 
     async def run(self) -> None:
-        """Regularly save the current time and delete expired hosted councils, until cancelled.
+        """Regularly save the time, apply a renewed certificate and delete expired hosted councils, until cancelled.
 
         The saved time reveals a clock that is set back. Only councils that are blocked or have moved are deleted here,
         once their files no longer have to be kept. Other councils request their deletion themselves.
         """
         while True:
             self._node.clock.save_time()
+            await self._apply_renewed_certificate()
             for label in list_expired_rooms(self._rooms.registry, self._node.clock):
                 await self._rooms.remove_room(label)
             await trio.sleep(_CHECK_SECONDS)
@@ -207,6 +211,16 @@ class HostAdministration:
         self._node.clock.accept_time()
         for label in self._rooms.awake:  # The other councils get the host's time when they start.
             await self._rooms.end_room(label)
+
+    async def _apply_renewed_certificate(self) -> None:
+        """Restart the running councils if there is a new certificate, since they get it only when they start."""
+        self._certificate.refresh()
+        if self._certificate.chain == self._served_chain:
+            return
+        self._served_chain = self._certificate.chain
+        for label in self._rooms.awake:
+            await self._rooms.end_room(label)
+            self._rooms.wake_soon(label)
 
     async def _restart(self, label: str) -> HostedCouncilStatus:
         """End a hosted council's process, so that it starts again with its changed settings. Return its status.

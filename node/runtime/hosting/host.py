@@ -48,7 +48,8 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
 
         def build_start_page(rooms: Rooms) -> StartPage:
             rooms.rescue_megabytes = settings.rescue_megabytes
-            administration = HostAdministration(node, rooms)
+            certificate = RoomCertificate(config.home / CERTIFICATE_FOLDER)
+            administration = HostAdministration(node, rooms, certificate)
             application = build_host_application(
                 domain,
                 notice,
@@ -57,7 +58,6 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
                 administration.find_alarms,
                 lambda: bool(rooms.paused or rooms.registry.error),
             )
-            certificate = RoomCertificate(config.home / CERTIFICATE_FOLDER)
             return StartPage(application, certificate, administration, faults)
 
         return Rooms(

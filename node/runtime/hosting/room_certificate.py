@@ -12,7 +12,6 @@ from node.web.server.address import apply_certificate, find_certificate_times, l
 
 log: Final = logging.getLogger("folkmoot.hosting")
 _FIRST_CHECK_SECONDS: Final = 5.0
-_CHECK_SECONDS: Final = 600.0
 
 
 class RoomCertificate:
@@ -26,6 +25,8 @@ class RoomCertificate:
         self._file_times: tuple[int, int] | None = None
         self.context: ssl.SSLContext | None = None
         """The TLS context, or None if there is no certificate yet."""
+        self.chain = b""
+        """The certificate in `context`. Only this shows a renewal, since the files are written again every day."""
         self.refresh()
 
     def refresh(self) -> None:
@@ -44,15 +45,11 @@ class RoomCertificate:
                 self.context = context
         except Refused as error:
             log.error("%s", error.message)
+        else:
+            self.chain = (self._folder / "certificate.pem").read_bytes()
 
     async def wait_until_present(self) -> None:
         """Wait until there is a certificate."""
         while self.context is None:
             await trio.sleep(_FIRST_CHECK_SECONDS)
-            self.refresh()
-
-    async def keep_fresh(self) -> None:
-        """Load the certificate whenever its files have changed, until cancelled."""
-        while True:
-            await trio.sleep(_CHECK_SECONDS)
             self.refresh()

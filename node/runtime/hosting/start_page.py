@@ -12,7 +12,7 @@ from node.api.token_auth import Application
 from node.engine.context import HostInterface
 from node.runtime.gateway.phone_connection import PhoneConnection, PhoneListener
 from node.runtime.hosting.room_certificate import RoomCertificate
-from node.support.isolated_tasks import FaultCounter, IsolatedNursery
+from node.support.isolated_tasks import FaultCounter
 
 _MAX_CONNECTIONS: Final = 256
 _MAX_PER_CLIENT_TOKEN: Final = 32
@@ -31,7 +31,7 @@ class Administration(HostInterface, Protocol):
         """
 
     async def run(self) -> None:
-        """Regularly save the current time and delete hosted councils that have expired, until cancelled.
+        """Regularly save the time, apply a renewed certificate and delete expired hosted councils, until cancelled.
 
         The saved time reveals a clock that is set back.
         """
@@ -70,14 +70,12 @@ class StartPage:
     async def serve(self) -> None:
         """Serve the page on which people start a council to the connections from `accept_phone`, until cancelled.
 
-        This first waits until the server has a TLS certificate, and then keeps that up to date.
+        This first waits until the server has a TLS certificate.
         """
         await self._certificate.wait_until_present()
         assert self._certificate.context is not None
-        async with trio.open_nursery() as nursery:
-            IsolatedNursery(nursery, "hall", self._faults).keep_running(self._certificate.keep_fresh)
-            limits = ConnectionLimits(_MAX_CONNECTIONS, _MAX_PER_CLIENT_TOKEN)
-            listener = PhoneListener(self._phones.clone())
-            await serve_http(
-                self._application, listener, self._faults, certificate=self._certificate.context, limits=limits
-            )
+        limits = ConnectionLimits(_MAX_CONNECTIONS, _MAX_PER_CLIENT_TOKEN)
+        listener = PhoneListener(self._phones.clone())
+        await serve_http(
+            self._application, listener, self._faults, certificate=self._certificate.context, limits=limits
+        )
