@@ -116,3 +116,22 @@ async def test_a_move_neither_lifts_a_block_nor_lets_one_seem_to_work(tmp_path: 
         for command in ("close", "block"):
             assert f"moot gate end {MILL} --all" in host.moot("gate", command, MILL, *REASON).err
         run_gate(host, "end", MILL, "--all")
+
+
+async def test_a_deleted_council_leaves_its_name_to_a_computer_only_if_it_has_moved(
+    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock
+) -> None:
+    host = HostHome(tmp_path / "host")
+    for label in (MILL, LANE):
+        await host_council(host, label, World(), people=2)
+    with closing(Store(host.config.database_path)) as store:
+        names = NameRegistry(host.path / "gate" / "names.json", store)
+        for label in (MILL, LANE):
+            names.redeem_invitation(label, names.invite(label, move=True), BEN.node)
+        long_ago = RoomRegistry(host.path / "gate" / "rooms.json", store, lambda: 1)
+        long_ago.block_room(MILL, "Someone reported it.", 1)
+        long_ago.record_move(LANE)
+    with host.running(warm_moot):
+        village_clock.wait_for(lambda: not (is_stored(host, MILL) or is_stored(host, LANE)) or None)
+        village_clock.wait_for(lambda: not run_gate(host, "list")["host"]["councils"] or None)
+        assert [name["state"] for name in run_gate(host, "list")["names"]] == ["ended", "away"]

@@ -121,7 +121,10 @@ class HostedPages(Protocol):
     """Interface of the server for the councils that this computer hosts: their pages, and a start page."""
 
     on_move: Callable[[str, Collection[bytes]], None]
-    """Called with a council's label and the nodes of its new tellers, before `has_moved` becomes true."""
+    """Called with a council's label and the nodes of its new tellers, before `has_moved` becomes true.
+
+    If a council is deleted without having moved, it is called with no nodes.
+    """
 
     @property
     def administration(self) -> HostInterface:

@@ -140,7 +140,10 @@ class Rooms:
         self.shared_user = ""
         """Why all hosted councils use the same Unix user, as a clause to show. Empty if each has its own."""
         self.on_move: Callable[[str, Collection[bytes]], None] = lambda *_: None
-        """Called with a council's label and the nodes of its new tellers, before `has_moved` becomes true."""
+        """Called with a council's label and the nodes of its new tellers, before `has_moved` becomes true.
+
+        If a council is deleted without having moved, it is called with no nodes.
+        """
         launcher.setblocking(False)
         self._launcher = launcher
         self._home = home
@@ -308,6 +311,8 @@ class Rooms:
             removed = await self._ask(RemoveRoom(label), RoomRemoved)
             if removed.error:
                 raise Refused("gate-room", f"The folder of {label} cannot be deleted: {removed.error}.")
+            if not self.registry.by_label[label].moved:
+                self.on_move(label, ())  # Otherwise whoever has claimed the name for a move would now get its phones.
             self.registry.remove_room(label)
 
     async def _replace_lonely_rooms(self) -> None:
