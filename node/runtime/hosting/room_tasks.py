@@ -95,9 +95,10 @@ class RoomTasks:
     def is_removable(self) -> bool:
         """Return whether the hosted council is due for deletion: unused or closed for too long, or never founded.
 
-        This counts only the time that has certainly passed, since the clock may be wrong.
+        This counts only the time that has certainly passed, since the clock may be wrong. The host has to trust it too:
+        this process takes a jump of the clock for time in which it was not running.
         """
-        return self.find_removal_time() <= self._node.clock.get_certain_time()
+        return self._start.is_clock_right and self.find_removal_time() <= self._node.clock.get_certain_time()
 
     def is_counting(self, within_ms: int) -> bool:
         """Return whether a vote is being counted now, or ends within `within_ms`."""

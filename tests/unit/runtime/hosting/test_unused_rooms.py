@@ -1,0 +1,27 @@
+"""Tests: a hosted council is deleted as unused only if it certainly is."""
+
+from pathlib import Path
+
+import pytest
+
+from node.engine.home.hosted_room import HostedRoom, HostNotice
+from node.runtime.hosting.messages import StartRoom
+from node.runtime.hosting.room_tasks import UNUSED_SECONDS, RoomTasks
+from tests.support.councils.small_councils import World
+from tests.support.nodes.hosted_rooms import MILL
+from tests.support.pages.page_client import PageClient, open_pages
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+
+def build_overdue_tasks(pages: PageClient, *, is_clock_right: bool = True) -> RoomTasks:
+    """Return the tasks of a room whose pages, by the clock, were last used more than 13 months ago."""
+    used = pages.world.clock // 1000 - 2 * UNUSED_SECONDS
+    about = HostedRoom(f"https://{MILL}.valley.test", HostNotice("Valley"))
+    return RoomTasks(pages.node, pages.hall, StartRoom(MILL, about, used, used, is_clock_right))
+
+
+async def test_nothing_is_deleted_while_the_host_doubts_its_clock(tmp_path: Path) -> None:
+    async with open_pages(tmp_path, World()) as pages:
+        assert build_overdue_tasks(pages).is_removable()
+        assert not build_overdue_tasks(pages, is_clock_right=False).is_removable()
