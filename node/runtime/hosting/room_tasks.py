@@ -43,14 +43,14 @@ class RoomTasks:
         """When a member last used the council (s)."""
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
-        """Mark a hosted parent council as in use when operations arrive from other nodes.
+        """Mark a hosted council as in use when operations arrive from other nodes.
 
-        This server may count the votes of such a council although no one opens its pages here.
+        This server may count the votes of a council although no one opens its pages here.
         """
         service = self._node.service
         for council in {arrival.council for arrival in arrivals if arrival.source is not None}:
             head = service.councils[council].head
-            if head.seats and any(teller.node == service.node for teller in head.tellers):
+            if any(teller.node == service.node for teller in head.tellers):
                 self.used = service.clock() // 1000
 
     def prepare_rescue(self) -> None:

@@ -4,11 +4,12 @@ from pathlib import Path
 
 import pytest
 
+from node.engine.councils.operation_observers import StoredOperation
 from node.engine.home.hosted_room import HostedRoom, HostNotice
 from node.runtime.hosting.messages import StartRoom
 from node.runtime.hosting.room_tasks import UNUSED_SECONDS, RoomTasks
-from tests.support.councils.small_councils import World
-from tests.support.nodes.hosted_rooms import MILL
+from tests.support.councils.small_councils import World, wire
+from tests.support.nodes.hosted_rooms import ADA, MILL
 from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
@@ -25,3 +26,14 @@ async def test_nothing_is_deleted_while_the_host_doubts_its_clock(tmp_path: Path
     async with open_pages(tmp_path, World()) as pages:
         assert build_overdue_tasks(pages).is_removable()
         assert not build_overdue_tasks(pages, is_clock_right=False).is_removable()
+
+
+async def test_writing_on_a_members_own_computer_counts_as_use(tmp_path: Path) -> None:
+    world = World()
+    proposal = world.proposal(ADA)
+    async with open_pages(tmp_path, world) as pages:
+        tasks = build_overdue_tasks(pages)
+        tasks.handle_saved([StoredOperation(world.council.id, proposal, wire(world.said[-1]), None)])
+        assert tasks.is_removable(), "the room also writes by itself"
+        tasks.handle_saved([StoredOperation(world.council.id, proposal, wire(world.said[-1]), ADA.node)])
+        assert not tasks.is_removable()
