@@ -62,6 +62,8 @@ class Clock:
     store: the database, which keeps the latest time that the clock has shown.
     now, steady_clock, is_synchronised: functions that read the wall clock, the uptime, and whether a time server sets
         the clock. Tests pass their own.
+    is_host: whether this computer hosts councils. It deletes them by their age, so a date that is far ahead at a start
+        stays uncertain until a time server or a person confirms it.
     """
 
     def __init__(
@@ -72,8 +74,10 @@ class Clock:
         is_synchronised: Callable[[], bool | None] = is_clock_synchronised,
         *,
         saves: bool = True,
+        is_host: bool = False,
     ) -> None:
         self._store = store
+        self._is_host = is_host
         self._saves = saves
         """Whether the time is saved. If not, the next start counts this run as time for which the node was off."""
         self._now = now
@@ -84,7 +88,7 @@ class Clock:
         """The time for which the node was off before this start, in ms. Negative if the clock has gone back since."""
         before, since = (int(time) for time in (store.load_fact(_LEAP_FACT) or b"0 0").split())
         self._leap = (before, since) if since else None
-        if self._latest and self.downtime > DAY_MS:
+        if self._latest and self.downtime > DAY_MS and not (is_host and self._leap):
             self._save_leap((self._latest, now()))
         self._offset = self._last_offset = self._first_offset = now() - steady_clock()
         if (doubt := self.find_doubt()) is not None:
@@ -127,7 +131,8 @@ class Clock:
 
         It is the current time, with two exceptions that end when a time server or a person confirms the clock:
         - If the clock jumped ahead while the node was running, the jump is left out.
-        - If the clock was far ahead at a start less than a day ago, it is the latest time before that start.
+        - If the clock was far ahead at a start less than a day ago, it is the latest time before that start. On a
+          host, this does not end after a day.
         """
         now = self._now() if self.find_doubt() is None else min(self._now(), self._steady_clock() + self._offset)
         if self._leap is not None and self.is_synchronised():
@@ -137,14 +142,14 @@ class Clock:
     def _review_leap(self) -> None:
         """Forget that the clock was far ahead when the node started, if there is no more reason to doubt the date.
 
-        That is so once the clock has run on for a day, or has been set back to a time between the node's previous run
-        and that start.
+        That is so once the clock has run on for a day (except on a host), or has been set back to a time between the
+        node's previous run and that start.
         """
         if self._leap is None:
             return
         now = self._now()
         (before, since) = self._leap
-        if now >= since + DAY_MS:
+        if now >= since + DAY_MS and not self._is_host:
             self._save_leap(None)
         elif before - _MAX_BACKWARD_MS <= now < since - _MAX_BACKWARD_MS:
             self._save_leap(None)

@@ -35,6 +35,9 @@ _RESTORED_MESSAGE: Final = (
     "This server was restored from a backup. No council opens until its administrator confirms that the old server is "
     "off: moot gate restored"
 )
+_UNCONFIRMED_DATE_MESSAGE: Final = (
+    "No time server has confirmed the date, so expired councils are not deleted. If it is right, type: moot gate clock"
+)
 
 _CLOCK_ERROR_MS: Final = 60_000
 """How far the clock may be ahead of the latest time that is known to have passed, in ms, and still count as right."""
@@ -111,7 +114,7 @@ class HostAdministration:
     def find_problems(self) -> list[str]:
         """Return the hosting server's problems, such as a doubtful clock or a full disk, one sentence for each.
 
-        These are the public ones from `find_alarms`, and a warning if all councils run as the same Unix user.
+        These are the public ones from `find_alarms`, and warnings about an unconfirmed date and a shared Unix user.
         """
         reason = self._rooms.shared_user
         shared = (
@@ -119,7 +122,8 @@ class HostAdministration:
             if reason
             else []
         )
-        return [*self.find_alarms(), *shared]
+        unconfirmed = [] if self.is_clock_right() else [_UNCONFIRMED_DATE_MESSAGE]
+        return [*self.find_alarms(), *unconfirmed, *shared]
 
     def find_alarms(self) -> list[str]:
         """Return the problems to report to an uptime monitor, in sentences that anyone may read.

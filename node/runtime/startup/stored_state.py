@@ -90,10 +90,7 @@ def open_stored_state(
             keys = load_node_keys(config, store)
             node_key = derive_public_key(keys.host_seed)
             teller_key = derive_public_key(keys.teller_seed)
-            # A clock that the caller passed counts as steady.
-            node_clock = Clock(
-                store, clock, read_steady_clock if clock is read_wall_clock else clock, saves=not passive
-            )
+            node_clock = _create_clock(config, store, clock, saves=not passive)
             arrival_counts = ArrivalCounts()
             faults = arrival_counts.faults
             pool_size = 0 if passive else config.settings.examiners
@@ -141,7 +138,7 @@ def open_snapshot_state(
         counts = ArrivalCounts()
         node_key = derive_public_key(keys.host_seed)
         teller_key = derive_public_key(keys.teller_seed)
-        node_clock = Clock(store, clock, read_steady_clock if clock is read_wall_clock else clock, saves=False)
+        node_clock = _create_clock(config, store, clock, saves=False)
         pool = SignaturePool(0, faults=counts.faults)
         service = CouncilService(store, clock, node_key, teller_key, signature_pool=pool, faults=counts.faults)
         try:
@@ -161,3 +158,8 @@ def _load_councils(service: CouncilService, report: Callable[[StartProgress], No
     except StoreFailed as error:
         raise Refused("store", str(error)) from error
     log.info("%d operations of %d councils in %.1f s", count, len(service.councils), time.monotonic() - load_start)
+
+
+def _create_clock(config: Config, store: Store, now: Callable[[], int], *, saves: bool) -> Clock:
+    steady_clock = read_steady_clock if now is read_wall_clock else now  # One that the caller passed counts as steady.
+    return Clock(store, now, steady_clock, saves=saves, is_host=config.settings.rooms > 0)

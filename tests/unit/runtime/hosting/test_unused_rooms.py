@@ -2,12 +2,16 @@
 
 from pathlib import Path
 
+import msgspec
 import pytest
 
 from node.engine.councils.operation_observers import StoredOperation
 from node.engine.home.hosted_room import HostedRoom, HostNotice
+from node.engine.tellers.clock import Clock
 from node.runtime.hosting.messages import StartRoom
 from node.runtime.hosting.room_tasks import UNUSED_SECONDS, RoomTasks
+from node.testing import LOOPBACK, node_at
+from protocol.time_units import DAY_MS
 from tests.support.councils.small_councils import World, wire
 from tests.support.nodes.hosted_rooms import ADA, MILL
 from tests.support.pages.page_client import PageClient, open_pages
@@ -37,3 +41,22 @@ async def test_writing_on_a_members_own_computer_counts_as_use(tmp_path: Path) -
         assert tasks.is_removable(), "the room also writes by itself"
         tasks.handle_saved([StoredOperation(world.council.id, proposal, wire(world.said[-1]), ADA.node)])
         assert not tasks.is_removable()
+
+
+async def test_a_host_that_starts_years_ahead_waits_until_the_date_is_confirmed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Clock, "is_synchronised", lambda _: False)
+    settings = msgspec.structs.replace(LOOPBACK, rooms=1)
+    world = World()
+    async with node_at(tmp_path, settings=settings, clock=lambda: world.clock) as node:
+        before = node.clock.get_certain_time()
+    world.clock += 1000 * DAY_MS
+    async with node_at(tmp_path, settings=settings, clock=lambda: world.clock) as node:
+        world.clock += 2 * DAY_MS
+        assert node.clock.get_certain_time() == before
+    world.clock += 2 * DAY_MS
+    async with node_at(tmp_path, settings=settings, clock=lambda: world.clock) as node:
+        assert node.clock.get_certain_time() == before, "another start confirms nothing"
+        node.clock.accept_time()
+        assert node.clock.get_certain_time() == world.clock
