@@ -45,6 +45,8 @@ from protocol.errors import Malformed, Refusal
 from protocol.ids import OperationId, format_operation_id
 from protocol.log.operation import Content, Envelope, Operation, decode_envelope
 
+_MAX_COUNCILS: Final = 100
+"""With this many councils and groups, a node takes no further one that it has not asked for."""
 _MAX_UNFLUSHED_SECONDS: Final = 1.0
 """The longest time, in seconds, for which a large intake goes on before waiting until its data is on disk."""
 _MAX_STEP: Final = 0.05
@@ -539,10 +541,12 @@ class CouncilService(CouncilReader):
         """Return whether to accept a new council's founding operation when a peer sends it.
 
         It is accepted if this node is trying to fetch that council, or if the operation contains this node's signed
-        consent to be one of its tellers.
+        consent to be one of its tellers. Anyone who has seen a consent can use it again, so that case has a limit.
         """
         if operation.id in self.list_councils_to_fetch() or self.own_passes.has_pass(operation.id):
             return True
+        if len(self._councils) >= _MAX_COUNCILS:
+            return False
         try:
             body = parse_body(operation)
         except Malformed:

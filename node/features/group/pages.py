@@ -345,7 +345,8 @@ def _check_capacity(visit: Visit) -> None:
     """
     if visit.hall.space is not None:
         visit.hall.space.check_operation("council.found")
-    groups = [council for council in visit.hall.service.councils.values() if council.charter.chooses]
+    # The first charter counts, since a founder can change it alone.
+    groups = [council for council in visit.hall.service.councils.values() if council.charters[0].chooses]
     if len(groups) >= MAX_GROUPS:
         raise Refused("group-full", "This node has as many groups as it can store.")
     if sum(_get_founder(group) == visit.person for group in groups) >= MAX_FOUNDED:

@@ -113,7 +113,7 @@ async def store_founding(visit: Visit, body: bytes, predecessor: bytes | None) -
         raise AccessDenied
     if operation.id in service.councils:
         return
-    if sum(not council.charter.chooses for council in service.councils.values()) >= _MAX_COUNCILS:
+    if sum(not council.charters[0].chooses for council in service.councils.values()) >= _MAX_COUNCILS:
         raise Refused("councils", "This hall cannot have more councils.")
     raise_if_rejected(*await submit_from_browser(visit.hall, [body]))
     if predecessor is not None:

@@ -11,13 +11,14 @@ from node.features.group import pages
 from node.features.group.queries import find_device_grant, list_own_requests
 from node.views.queries import group_moves
 from protocol.codec import decode, encode
-from protocol.council.charter import NEWEST_RULES
+from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.council.operations.kinds import enrolment_message
 from protocol.ids import Membership, format_operation_id, parse_did_key
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign, verify
 from protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import membership
-from tests.support.councils.small_councils import Person, World, attachment, public_key, small_charter
+from tests.support.councils.small_councils import Person, World, attachment, public_key, small_charter, wire
+from tests.support.federations.federations import decide
 from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
@@ -107,6 +108,20 @@ async def test_only_groups_of_the_sender_are_stored(
         monkeypatch.setattr(pages, "MAX_GROUPS", 1)
         status, reply = await hall.press(BEN, "/groups", encode(await sign_group_founding(hall, BEN, CYD)))
         assert (status, reply["rule"]) == (400, "group-full")
+
+
+async def test_a_group_that_drops_its_rules_still_counts_against_the_limit(
+    street: World, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(pages, "MAX_GROUPS", 1)
+    own = World(BEN, small_charter(rules=[NEWEST_RULES, GROUP_RULES], durations={"notice": 0, "discussion": 0}))
+    ordinary = {**own.charter.data(), "rules": [NEWEST_RULES]}
+    decide(own, [BEN], {"kind": "charter", "charter": ordinary, "replaces": own.charter.digest()})
+    async with open_pages(tmp_path, street) as hall:
+        await hall.node.service.submit([wire(one) for one in own.said])
+        assert not hall.node.service.councils[own.council.id].charter.chooses
+        status, reply = await hall.press(BEN, "/groups", encode(await sign_group_founding(hall, BEN, CYD)))
+        assert (status, reply.get("rule")) == (400, "group-full")
 
 
 async def found_group(hall: PageClient) -> str:

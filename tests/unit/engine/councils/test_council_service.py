@@ -242,6 +242,17 @@ async def test_council_is_accepted_from_a_peer_by_the_node_of_its_teller(tmp_pat
     assert get_refusal_rule((await other.submit(encode_log(world)[:1], ADA.node))[0]) == "unasked"
 
 
+async def test_a_copied_consent_of_a_teller_brings_only_a_limited_number_of_councils(tmp_path: Path) -> None:
+    worlds = [World(clock=1_790_000_000_000 + number) for number in range(101)]  # All have the same nonce.
+    last = worlds[-1]
+    hall = start_service(tmp_path / "hall.db", last.teller.node, last.teller.key)
+    for world in worlds:
+        await hall.submit(encode_log(world), STRANGER)
+    assert len(hall.councils) == 100
+    await hall.fetch_council(last.council.id, [(STRANGER, ())])
+    assert isinstance((await hall.submit(encode_log(last), STRANGER))[0], Accepted)
+
+
 async def test_an_operation_with_missing_dependencies_waits_and_they_are_requested(service: CouncilService) -> None:
     world = build_discussion()
     watch = EventRecorder()
