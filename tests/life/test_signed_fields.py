@@ -115,13 +115,20 @@ def check_motions(field):
             assert set(plan.assent) <= {format_operation_id(id)}, f"It signs the other: {value}"
 
 
-def read_page(folder, us, path):
+def read_page(folder, us, path, who=BEN):
     async def read():
         async with open_pages(folder, us) as pages:
             await pages.node.service.submit([one.encode() for one in us.parent.said])
-            return read_part(await pages.page(BEN, path))
+            return read_part(await pages.page(who, path))
 
     return trio.run(read)
+
+
+def read_draft(folder, us, text):
+    """Make Cleo's text a draft, and return what she reads above the button that proposes it."""
+    us.say(CLEO, "talk.draft", {"on": text, "draft": True}, (text,))
+    page = read_page(folder, us, f"/p/{format_operation_id(text)}", CLEO)
+    return page[: page.index("Propose and agree")]
 
 
 def read_prompt(folder, us, id, answer="yes", others=()):
@@ -170,6 +177,9 @@ def check_riders(folder, field, place):
         us = replay(start)
         id = us.say(CLEO, kind, rider, (rider["on"], *(rider.get("entries") or ())))
         assert id not in us.council.without_effect
+        if place == "draft":
+            readings.append(read_draft(folder / str(number), us, text))
+            continue
         us.move(CLEO, {"kind": "adopt", "proposal": text, "version": text}, (text,))
         if place == "page":
             readings.append(read_page(folder / str(number), us, f"/p/{format_operation_id(text)}"))
@@ -197,7 +207,7 @@ def test_ballots_read_differently(tmp_path, field):
         check_ballots(tmp_path / place, field, place)
 
 
-@pytest.mark.parametrize("place", PLACES)
+@pytest.mark.parametrize("place", [*PLACES, "draft"])
 @pytest.mark.parametrize("field", sweep(RIDER_FIELDS, "book.close.entries", "rota.list.tasks"))
 def test_riders_read_differently(tmp_path, field, place):
     check_riders(tmp_path, field, place)
