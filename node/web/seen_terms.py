@@ -13,7 +13,7 @@ from node.views.messages.federation.applicant_codes import find_application_code
 from node.views.messages.json_data import get_reason
 from node.views.queries.discussion.text_changes import list_effects
 from node.views.queries.motions.obsolete_motions import find_misleading_reason
-from node.views.queries.motions.riders import compute_riders_key, confirms_entries
+from node.views.queries.motions.riders import compute_riders_key, has_riders_to_read
 from node.views.queries.motions.twins import group_twins
 from node.views.schemas import AgreeingAnswer
 from node.web.visits import Visit
@@ -43,7 +43,7 @@ def is_seen(text: str, seen: str | None) -> bool:
 def limit_to_seen(visit: Visit, id: bytes, plan: AgreeingAnswer, seen: str | None) -> AgreeingAnswer:
     """Return the plan for a yes to `id` without the steps that its form did not show. `unseen` says what is new.
 
-    seen: None if the form does not say. It can then agree to anything but others' reasons and unconfirmed entries.
+    seen: None if the form does not say. It then cannot agree to others' reasons or riders, or unconfirmed entries.
     """
     if not plan.assent and plan.effect is None:
         return plan
@@ -51,7 +51,7 @@ def limit_to_seen(visit: Visit, id: bytes, plan: AgreeingAnswer, seen: str | Non
     held = replace(plan, assent=[], effect=None, needs=[], back=[])
     motion = council.pending().motions.get(id)
     is_misleading = motion is not None and find_misleading_reason(council, motion.effect, visit.service.clock())
-    if is_misleading or (seen is None and confirms_entries(council, _get_version(council, id))):
+    if is_misleading or (seen is None and has_riders_to_read(council, _get_version(council, id), visit.me)):
         if plan.given or plan.crossed:
             return held  # The member can still withdraw.
         raise build_outdated_refusal()

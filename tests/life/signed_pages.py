@@ -288,7 +288,7 @@ class _PageReader:
     async def _press(self, where: str, form: Element) -> set[bytes]:
         """Return the versions that a form would sign, from the plans that its script requests."""
         versions = set[bytes]()
-        request = {key: form.attributes.get(f"data-{key}") for key in ("holds", "voter")}
+        request = {key: form.attributes.get(f"data-{key}") for key in ("holds", "voter", "seen")}
         for what in form.attributes["data-what"].split():
             status, plan = await self._post(f"/agree/{what}", request)
             if status == 200:

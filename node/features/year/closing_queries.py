@@ -33,7 +33,7 @@ def describe_closings(service: CouncilSource, council: Council, version: bytes) 
 def list_riders(council: Council, version: bytes) -> list[hooks.Rider]:
     """List a version's closings, of which the first applies."""
     confirmed = [entry.id for entry in _list_confirmed_entries(council.book, version)]
-    return [hooks.Rider(close.body, confirmed) for close in council.book.closes(version)]
+    return [hooks.Rider(close.body, confirmed, close.author) for close in council.book.closes(version)]
 
 
 def _list_confirmed_entries(book: Book, version: bytes) -> list[SignedEntry[Entry]]:

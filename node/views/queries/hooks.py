@@ -35,10 +35,15 @@ class HideRequest(NamedTuple):
 
 
 class Rider(NamedTuple):
-    """Data that takes effect with a text. confirmed: the ids of entries that would count without confirmations."""
+    """Data that takes effect with a text.
+
+    confirmed: the ids of entries that would count without confirmations.
+    author: the member who attached it.
+    """
 
     body: Body
     confirmed: Sequence[bytes] = ()
+    author: bytes | None = None
 
 
 @function_hook("queries")

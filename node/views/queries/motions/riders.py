@@ -13,9 +13,9 @@ def compute_riders_key(council: Council, version: bytes) -> str:
     return digest(encode(list(contents))).hex() if contents else ""
 
 
-def confirms_entries(council: Council, version: bytes) -> bool:
-    """Return whether a rider would make entries of the accounts count without their confirmations."""
-    return any(rider.confirmed for rider in _list_riders(council, version))
+def has_riders_to_read(council: Council, version: bytes, member: bytes) -> bool:
+    """Return whether a rider is someone else's, or would make entries of the accounts count without confirmations."""
+    return any(rider.author != member or rider.confirmed for rider in _list_riders(council, version))
 
 
 def _encode_effect(rider: hooks.Rider) -> bytes:
