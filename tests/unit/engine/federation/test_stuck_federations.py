@@ -13,7 +13,7 @@ from tests.support.councils.real_charters import build_adoption
 from tests.support.councils.restored_councils import replace_teller
 from tests.support.councils.small_councils import World, wire
 from tests.support.federations.federation_starts import ADA, decide, found_commune, join, run_founders_node
-from tests.support.federations.federations import found_test_commune
+from tests.support.federations.federations import build_mandate, found_test_commune
 from tests.support.harness.repetitions import repetitions
 from tests.support.pages.page_client import open_pages
 
@@ -109,3 +109,28 @@ async def test_question_whether_to_join_includes_the_resume(tmp_path):
         asked = re.search('data-motions="(.*?)"', await hall.page(people[1], path))[1].split()
         assert list(map(parse_operation_id, asked)) == [joining, resume]
         assert (await hall.press(people[1], f"/agree/{asked[1]}", {}))[1]["assent"] == asked[1:]
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("has_joined", [False, True])
+async def test_question_whether_to_join_shows_each_motion_that_its_yes_signs(tmp_path, has_joined):
+    world, people = found_test_commune("Hill")
+    parent = World()
+    if has_joined:
+        joining = world.move(people[0], {"kind": "join", "parent": parent.council.id})
+        for who in people[1:]:
+            world.assent(who, joining)
+        assert world.epoch() is not None
+    for name in ("second", "third"):
+        replace_teller(world, people, name)
+    if not has_joined:
+        world.move(people[0], {"kind": "join", "parent": parent.council.id})
+    world.move(people[0], build_mandate(world, parent, *people, since=world.clock))
+    world.move(people[0], {"kind": "resume", "after": world.council.id})
+    async with open_pages(tmp_path, world) as hall:
+        page = await hall.page(people[1], f"/together/{format_operation_id(parent.council.id)}")
+    motions, form = re.search('data-motions="(.*?)"(.*?)</form>', page, re.DOTALL).groups()
+    assert len(motions.split()) == (2 if has_joined else 3)
+    assert "with no end date" in form
+    assert "Lost decisions stop counting" in form
+    assert has_joined or "compare it with another of its members" in form
