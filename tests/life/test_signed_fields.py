@@ -24,7 +24,7 @@ from protocol.council.operations.seats import ElectDelegates
 from protocol.ids import format_operation_id
 from tests.life.commune import MemoryService
 from tests.life.signed_fields import build_ballots, build_motions, build_riders, change, open_vote, replay
-from tests.support.federations.delegate_federations import read_part
+from tests.support.federations.delegate_federations import DELEGATE_DEVICE, read_part
 from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.federations import VALLEY, submit_application
 from tests.support.harness.repetitions import repetitions
@@ -234,6 +234,25 @@ def test_endorsements_of_texts_with_one_title_read_differently(tmp_path, place):
             readings.append(read_prompt(tmp_path / text.hex()[:8], us, ballot, others=[us.parent]))
     check_readings(readings)
     assert ["Pay 901." in reading for reading in readings] == [False, True]
+
+
+def test_a_copy_with_a_rider_reads_differently_to_the_delegate_who_takes_it_up(tmp_path, monkeypatch):
+    monkeypatch.setattr("node.engine.home.keystore.Secrets.delegate_seed", lambda *_: BEN.device_seed(DELEGATE_DEVICE))
+    start = Commune()
+    start.decide(start.term(BEN))
+    start.be_asked()
+    parent = start.parent
+    words = ("Seeds", "We share seeds.")
+    text = start.proposal(CLEO, *words)
+    start.say(CLEO, "talk.about", {"council": parent.council.id, "on": text}, (text,))
+    copied = parent.say(BEN, "proposal.open", {"title": 0, "text": 1}, texts=words, device=DELEGATE_DEVICE)
+    command = ("propose", "--up", format_operation_id(text))
+    before, _ = type_command(tmp_path / "before", replay(start), *command, others=[parent])
+    parent.say(VALLEY[1], "book.close", {"on": copied, "balances": bytes(32)}, (copied,))
+    after, _ = type_command(tmp_path / "after", replay(start), *command, others=[parent])
+    assert before.endswith("Sign this?"), before
+    assert after.endswith("Sign this?"), after
+    assert ["closes our accounts" in reading for reading in (before, after)] == [False, True]
 
 
 def test_the_law_finds_hidden_marks(monkeypatch):

@@ -3,9 +3,11 @@
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import find_barriers, open_pending_item
 from tests.pages.other_councils import FAY, GUS
+from tests.pages.signatures import split_address
+from tests.support.federations.federations import VALLEY
 from tests.support.pages.phone_keys import KEEP
 
 pytestmark = pytest.mark.long
@@ -29,6 +31,17 @@ def test_the_delegates_phone_copies_only_the_signed_bytes(phones, hall):
     gus.route("**/contents/2", lambda route: route.fulfill(body=b"b" * 70_000), times=1)
     gus.get_by_role("button", name="Take it up").click()
     expect(gus.locator("#upward [role=status]")).to_contain_text("does not match")
+
+    def attach_closing(upload):
+        _, copy = split_address(upload.request.url)
+        closing = {"on": parse_operation_id(copy), "balances": bytes(32)}
+        hall.node.say(VALLEY[1], parse_operation_id(valley), "book.close", closing, needs=[copy])
+        upload.continue_()
+
+    gus.route(f"**/c/{valley}/operations/*/contents/2", attach_closing, times=1)
+    gus.get_by_role("button", name="Take it up").click()
+    expect(gus.locator("#upward [role=status]")).to_contain_text("closes our accounts")
+    expect(fay.locator("#upward")).to_contain_text("Not yet taken up")
     gus.get_by_role("button", name="Take it up").click()
     for phone in (gus, fay):
         expect(phone.locator("#upward")).to_contain_text("Taken up to The Valley, word for word")

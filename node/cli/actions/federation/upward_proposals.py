@@ -2,14 +2,17 @@
 
 import re
 
+from node.cli.actions.discussion.version_output import fetch_changes
 from node.cli.actions.federation.matters import get_matters, pick_matter
 from node.cli.actions.federation.seats import pick_parent
+from node.cli.actions.motions.seen_terms import confirm_riders
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.consent import get_consent
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import indent, one_line, print_notes
 from node.cli.terminal.selection import PROPOSAL_KINDS, list_represented, pick_operation
+from node.client.motions import plan_assent
 from node.client.upward_proposals import ask_delegate, fetch_upward_plan, goes_further, read_original, take_up
 from node.errors import Refused
 from node.support.name_matching import find_by_name
@@ -123,6 +126,15 @@ def _show_taking_up(delegate: Signer, title: str, text: str, matter: str, onward
     print_notes([indent(text)])
 
 
+def _confirm_earlier_copy(delegate: Signer, copy: str) -> None:
+    """Show the riders that a copy has got since it was made, and ask. Raise `Refused` if they change meanwhile."""
+    plan = plan_assent(delegate, copy, is_text=True)
+    if plan.steps.riders:
+        print_notes(fetch_changes(delegate.client, delegate.council.council, [copy]))
+        delegate.show_summary({"You also sign": "what is decided with this text"})
+    confirm_riders(delegate, plan)
+
+
 def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, str]:
     """Take a text up as far as the signer is the delegate. Return its id in the parent, and a sentence."""
     status = plan.status
@@ -131,6 +143,8 @@ def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, st
     original = read_original(signer, plan)
     text = original[1].decode(errors="replace")
     _show_taking_up(delegate, title, text, matter, status.destination_name if goes_further(plan) else None)
+    if delegate.asks and status.copy is not None and status.state != "taken up" and not goes_further(plan):
+        _confirm_earlier_copy(delegate, status.copy)
     copy = take_up(delegate, plan, original, matter)
     if not goes_further(plan):
         return copy, f"You took '{title}' up to {one_line(status.parent_name)}, word for word, and agreed to it there."

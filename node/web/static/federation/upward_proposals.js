@@ -6,6 +6,7 @@ import { operationText, parseOperation, unhex } from "../base/ids.js";
 import { insistMatches } from "../base/mismatch.js";
 import { hash } from "../base/operation.js";
 import { findRecord } from "../copy/signed_records.js";
+import { insistSeen, listSeen } from "../deciding/seen_terms.js";
 import { call, voice } from "../sending/submit_operation.js";
 
 export async function proposeUp({ say }, { parent, version }) {
@@ -28,6 +29,11 @@ async function readWording(council, version, salts) {
   return Promise.all([read(titled, titled.body.title), ...[record.body.text, ...(record.body.files ?? [])].map((index) => read(record, index))]);
 }
 
+// Anyone in the parent can attach a rider to the copy, which the original's page does not show.
+async function insistRidersSeen(parent, copy) {
+  insistSeen(copy, await call(`/c/${parent}/agree/${copy}`, { seen: listSeen(copy, "") }));
+}
+
 // Copy the version to `parent`, and return the copy. In its destination, move its adoption; on the way there, ask the
 // next delegate. After a broken connection, the next press finds the copy and goes on.
 // matter: the subject in the destination; empty for none, and null if the page did not ask.
@@ -41,8 +47,10 @@ async function copyUp(device, council, version, parent, destination, matter) {
   const copy = status.copy ?? (await above.say("proposal.open", body, { files: original }));
   if (files.some(({ name }) => name)) await publishFileNames(above, copy, files);
   const on = parseOperation(copy), after = { needs: [copy] };
-  if (parent === destination) await above.say("motion.move", { effect: { kind: "adopt", proposal: on, version: on, ...(matter && { matter }) } }, after);
-  else {
+  if (parent === destination) {
+    await insistRidersSeen(parent, copy);
+    await above.say("motion.move", { effect: { kind: "adopt", proposal: on, version: on, ...(matter && { matter }) } }, after);
+  } else {
     await above.say("talk.draft", { on, draft: true }, after);
     await proposeUp(above, { parent: destination, version: copy });
   }
