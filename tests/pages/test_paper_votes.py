@@ -79,6 +79,10 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Ru
     hour.locator("summary").click()
     assert find_barriers(cleo) == []
     hour.get_by_label("Ben reads this and types their PIN.").fill("1618")
+    form = hour.locator("form").element_handle()
+    form.evaluate("form => form.addEventListener('submit', () => (form.wasSent = true))")
+    hour.get_by_label("Ben reads this and types their PIN.").press("Enter")
+    assert not form.evaluate("form => form.wasSent"), "Enter chooses no answer for him"
     hour.get_by_role("button", name="Yes, it’s correct").click()
     expect(hour).to_have_count(0)
     cleo.goto(tray)
