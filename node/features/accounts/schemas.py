@@ -65,6 +65,8 @@ class BankLineAnswer(Answer, frozen=True):
     heading: str | None
     guess: "BankSideAnswer | None" = None
     """The account that the payment may belong to, judging by a name in it. Someone has to confirm this."""
+    confirms: str = ""
+    """If `waits` is true, the entry's other accounts with their amounts. Show this before confirming the entry."""
 
 
 class BankSideAnswer(Answer, frozen=True):

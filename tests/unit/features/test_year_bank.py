@@ -7,6 +7,7 @@ import pytest
 
 from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.schemas import BankAnswer
+from node.features.year.bank_messages import describe_statement
 from node.features.year.bank_queries import compare_statement, list_account_names
 from node.features.year.routes import compare_bank_file
 from node.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
@@ -160,3 +161,45 @@ async def test_the_opening_balance_is_asked_for_again_after_a_correction(tmp_pat
             world, ADA, *((account, -amount) for account, amount in lines), unit="EUR", needs=(opening,), on=opening
         )
         assert await get_opening_balance() == 100000
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("claim", ["typed", "imported", "other format", "inflated", "disputed"])
+async def test_an_import_confirms_no_entry_unseen(tmp_path: Path, claim: str) -> None:
+    world = World(named=True)
+    admit_member(world, BEN, [ADA])
+    (_, mark), _ = mark_payments(read_bank_file(MAY).payments)
+    fields = {} if claim == "typed" else {"mark": mark}
+    bank = ("place", "bank")
+    if claim == "other format":
+        confirm_entries(world, ADA, write_entry(world, BEN, (bank, -1), (None, 1), unit="EUR", mark=b"m" * 32))
+        fields = {"mark": b"n" * 32}
+    lines = [(None, -85000), (BEN, 90000)] if claim == "inflated" else [(BEN, 5000)]
+    entry = write_entry(world, BEN, (bank, -5000), *lines, unit="EUR", day="2027-05-03", **fields)
+    if claim == "disputed":
+        confirm_entries(world, ADA, entry, no=True)
+    async with open_pages(tmp_path / "hall", world) as house:
+        await house.hears()
+        service = house.node.service
+        council = service.get_council(world.council.id)
+        answer = compare_statement(service, council, PeopleNames(service, council), read_bank_file(MAY), "bank")
+    preview = " ".join(describe_statement(answer, load_language(), str))
+    assert answer.lines[0].waits == (claim in ("imported", "other format"))
+    assert ("Ben" in preview and "N. Novak" in preview) == answer.lines[0].waits
+
+
+@pytest.mark.trio
+async def test_a_members_unconfirmed_entries_do_not_change_the_opening_balance(tmp_path: Path) -> None:
+    world = World(named=True)
+    admit_member(world, BEN, [ADA])
+    statement = read_bank_file(
+        b"Date,Name,Amount,Currency,Balance\n2027-05-03,N. Novak,50.00,EUR,1050.00\n2027-05-04,Tax,-8.25,EUR,1041.75\n"
+    )
+    (_, mark), _ = mark_payments(statement.payments)
+    for amount, heading in ((30000, "gift"), (5000, "gift"), (100, "count")):
+        lines = (("place", "bank"), -amount), (None, amount)
+        write_entry(world, BEN, *lines, unit="EUR", day="2027-05-03", heading=heading, mark=mark)
+    async with open_pages(tmp_path / "hall", world) as house:
+        service = house.node.service
+        council = service.get_council(world.council.id)
+        assert compare_statement(service, council, PeopleNames(service, council), statement, "bank").before == 100000
