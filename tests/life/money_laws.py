@@ -1,10 +1,11 @@
 """Laws of common money. What they expect is added up from the lines of the signed entries."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 
 from node.features.till.contributions_queries import list_open_contributions
 from node.features.till.decision_queries import build_decision_money, build_spending
+from node.features.till.queries import list_unpaid_claims
 from node.features.year.queries import get_period_sums
 from node.views.messages.people import PeopleNames
 from protocol.council.operations.accounts import Entry
@@ -22,6 +23,22 @@ def find_wrong_money(c: Commune, names: PeopleNames) -> Iterator[str]:
         yield from _check_dues(c, names, entries)
         yield from _check_payments(c, names, entries)
         yield from _check_capital(c, names, entries)
+        yield from _check_purchases(c, names, entries)
+
+
+def _check_purchases(c: Commune, names: PeopleNames, entries: dict[bytes, Entry]) -> Iterator[str]:
+    """Check that no purchase is due once a bank transfer has paid its buyer all that she had spent."""
+    purchases, paid = defaultdict[bytes, dict[bytes, int]](dict), set[bytes]()
+    named = {body.on for body in entries.values()}
+    for id, body in entries.items():
+        match body.lines if id not in named and not body.heading else None:
+            case [("member", buyer, price), ("ours", _, _)] if price > 0:
+                purchases[buyer][id] = price
+            case [("member", buyer, _), ("place", b"bank", amount)] if body.on is None:
+                if amount == sum(purchases[buyer].values()):
+                    paid.update(purchases.pop(buyer))
+    if paid and any(parse_operation_id(one.entry) in paid for one in list_unpaid_claims(c.shelf, c.council, names)):
+        yield "a purchase is both paid and due"
 
 
 def _check_capital(c: Commune, names: PeopleNames, entries: dict[bytes, Entry]) -> Iterator[str]:
