@@ -19,7 +19,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import ADA, BEN, CLEO, admit_member
-from tests.support.councils.account_entries import confirm_entries
+from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.pages.page_client import PageClient, open_pages
 from tests.unit.features.test_hours_pages import page_text
@@ -215,3 +215,28 @@ async def test_only_the_page_begins_with_last_year(tmp_path: Path) -> None:
         assert build_effort(*source).since == first.isoformat()
         with pytest.raises(Refused, match=f"No hours .* from {first} .* --since"):
             draft_share(*source, terminal_reader(None), ballot, 100, "EUR", (first, day))
+
+
+@pytest.mark.parametrize(
+    ("event", "state"), [("made up", "open"), ("recorded twice", "owed"), ("undone", "open"), ("transferred", "done")]
+)
+async def test_a_share_is_paid_only_if_the_fund_paid_it(tmp_path: Path, event: str, state: str) -> None:
+    world = found_council()
+    text = f"{format_operation_id(rate_tasks(world))}\n- Ben: 9.00 EUR\n= 9.00 EUR"
+    version = world.proposal(ADA, "The surplus", text)
+    decide(world, [ADA, BEN, CLEO], {"kind": "adopt", "proposal": version, "version": version}, (version,))
+    world.epoch()
+    fields = {"unit": "EUR", "heading": "pay", "on": version, "needs": (version,)}
+    share = write_entry(world, CLEO if event == "made up" else ADA, (BEN, 900), (None, -900), **fields)
+    if event == "recorded twice":
+        write_entry(world, ADA, (BEN, 900), (None, -900), **fields)
+    elif event == "undone":
+        write_entry(world, BEN, (BEN, -900), (None, 900), unit="EUR", on=share, needs=(share,))
+    elif event == "transferred":
+        confirm_entries(world, BEN, write_entry(world, ADA, (("place", "bank"), 900), (BEN, -900), unit="EUR"))
+    async with open_pages(tmp_path, world) as hall:
+        await hall.hears()
+        service = hall.node.service
+        council = service.councils[world.council.id]
+        (agreed,) = build_effort(service, council, PeopleNames(service, council)).agreed
+        assert [part.state for part in agreed.parts] == [state]
