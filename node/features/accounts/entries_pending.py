@@ -156,8 +156,9 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
         entry = pending.entry.id
         yes = QuickAnswer(gettext_noop("Yes, it’s correct"), "book.sign", {"entries": [entry]}, (entry,))
         no = QuickAnswer(gettext_noop("No"), "book.sign", {"entries": [entry], "no": True}, (entry,))
-        # Confirming a reversal cancels another entry, and a sum alone does not show that.
-        answers = () if find_reversed_entry(snapshot.council.book, pending.entry) else (yes, no)
+        # Confirming a reversal cancels another entry, and a sum alone shows neither that nor further accounts.
+        is_plain = len(body.lines) == 2 and find_reversed_entry(snapshot.council.book, pending.entry) is None
+        answers = (yes, no) if is_plain else ()
         confirmer_text = gettext_noop("You have not said yet whether this is correct: %(words)s")
         for who in pending.asked:
             yield Responsibility(who, confirmer_text, page, f"{amount} ({author_name})", answers=answers)
