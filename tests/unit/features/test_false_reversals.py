@@ -2,6 +2,8 @@
 
 import pytest
 
+from node.errors import Refused
+from node.features.year.queries import build_reversal
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.pages.page_client import PageClient, plain_page_text
 from tests.unit.features.test_money_pages import BEN, CYD, house
@@ -36,3 +38,9 @@ async def test_second_reversal_is_shown_as_a_new_debt(house: PageClient, unit: s
     await house.hears()
     assert "wrong after all" not in await house.page(BEN)
     assert sentence in plain_page_text(await house.page(BEN, path))
+
+
+async def test_a_payment_that_never_counted_cannot_be_reversed(house: PageClient) -> None:
+    entry = write_entry(house.world, BEN, (None, 900), (("place", "till"), -900), unit="EUR")
+    with pytest.raises(Refused, match="nothing to undo"):
+        build_reversal(house.world.council, entry)
