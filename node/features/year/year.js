@@ -65,10 +65,12 @@ export async function putRight({ path, say }, { entries, mine, day }) {
 }
 
 // The report is a text like any other. `book.close` contains its balances.
-export async function closeYear(context, _data, formData) {
+export async function closeYear(context, _data, formData, form) {
+  const shown = form.querySelector("[data-balances]").dataset.balances;
   const texts = [formData.get("title").trim(), formData.get("text").trim()];
-  const proposal = await context.say("proposal.open", { title: 0, text: 1 }, { texts });
   const closing = await call(`${context.path}/year/closing`, {});
+  if (closing.balances !== shown) throw new Error("meanwhile");
+  const proposal = await context.say("proposal.open", { title: 0, text: 1 }, { texts });
   const after = closing.after && { after: parseOperation(closing.after) };
   await context.say("book.close", { on: parseOperation(proposal), balances: unhex(closing.balances), ...after }, { needs: [proposal] });
   if ((await call(`${context.path}/year/closing`, {})).balances !== closing.balances) throw new Error("meanwhile");
