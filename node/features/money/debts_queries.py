@@ -5,7 +5,8 @@ A settlement plan is a short list of payments that clears all debts.
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import NamedTuple
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
 from weakref import WeakKeyDictionary
 
 from node.features.accounts.corrected_entries_queries import list_cancelled_entries, list_corrected_entries
@@ -30,6 +31,9 @@ from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry, Even
 from protocol.council.units import is_money
 from protocol.ids import Membership, format_operation_id
+
+_MAX_PLANS: Final = 20
+"""How many of each member's latest settlement plans in a currency are considered, since each is costly to check."""
 
 
 class MemberEntry(NamedTuple):
@@ -95,11 +99,12 @@ def group_debts_by_currency(council: Council) -> dict[str, CurrencyDebts]:
         if payer != payee:
             by_unit[item.entry.body.unit].append((remapped, is_counted))
     tallies = defaultdict(TallyCache) if rejoined else _DEBT_TALLIES.setdefault(council, defaultdict(TallyCache))
+    plans = _group_latest_plans(council)
     result = {}
     for unit, rows in sorted(by_unit.items()):
         entries = [item for item, _ in rows]
         counted = [item for item, is_counted in rows if is_counted]
-        plan, settled_ids = _find_recorded_payments(council, unit, entries)
+        plan, settled_ids = _find_recorded_payments(council, plans.get(unit, []), entries)
         counted = _drop_undone_entries(council, counted, settled_ids)
         payments = [] if plan is None else _list_payments(council, plan)
         debts = CurrencyDebts(_compute_owed(counted, payments, settled_ids, tallies[unit]), plan)
@@ -274,74 +279,83 @@ def _build_people(names: PeopleNames, members: Iterable[bytes]) -> list[PersonAn
     return sorted((names.person(Membership(member)) for member in members), key=lambda person: person.name.casefold())
 
 
-class _PlanChecks(NamedTuple):
-    """Cached checks of settlement plans. Each reads all entries, and one unpaid debt can link years of plans.
+@dataclass
+class _Plan:
+    """A settlement plan with its cached checks. Each reads all entries, and one unpaid debt can link years of plans.
 
     rejoined: the returned members for which the results hold.
-    clears: a plan's id -> whether it clears all debts.
-    exceeds: (a plan's id, the id of the plan before it, the entries undone in between) -> whether it asks too much.
+    clears: whether it clears all debts; None until it is checked.
+    settled_ids: the entries between members that it covers.
+    exceeds: (the id of the plan before it, the entries undone in between) -> whether it asks too much.
     """
 
+    signed: SignedEntry[Even]
     rejoined: Mapping[bytes, Membership]
-    clears: dict[bytes, bool]
-    exceeds: dict[tuple[bytes, bytes | None, frozenset[bytes]], bool]
+    clears: bool | None = None
+    settled_ids: frozenset[bytes] = frozenset()
+    exceeds: dict[tuple[bytes | None, frozenset[bytes]], bool] = field(default_factory=dict)
 
 
-_PLAN_CHECKS: "WeakKeyDictionary[Council, _PlanChecks]" = WeakKeyDictionary()
+_PLANS: "WeakKeyDictionary[Council, dict[bytes, _Plan]]" = WeakKeyDictionary()
 
 
-def _get_plan_checks(council: Council) -> _PlanChecks:
+def _group_latest_plans(council: Council) -> dict[str, list[_Plan]]:
+    """Return the plans to consider in each currency, the latest first, and forget the checks of all others."""
     rejoined = list_returned_members(council)
-    if council not in _PLAN_CHECKS or _PLAN_CHECKS[council].rejoined != rejoined:
-        _PLAN_CHECKS[council] = _PlanChecks(rejoined, {}, {})
-    return _PLAN_CHECKS[council]
+    known = {id: plan for id, plan in _PLANS.get(council, {}).items() if plan.rejoined == rejoined}
+    counts = Counter[tuple[bytes, str]]()
+    by_unit = defaultdict[str, list[_Plan]](list)
+    for signed in reversed(council.book.evens()):
+        unit = signed.body.unit
+        counts[signed.author, unit] += 1
+        if counts[signed.author, unit] <= _MAX_PLANS:
+            by_unit[unit].append(known.get(signed.id) or _Plan(signed, rejoined))
+    _PLANS[council] = {plan.signed.id: plan for plans in by_unit.values() for plan in plans}
+    return by_unit
 
 
 def _find_recorded_payments(
-    council: Council, unit: str, entries: Sequence[MemberEntry]
+    council: Council, plans: Sequence[_Plan], entries: Sequence[MemberEntry]
 ) -> tuple[SignedEntry[Even] | None, frozenset[bytes]]:
-    """Return the latest valid settlement plan in the currency `unit`, and the ids of the entries that it covers.
+    """Return the latest valid settlement plan in one currency, and the ids of the entries that it covers.
 
     A plan is a list of payments that clears all debts. One that would leave a debt is ignored: it was made up, or
     another entry came in between. So is one that makes someone pay more than they owed. If no plan is valid, return
     None and an empty set.
 
-    entries: the entries about money between members in this currency.
+    plans, entries: the plans, the latest first, and the entries about money between members in this currency.
     """
     valid: SignedEntry[Even] | None = None
     valid_ids = frozenset[bytes]()
-    exceeds = _get_plan_checks(council).exceeds
     corrected = list_corrected_entries(council)
     correction_ids = {*corrected, *corrected.values()}
-    for plan in reversed(list(_list_candidate_plans(council, unit, entries))):
-        settled_ids = council.book.settled(plan)
+    for candidate in reversed(list(_list_candidate_plans(council, plans, entries))):
+        plan = candidate.signed
+        settled_ids = candidate.settled_ids
         payments = _list_payments(council, plan)
         if _passes_money_on(payments):
             undone = list_cancelled_entries(corrected, (correction_ids & settled_ids) - valid_ids)
-            key = (plan.id, None if valid is None else valid.id, frozenset(undone))
-            if key not in exceeds:
+            key = (None if valid is None else valid.id, frozenset(undone))
+            if key not in candidate.exceeds:
                 covered = [item for item in entries if item.entry.id in settled_ids]
                 earlier = [] if valid is None else _list_payments(council, valid)
-                exceeds[key] = _exceeds_debts(council, payments, covered, earlier, valid_ids)
-            if exceeds[key]:
+                candidate.exceeds = {key: _exceeds_debts(council, payments, covered, earlier, valid_ids)}
+            if candidate.exceeds[key]:
                 continue
         valid = plan
         valid_ids = settled_ids
     return valid, valid_ids
 
 
-def _list_candidate_plans(council: Council, unit: str, entries: Sequence[MemberEntry]) -> Iterator[SignedEntry[Even]]:
+def _list_candidate_plans(council: Council, plans: Sequence[_Plan], entries: Sequence[MemberEntry]) -> Iterator[_Plan]:
     """Yield the plans that clear all debts, the latest first, back to one that is valid whatever came before it."""
-    clears = _get_plan_checks(council).clears
-    for plan in reversed(council.book.evens()):
-        if plan.body.unit != unit:
-            continue
-        payments = _list_payments(council, plan)
-        if plan.id not in clears:
-            settled_ids = council.book.settled(plan)
-            covered = [item.given for item in entries if item.entry.id in settled_ids]
-            clears[plan.id] = not any(sum_balances([*payments, *covered]).values())
-        if clears[plan.id]:
+    for plan in plans:
+        payments = _list_payments(council, plan.signed)
+        if plan.clears is None:
+            plan.settled_ids = council.book.settled(plan.signed, frozenset(item.entry.id for item in entries))
+            covered = [item.given for item in entries if item.entry.id in plan.settled_ids]
+            plan.clears = not any(sum_balances([*payments, *covered]).values())
+        if plan.clears:
             yield plan
             if not _passes_money_on(payments):
                 return

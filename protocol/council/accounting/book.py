@@ -407,12 +407,17 @@ class Book:
         """
         return sorted(self._settlement_plans.values(), key=get_log_position)
 
-    def settled(self, even: SignedEntry[Even]) -> frozenset[bytes]:
+    def settled(self, even: SignedEntry[Even], among: frozenset[bytes] | None = None) -> frozenset[bytes]:
         """Return the ids of the entries that a settlement plan (`even`, a saved list of payments) covers.
 
         These are the entries that counted towards the balances when the plan was saved.
+
+        among: the only entries to consider. The result is then not cached.
         """
-        return self.counted_before(even.id)
+        if among is None:
+            return self.counted_before(even.id)
+        self._ledger.closed()
+        return self._periods.select_counted(even.id, self._contents, among)
 
     def counted_before(self, operation: bytes) -> frozenset[bytes]:
         """Return the ids of the entries that count if only the past of an operation is considered."""

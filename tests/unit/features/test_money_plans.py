@@ -2,10 +2,13 @@
 
 from cProfile import Profile
 
+import pytest
+
 from node.features.accounts.settlement import sum_balances
 from node.features.money.debts_queries import group_debts_by_currency, list_debts
 from tests.support.councils.account_entries import record_settlement, write_entry
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
+from tests.support.councils.small_councils import Person
 
 
 def test_plan_cannot_route_a_debt_through_someone_else() -> None:
@@ -41,3 +44,17 @@ def test_new_entry_does_not_add_up_the_accounts_again_for_each_plan() -> None:
     assert debts.recorded_payments.id == plan
     assert list(debts.owed.pairs.values()) == [100]
     assert 0 < sum(one.callcount for one in profile.getstats() if one.code is sum_balances.__code__) < months
+
+
+@pytest.mark.parametrize("gives", [[(BEN, CYD, 1)], [(BEN, ADA, 900), (ADA, CYD, 900)]], ids=["wrong sum", "detour"])
+def test_a_flood_of_plans_costs_few_checks_and_displaces_no_one_elses(gives: list[tuple[Person, Person, int]]) -> None:
+    world, _ = make_council()
+    write_entry(world, BEN, (CYD, 900), (BEN, -900), unit="EUR")
+    plan = record_settlement(world, CYD, (BEN, CYD, 900))
+    flood = 60
+    for _ in range(flood):
+        record_settlement(world, BEN, *gives)
+    with Profile() as profile:
+        debts = group_debts_by_currency(world.council)["EUR"]
+    assert debts.recorded_payments.id == plan
+    assert 0 < sum(one.callcount for one in profile.getstats() if one.code is sum_balances.__code__) < flood

@@ -43,6 +43,7 @@ def test_settlements_stay_valid_after_a_phone_is_lost(world: World) -> None:
     record_settlement(world, ADA, (BEN, ADA, 1001))
     *_, last = world.council.book.evens()
     assert world.council.book.settled(last) == {supper, late}
+    assert world.council.book.settled(last, frozenset({late})) == {late}
     assert world.council.book.settled(even) == {supper}
 
 
