@@ -3,9 +3,14 @@
 Under the rules `folkmoot/5`, some entries need no confirmation if no one objects in time.
 """
 
+from collections.abc import Sequence
+from heapq import nsmallest
+from math import inf
+
 from node.features.accounts.schemas import SilenceAnswer
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
-from protocol.council.accounting.book import Book
+from protocol.council.accounting.book import Book, SignedEntry
+from protocol.council.operations.accounts import Entry
 
 
 def find_silence(book: Book, id: bytes) -> SilenceAnswer | None:
@@ -19,3 +24,19 @@ def find_silence(book: Book, id: bytes) -> SilenceAnswer | None:
     if not book.needs_no_answer(id) or any(account.sort != MEMBER_ACCOUNT for account in book.missing(id)):
         return None  # It needs an explicit confirmation, for example from a treasurer.
     return SilenceAnswer(until=book.objection_end(id), away=book.silent_times(id) is None)
+
+
+def select_most_urgent(book: Book, entries: Sequence[SignedEntry[Entry]], limit: int) -> list[SignedEntry[Entry]]:
+    """Select up to `limit` waiting entries: those that silence makes count first, and otherwise the latest.
+
+    New entries therefore cannot hide one until it is too late to object. Both lists are in log order.
+    """
+    if len(entries) <= limit:
+        return list(entries)
+
+    def get_deadline(entry: SignedEntry[Entry]) -> float:
+        silence = find_silence(book, entry.id)
+        return inf if silence is None or silence.until is None else silence.until
+
+    urgent = {entry.id for entry in nsmallest(limit, reversed(entries), key=get_deadline)}
+    return [entry for entry in entries if entry.id in urgent]

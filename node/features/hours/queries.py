@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.corrected_entries_queries import is_first_reversal
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
-from node.features.accounts.silent_entries_queries import find_silence
+from node.features.accounts.silent_entries_queries import find_silence, select_most_urgent
 from node.features.hours.schemas import AlikeAnswer, EntryAnswer, HoursAnswer, SeveralAnswer
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.people import PeopleNames
@@ -45,20 +45,20 @@ def build_hours(
     """
     book = council.book
     unconfirmed = list_entries_to_confirm(council, me)
+    shown = select_most_urgent(book, unconfirmed, MAX_ASKED)
     own_entries = list_hours_entries(council, member=me)
-    duplicates = _find_possible_duplicates(council, names, me, unconfirmed[-MAX_ASKED:], own_entries)
+    duplicates = _find_possible_duplicates(council, names, me, shown, own_entries)
     undone = _list_undone_entries(council)
     denied = (entry for entry in own_entries if _split_entry(entry)[1] == me and book.counts(entry.id))
     return HoursAnswer(
         balance=compute_balances(council)[me],
         denied=sum(_split_entry(entry)[2] for entry in denied if me in book.said(entry.id, no=True)),
         asked=[
-            _build_entry(service, council, names, entry, undone, duplicates.get(entry.id))
-            for entry in unconfirmed[: -MAX_ASKED - 1 : -1]
+            _build_entry(service, council, names, entry, undone, duplicates.get(entry.id)) for entry in reversed(shown)
         ],
         waiting=len(unconfirmed),
         several=_group_by_author(
-            names, [entry for entry in unconfirmed[-MAX_ASKED:] if not (book.is_gift(entry) or is_undo(book, entry))]
+            names, [entry for entry in shown if not (book.is_gift(entry) or is_undo(book, entry))]
         ),
         entries=[
             _build_entry(service, council, names, entry, undone)

@@ -89,7 +89,7 @@ class HoursAnswer(Answer, frozen=True):
     since.
     """
     asked: list[EntryAnswer]
-    """The newest entries about hours that the member is asked to confirm."""
+    """The 20 most urgent entries about hours that the member is asked to confirm."""
     waiting: int
     """The total number of entries about hours that the member is asked to confirm."""
     several: list[SeveralAnswer]

@@ -146,7 +146,7 @@ class MoneyAnswer(Answer, frozen=True, omit_defaults=True):
     """The amounts that this member has to pay back, and those that others have to pay back to them."""
     evens: list[EvenAnswer]
     asked: list[PartAnswer]
-    """The newest entries about payments that this member is asked to confirm."""
+    """The 20 most urgent entries about payments that this member is asked to confirm."""
     waiting: int
     """The total number of entries about payments that this member is asked to confirm."""
     bills: list[BillAnswer]

@@ -149,7 +149,7 @@ class TillAnswer(Answer, frozen=True):
     """True if the treasurers were chosen. Until then, the founder of the council is the treasurer."""
     stands: list[PurseAnswer]
     asked: list[MoveAnswer]
-    """The newest entries about the common fund that this member is asked to confirm."""
+    """The 20 most urgent entries about the common fund that this member is asked to confirm."""
     waiting: int
     """The total number of entries about the common fund that this member is asked to confirm."""
     owed: list[MoveAnswer]

@@ -8,8 +8,10 @@ from pathlib import Path
 
 import pytest
 
+from node.features.hours.queries import build_hours
 from node.features.money.queries import build_money
 from node.features.money.schemas import MoneyAnswer, PartAnswer
+from node.features.till.queries import build_common_fund
 from node.features.year.messages import format_report
 from node.features.year.queries import get_period_sums
 from node.formats.i18n.languages import Language
@@ -157,3 +159,24 @@ async def test_money_from_the_common_fund_needs_no_answer(house: PageClient) -> 
     council = service.get_council(house.world.council.id)
     year = get_period_sums(service, council, PeopleNames(service, council), "EUR", None)
     assert "1 entry counts because no one objected, without a confirmation." in format_report(year, Language())
+
+
+async def test_new_entries_hide_none_that_is_about_to_count(house: PageClient) -> None:
+    def write_debts(amount: int) -> dict[str, bytes]:
+        lines = (ADA, amount), (BEN, -amount)
+        return {
+            "/hours": write_entry(house.world, ADA, *lines),
+            "/money": write_entry(house.world, ADA, *lines, unit="EUR"),
+            "/till": write_entry(house.world, ADA, (ADA, amount), (CYD, 1), (BEN, -amount - 1), unit="EUR"),
+        }
+
+    urgent = write_debts(600)
+    await pass_days(house, 2, *urgent.values())
+    for amount in range(1, 21):
+        await pass_days(house, 0, *write_debts(amount).values())
+    service = house.node.service
+    council = service.get_council(house.world.council.id)
+    for page, build in (("/hours", build_hours), ("/money", build_money), ("/till", build_common_fund)):
+        answer = build(service, council, PeopleNames(service, council), membership(house.world, BEN))
+        assert (answer.waiting, len(answer.asked)) == (21, 20)
+        assert answer.asked[-1].entry == format_operation_id(urgent[page])
