@@ -14,12 +14,7 @@ from node.features.accounts import earlier_debts_messages as words
 from node.features.accounts.amounts import guess_currency, list_currencies
 from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.imported_lines_queries import build_imported_marks
-from node.features.accounts.opening_debts import (
-    OPENING_DEBT_HEADING,
-    OpeningDebt,
-    find_member_by_name,
-    list_opening_debts,
-)
+from node.features.accounts.opening_debts import OPENING_DEBT_HEADING, OpeningDebt, find_member_by_name, list_new_debts
 from node.features.accounts.schemas import MAX_BANK_FILE_SIZE
 from node.features.accounts.table_headings_messages import list_all_headings
 from node.formats.file_formats.accounts.expense_app_file import ImportedBalances, read_expense_file
@@ -123,7 +118,7 @@ def _build_preview(visit: Visit, imported: ImportedBalances, members: Mapping[st
     reader = get_reader(visit)
     language = reader.language
     earlier = build_imported_marks(visit.council)
-    opening_debts = list_opening_debts(imported, members, {bytes.fromhex(mark) for mark in earlier.marks})
+    opening_debts = list_new_debts(imported, members, earlier.marks, earlier.debts)
     debts = list(filter(None, map(_build_debt, opening_debts)))
     last_import = None if earlier.before is None else language.format_calendar_day(earlier.before, reader.now)
     notes = [

@@ -1,8 +1,12 @@
 """List the bank payments and earlier debts that were already imported from files, so that none is recorded twice."""
 
-from node.features.accounts.opening_debts import OPENING_DEBT_HEADING
+from node.features.accounts.opening_debts import OPENING_DEBT_HEADING, RecordedDebt
 from node.features.accounts.schemas import MarksAnswer
+from node.views.queries.members.returning_members import list_returned_members
+from protocol.council.accounting.accounts import is_between_members
 from protocol.council.council import Council
+from protocol.council.operations.accounts import Entry
+from protocol.ids import format_operation_id
 
 
 def build_imported_marks(council: Council) -> MarksAnswer:
@@ -20,4 +24,13 @@ def build_imported_marks(council: Council) -> MarksAnswer:
     return MarksAnswer(
         marks=sorted({mark.hex() for mark, _ in imported}),
         before=max((body.day for _, body in imported if body.heading == OPENING_DEBT_HEADING), default=None),
+        debts=[_build_debt(council, mark, body) for mark, body in imported if is_between_members(body)],
     )
+
+
+def _build_debt(council: Council, mark: bytes, body: Entry) -> RecordedDebt:
+    returned = list_returned_members(council)
+    (_, debtor, _), (_, creditor, amount) = sorted(body.lines, key=lambda line: line[2])
+    who = format_operation_id(returned.get(debtor, debtor))
+    whom = format_operation_id(returned.get(creditor, creditor))
+    return mark.hex(), who, whom, amount, body.unit

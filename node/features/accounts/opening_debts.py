@@ -15,6 +15,8 @@ from protocol.codec import encode
 OPENING_DEBT_HEADING: Final = "from before"
 """The heading of accounting entries for debts that predate a council's accounts. They are not its expenses."""
 _ABSENT_PREFIX: Final = b"gone "
+RecordedDebt = tuple[str, str, str, int, str]
+"""The mark in hex digits, debtor, creditor, amount and unit of an entry."""
 
 
 class OpeningDebt(NamedTuple):
@@ -76,6 +78,25 @@ def list_opening_debts(
                     OpeningDebt(parties[0], parties[1], debt.amount, unit, mark, (names[debt.who], names[debt.whom]))
                 )
     return debts
+
+
+def list_new_debts(
+    imported: ImportedBalances,
+    memberships: Mapping[str, str],
+    marks: Iterable[str],
+    recorded: Iterable[RecordedDebt] | None,
+) -> list[OpeningDebt]:
+    """Return those of `list_opening_debts` that are not `recorded` with the same people and amount.
+
+    The `marks` alone decide if one of the two is not a member, or if the node is too old to list what is recorded.
+    """
+    skipped = {bytes.fromhex(mark) for mark in marks}
+    if recorded is not None:
+        known = set(recorded)
+        for debt in list_opening_debts(imported, memberships):
+            if debt.who and debt.whom and (debt.mark.hex(), debt.who, debt.whom, debt.amount, debt.unit) not in known:
+                skipped.discard(debt.mark)
+    return list_opening_debts(imported, memberships, skipped)
 
 
 def _list_items(items: Iterable[tuple[str, int]]) -> list[list[str | int]]:

@@ -32,6 +32,11 @@ class MarksAnswer(Answer, frozen=True):
     """
     before: str | None
     """The day on which someone last imported old debts, as `2027-03-01`."""
+    debts: list[tuple[str, str, str, int, str]] | None = None
+    """The debts that these entries record, each as `[hash, debtor, creditor, amount, unit]`.
+
+    Compare them too, since anyone can give any entry a line's hash.
+    """
 
 
 class BankLineAnswer(Answer, frozen=True):

@@ -4,9 +4,10 @@ import pytest
 
 from node.errors import Refused
 from node.features.year.queries import build_reversal
+from protocol.codec import encode
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.pages.page_client import PageClient, plain_page_text
-from tests.unit.features.test_money_pages import BEN, CYD, house
+from tests.unit.features.test_money_pages import ADA, BEN, CYD, house
 
 __all__ = ["house"]
 
@@ -44,3 +45,19 @@ async def test_a_payment_that_never_counted_cannot_be_reversed(house: PageClient
     entry = write_entry(house.world, BEN, (None, 900), (("place", "till"), -900), unit="EUR")
     with pytest.raises(Refused, match="nothing to undo"):
         build_reversal(house.world.council, entry)
+
+
+async def test_another_entry_with_its_mark_does_not_cancel_an_imported_debt(house: PageClient) -> None:
+    async def preview() -> list[dict[str, str]]:
+        await house.hears()
+        request = encode([b"who,how much\nCyd,18", "EUR", ["Ben"], {}])
+        _, answer = await house.press(CYD, "/before/money", request)
+        return answer["debts"]
+
+    (debt,) = await preview()
+    mark = bytes.fromhex(debt["mark"])
+    for creditor, amount, unit in ((CYD, 1, "EUR"), (ADA, 900, "EUR"), (CYD, 900, "JPY")):
+        write_entry(house.world, BEN, (creditor, amount), (BEN, -amount), unit=unit, mark=mark)
+    assert await preview() == [debt]
+    write_entry(house.world, CYD, (CYD, 900), (BEN, -900), unit="EUR", mark=mark)
+    assert await preview() == []
