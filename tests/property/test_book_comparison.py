@@ -1,6 +1,7 @@
 """Property tests of hours between communes: missing records are found, and circular debts cancel out."""
 
 from collections import defaultdict
+from cProfile import Profile
 from datetime import date, timedelta
 from itertools import count, permutations
 from random import Random
@@ -111,3 +112,14 @@ def test_slightly_different_records_of_one_help_are_matched() -> None:
         InterCouncilEntry("2027-03-09", b"f", -60),
     ]
     assert list_unmatched(ours, theirs) == ([ours[2]], [theirs[2]])
+
+
+def test_comparing_records_takes_linear_work() -> None:
+    def count_calls(size: int) -> int:
+        ours = [InterCouncilEntry("2027-03-01", b"a%03d" % number, 60) for number in range(size)]
+        theirs = [InterCouncilEntry("2027-03-01", b"b%03d" % number, -60) for number in range(size)]
+        with Profile() as profile:
+            assert list_unmatched(ours, theirs) == (ours, theirs)
+        return sum(one.callcount for one in profile.getstats())
+
+    assert count_calls(200) < 3 * count_calls(100)

@@ -1,6 +1,7 @@
 """Compare the accounts of two councils that helped each other, and find the entries that only one of them has."""
 
-from collections.abc import Iterable
+from collections import defaultdict, deque
+from collections.abc import Callable, Hashable, Iterable
 from datetime import date
 from typing import Final, NamedTuple
 
@@ -35,23 +36,48 @@ def list_unmatched(
     """
     only_ours = sorted(ours)
     only_theirs = sorted(theirs)
-    for is_match in (_is_copy, _is_same_length, _is_similar):
-        for record in list(only_ours):
-            other = next((other for other in only_theirs if is_match(record, other)), None)
-            if other is not None:
-                only_ours.remove(record)
-                only_theirs.remove(other)
+    for list_keys in (_list_copy_keys, _list_length_keys, _list_direction_keys):
+        only_ours, only_theirs = _drop_matches(only_ours, only_theirs, list_keys)
     return only_ours, only_theirs
 
 
-def _is_copy(first: InterCouncilEntry, second: InterCouncilEntry) -> bool:
-    return first.copied_from == second.id or second.copied_from == first.id
+def _drop_matches(
+    ours: list[InterCouncilEntry],
+    theirs: list[InterCouncilEntry],
+    list_keys: Callable[[InterCouncilEntry, bool], list[Hashable]],
+) -> tuple[list[InterCouncilEntry], list[InterCouncilEntry]]:
+    """Match each of our records with the first free one of theirs that shares a key, and return the rest of both.
+
+    list_keys: takes a record, and whether it is ours.
+    """
+    free = dict(enumerate(theirs))
+    positions = defaultdict[Hashable, deque[int]](deque)
+    for position, record in free.items():
+        for key in list_keys(record, False):
+            positions[key].append(position)
+    unmatched = []
+    for record in ours:
+        queues = [positions[key] for key in list_keys(record, True) if key in positions]
+        for queue in queues:
+            while queue and queue[0] not in free:
+                queue.popleft()
+        if any(queues):
+            del free[min(queue[0] for queue in queues if queue)]
+        else:
+            unmatched.append(record)
+    return unmatched, list(free.values())
 
 
-def _is_similar(first: InterCouncilEntry, second: InterCouncilEntry) -> bool:
-    gap = date.fromisoformat(first.day) - date.fromisoformat(second.day)
-    return abs(gap.days) <= _MAX_DAYS_APART and (first.minutes > 0) == (second.minutes > 0)
+def _list_copy_keys(record: InterCouncilEntry, is_ours: bool) -> list[Hashable]:
+    """Name the record and its original, each with the side that has it."""
+    return [(is_ours, record.id), (not is_ours, record.copied_from)]
 
 
-def _is_same_length(first: InterCouncilEntry, second: InterCouncilEntry) -> bool:
-    return first.minutes == second.minutes and _is_similar(first, second)
+def _list_length_keys(record: InterCouncilEntry, is_ours: bool) -> list[Hashable]:
+    return [(key, record.minutes) for key in _list_direction_keys(record, is_ours)]
+
+
+def _list_direction_keys(record: InterCouncilEntry, is_ours: bool) -> list[Hashable]:
+    day = date.fromisoformat(record.day).toordinal()
+    reach = _MAX_DAYS_APART if is_ours else 0
+    return [(near, record.minutes > 0) for near in range(day - reach, day + reach + 1)]
