@@ -1,11 +1,13 @@
 """Tests that an uploaded file cannot take the node's memory or time, however it is built."""
 
+import json
 import sys
 from pathlib import Path
 
 import pytest
 
 from node.features.order.price_list import parse_price_list
+from node.formats.file_formats.archives import entry
 from node.formats.file_formats.archives.reader import read_source
 from node.runtime.maintenance.systemd import Unit
 from node.support import upload_reading
@@ -81,3 +83,36 @@ async def test_a_file_is_not_blamed_for_how_python_starts(start: str, monkeypatc
 
 async def test_systemd_is_told_to_keep_the_node_if_a_reader_runs_out_of_memory(tmp_path: Path) -> None:
     assert "OOMPolicy=continue" in Unit(tmp_path, ("moot",)).text().splitlines()
+
+
+def build_export(*records: tuple[str, dict[str, object]]) -> list[tuple[str, bytes]]:
+    lines = (json.dumps({"table": table, "record": record}) for table, record in records)
+    return [("export.json", "\n".join(lines).encode())]
+
+
+async def test_splitting_a_text_into_pages_takes_linear_work(monkeypatch: pytest.MonkeyPatch) -> None:
+    count_bytes = entry._count_json_bytes
+    lengths = []
+
+    def count_and_record(text: str) -> int:
+        lengths.append(len(text))
+        return count_bytes(text)
+
+    monkeypatch.setattr(entry, "_count_json_bytes", count_and_record)
+    text = "word " * 600_000
+    entry.split_pages(entry.ArchiveEntry("Long", "x", [entry.ArchivedPost(text)]))
+    assert len(text) < sum(lengths) < 30 * len(text)
+
+
+async def test_a_long_id_is_not_repeated_on_each_page() -> None:
+    discussion = {"id": "1" * 50_000, "key": "a", "title": "Roof", "description": "word " * 10_000}
+    (group,) = read_source(build_export(("discussions", discussion))).groups
+    assert max(map(len, entry.split_pages(group.entries[0]))) <= entry.MAX_PAGE_BYTES
+
+
+async def test_an_export_cannot_multiply_one_text() -> None:
+    polls = [("polls", {"id": number, "title": "Roof"}) for number in range(1500)]
+    outcomes = [("outcomes", {"id": 1, "poll_id": number}) for number in range(1500)]
+    last = ("outcomes", {"id": 1, "poll_id": 1499, "statement": "word " * 20_000})
+    with pytest.raises(Malformed, match="Import fewer files"):
+        read_source(build_export(*polls, *outcomes, last))

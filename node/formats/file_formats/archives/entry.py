@@ -1,5 +1,6 @@
 """The texts in an archive: discussions, minutes and other documents, as JSON (docs/protocol.md, chapter 5)."""
 
+import re
 from collections.abc import Iterator
 from typing import Annotated, Final
 
@@ -14,6 +15,7 @@ FILE_TYPES: Final = frozenset(
     ["csv", "docx", "htm", "html", "markdown", "md", "ods", "odt", "pdf", "tab", "tsv", "txt", "xlsm", "xlsx"]
 )
 """The extensions with which original files are offered. Others are dropped, since a computer might run the file."""
+_NOT_LINE_END: Final = re.compile(r"[^\n]")
 _MAX_TITLE: Final = 200
 _POST_BYTES: Final = 400
 """The space that a post needs apart from its text, with a long name and title."""
@@ -135,14 +137,16 @@ def _count_json_bytes(text: str) -> int:
 
 def _split_text(text: str, max_bytes: int) -> Iterator[str]:
     """Yield a text in parts of up to `max_bytes` bytes, divided between paragraphs, lines or words where possible."""
-    while _count_json_bytes(text) > max_bytes:
+    start = 0
+    while _count_json_bytes(part := text[start : start + max_bytes]) > max_bytes:  # The quotation marks count too.
         low = 1
-        high = min(len(text), max_bytes)
+        high = len(part)
         while low < high:  # Find the longest prefix that fits by binary search.
             middle = (low + high + 1) // 2
-            low, high = (middle, high) if _count_json_bytes(text[:middle]) <= max_bytes else (low, middle - 1)
-        ends = (text.rfind(gap, low // 2, low) + len(gap) for gap in ("\n\n", "\n", " ") if gap in text[low // 2 : low])
+            low, high = (middle, high) if _count_json_bytes(part[:middle]) <= max_bytes else (low, middle - 1)
+        ends = (part.rfind(gap, low // 2, low) + len(gap) for gap in ("\n\n", "\n", " ") if gap in part[low // 2 : low])
         end = next(ends, low)
-        yield text[:end].rstrip()
-        text = text[end:].lstrip("\n")
-    yield text
+        yield part[:end].rstrip()
+        following = _NOT_LINE_END.search(text, start + end)
+        start = len(text) if following is None else following.start()
+    yield part

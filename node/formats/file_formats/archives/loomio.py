@@ -42,6 +42,8 @@ _COLUMNS: Final = {
 _COLUMN_SETS: Final = {table: frozenset(columns.split()) for table, columns in _COLUMNS.items()}
 _TABLE_KEY: Final = re.compile(rb'"table"\s*:\s*"\w+"')
 _SAMPLE_BYTES: Final = 1 << 16
+_MAX_ID: Final = 40
+"""The characters of a post's id that are kept, enough for a UUID. Each page of a long post repeats them."""
 _Key = tuple[str, str]
 """The type and the id of a record that has a place in a discussion, such as `("Comment", "17")`."""
 
@@ -321,7 +323,7 @@ class _ThreadBuilder:
             0,
             kind,
             shorten_title(title),
-            f"{key[0].lower()} {key[1]}",
+            f"{key[0].lower()} {key[1][:_MAX_ID]}",
             notes=tuple(notes),
         )
         self._order[key] = (get_text(record, "created_at"), get_number(record, "id"))

@@ -13,6 +13,8 @@ from pathlib import PurePosixPath
 from typing import Final
 from zipfile import ZipFile, ZipInfo
 
+import msgspec
+
 from node.formats.file_formats.spreadsheets.html_tables import read_html_rows
 from node.formats.file_formats.spreadsheets.text_tables import parse_rows
 from node.formats.file_formats.spreadsheets.workbook import read_sheets
@@ -32,6 +34,9 @@ from .source import Source, SourceFile, SourceGroup
 
 MAX_SOURCE_BYTES: Final = 64 << 20
 """The maximum size of all files together, after unpacking."""
+_MAX_ENTRY_BYTES: Final = 2 * MAX_SOURCE_BYTES
+_POST_OVERHEAD: Final = 200
+"""The bytes that a post takes in memory apart from its texts."""
 _MAX_FILES: Final = 10_000
 _TABLE_SUFFIXES: Final = (".csv", ".tsv", ".tab")
 _SHEET_SUFFIXES: Final = (".xlsx", ".ods", ".xlsm")
@@ -82,8 +87,19 @@ def read_source(files: Sequence[File]) -> Source:
             "archive.unread",
             "None of these files can be read. Save documents as .docx, .odt or .pdf, and tables as .xlsx, .ods or .csv.",
         )
+    _check_entry_size(source)
     source.title = source.title or _choose_title(files)
     return source
+
+
+def _check_entry_size(source: Source) -> None:
+    """Raise `Malformed` if the entries are too large together. A small file can put the same text into each of them."""
+    size = 0
+    for group in source.groups:
+        for entry in group.entries:
+            size += len(msgspec.json.encode(entry)) + _POST_OVERHEAD * len(entry.posts)
+            if size > _MAX_ENTRY_BYTES:
+                raise _build_size_error()
 
 
 def _build_size_error() -> Malformed:
