@@ -4,7 +4,7 @@ This shows who owes whom before anything is entered in the accounts.
 """
 
 from collections.abc import Mapping
-from typing import Any, Literal
+from typing import Any, Final, Literal
 
 import msgspec
 from litestar import Response, get, post
@@ -30,6 +30,8 @@ from protocol.council.units import MINUTES
 from protocol.errors import Malformed
 
 Sort = Literal["hours", "money"]
+_MAX_BALANCES: Final = 500
+_MAX_NAME: Final = 200
 
 
 class ImportedDebt(msgspec.Struct, frozen=True):
@@ -94,6 +96,7 @@ async def preview_import(visit: VisitDependency, sort: FromPath[Sort], body: Raw
             imported = await read_upload(
                 read_expense_file, data, MINUTES if sort == "hours" else unit, others, known, list_all_headings()
             )
+            _check_size(imported)
         except Malformed as error:
             return Response({"rule": error.rule, "message": describe_file_error(error, language)}, status_code=400)
     names = sorted({name for balances in imported.balances.values() for name in balances}, key=str.casefold)
@@ -112,6 +115,14 @@ def _parse_request(body: bytes) -> tuple[bytes, str, list[str], dict[str, str]]:
         return msgspec.convert(decode(body, MAX_BANK_FILE_SIZE), tuple[bytes, str, list[str], dict[str, str]])
     except msgspec.ValidationError:
         raise Malformed("book.before", "The body must be [bytes, currency, names, people].") from None
+
+
+def _check_size(imported: ImportedBalances) -> None:
+    """Raise `Malformed` if a preview would hold up the node. Each debt takes a pass over all names and balances."""
+    with_balance = [name for balances in imported.balances.values() for name in balances]
+    for names in (with_balance, list(imported.everybody)):
+        if len(names) > _MAX_BALANCES or any(len(name) > _MAX_NAME for name in names):
+            raise Malformed("file.size", "This file contains too much to be read here. Keep only the table you need.")
 
 
 def _build_preview(visit: Visit, imported: ImportedBalances, members: Mapping[str, str]) -> ImportPreview:

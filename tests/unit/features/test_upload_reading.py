@@ -116,3 +116,18 @@ async def test_an_export_cannot_multiply_one_text() -> None:
     last = ("outcomes", {"id": 1, "poll_id": 1499, "statement": "word " * 20_000})
     with pytest.raises(Malformed, match="Import fewer files"):
         read_source(build_export(*polls, *outcomes, last))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("path", ["/before/money", "/year/bank"])
+async def test_pages_refuse_a_file_with_too_much_for_a_preview(tmp_path: Path, path: str) -> None:
+    names = [f"Person {number}" for number in range(501)]
+    bodies = {
+        "/before/money": [b"who,how much\nBen,4000", "EUR", names, dict.fromkeys(names, "")],
+        "/year/bank": [b":61:260503C5,00NTRF\n" * 20_001, "EUR", "bank"],
+    }
+    world, (founder, _) = found_with_members("Ben")
+    async with open_pages(tmp_path, world) as hall:
+        status, answer = await hall.press(founder, path, encode(bodies[path]))
+        assert status == 400
+        assert answer["rule"] == "file.size"

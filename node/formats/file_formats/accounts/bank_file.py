@@ -29,6 +29,9 @@ _MAX_ZIP_BYTES: Final = 1 << 26
 """The largest size of all unpacked files of a ZIP together, in bytes."""
 _MAX_ZIP_FILES: Final = 400
 """The largest number of files in a ZIP. It is enough for one file for each day of a year."""
+_MAX_PAYMENTS: Final = 20_000
+_MAX_TEXT: Final = 4_000_000
+"""The largest number of characters in the names and texts of all payments together."""
 _SPREADSHEET_PARTS: Final = ("[Content_Types].xml", "mimetype")
 """Files that are part of every spreadsheet, which is a ZIP too."""
 _HEADER_BYTES: Final = 4096
@@ -57,6 +60,15 @@ def read_bank_file(
             "bank.zip", "Unpack this ZIP file, and import the files in it one by one. You have to check each of them."
         )
     return join_statements(statements)
+
+
+def read_bank_upload(data: bytes, unit: str | None, layout_text: str | None, now: date) -> Statement:
+    """Parse a file as `read_bank_file` does, but refuse more than a node can compare with its accounts at once."""
+    statement = read_bank_file(data, unit, layout_text, now)
+    for payments in (statement.payments, *(choice.payments for choice in statement.choices)):
+        if len(payments) > _MAX_PAYMENTS or sum(len(one.who) + len(one.text) for one in payments) > _MAX_TEXT:
+            raise Malformed("file.size", "This file has too many payments. Download fewer months at once.")
+    return statement
 
 
 def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: date) -> Statement:
