@@ -12,6 +12,7 @@ from protocol.errors import Malformed
 
 MAX_APP_BYTES: Final = 2 << 20
 """The maximum size of an app, in bytes."""
+_MAX_DECODING_STEPS: Final = 200_000
 _HTML_START: Final = re.compile(
     r"\s*(?:<\?xml[^>]{0,200}>\s*)?(?:<!--(?:(?!-->).){0,2000}-->\s*){0,5}(?:(<!doctype\s+html[^>]*>)|<html\b)",
     re.IGNORECASE | re.DOTALL,
@@ -38,11 +39,20 @@ def decode_app_html(data: bytes) -> str | None:
     """
     if len(data) > MAX_APP_BYTES:
         return None
+    data = _transcode_to_utf8(data)
+    if _count_decoding_steps(data) > _MAX_DECODING_STEPS:
+        return None
     try:
-        html = decode_exact_text(_transcode_to_utf8(data))
+        html = decode_exact_text(data)
     except Malformed:
         return None
     return html if _HTML_START.match(html) else None
+
+
+def _count_decoding_steps(data: bytes) -> int:
+    """Count the lines, and the bytes that are not UTF-8. These are decoded one by one, while the node has to wait."""
+    lines = data.count(b"\n") + data.count(b"\r") - data.count(b"\r\n")
+    return lines + len(data) - len(data.decode(errors="ignore").encode())
 
 
 def _transcode_to_utf8(data: bytes) -> bytes:

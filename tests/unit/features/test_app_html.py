@@ -308,3 +308,9 @@ async def test_all_apps_in_use_are_listed_by_title(tmp_path: Path) -> None:
     async with open_pages(tmp_path, world) as hall:
         service, stored = hall.node.service, hall.node.service.councils[world.council.id]
         assert list_titles(list_used_apps(service, stored, PeopleNames(service, stored))) == ["Cakes", "Cakes"]
+
+
+@pytest.mark.parametrize("filler", [b"\n", b"\r", b"\xe4"])
+def test_a_file_that_is_slow_to_decode_is_no_app(filler: bytes) -> None:
+    are_apps = [decode_app_html(b"<!doctype html>" + filler * count) is not None for count in (1000, 200_001)]
+    assert are_apps == [True, False]
