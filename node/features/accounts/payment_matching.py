@@ -4,9 +4,11 @@ A payment goes to the account that the user last chose for the same counterparty
 payment's text is generally only a guess, which the user has to confirm.
 """
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
+from itertools import accumulate
 from types import MappingProxyType
 from typing import Final, NamedTuple
 
@@ -16,6 +18,8 @@ from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 
 _MAX_DAYS_APART: Final = 10
 """The greatest difference, in days, between the date of an entry that was written by hand and the bank's date."""
+_BY_HAND: Final = "(by hand)"
+_IMPORTED: Final = "(imported)"
 _HOME_WORDS: Final = parse_phrases("""
     flat | apartment | apt | unit | home | household | house | plot | wohnung | whg | we | haus | haushalt | parzelle | top | appartement |
     appt | logement | lot | maison | piso | vivienda | puerta | apto | casa | daire | hane | interno | woning | mieszkanie | شقة | الشقة | منزل
@@ -93,7 +97,9 @@ def match_payments(
     """
     lines = list(lines)
     entry_ids = _match_entries([payment for payment, _ in lines], bank_entries)
-    entry_ids |= _match_sums(lines, [entry for entry in bank_entries if entry.entry not in entry_ids.values()], sums)
+    used = set(entry_ids.values())
+    entry_ids |= _match_sums(lines, [entry for entry in bank_entries if entry.entry not in used], sums)
+    name_starts = {start for name in accounts for start in accumulate(name.split(), "{} {}".format)}
     matches = []
     for index, (payment, mark) in enumerate(lines):
         if index in entry_ids:
@@ -102,7 +108,7 @@ def match_payments(
         counterparty = normalize_words(payment.who)
         # Some banks write `CREDIT` in place of the counterparty, no matter who paid.
         chosen = payers.get(counterparty) if counterparty not in INCOMING_WORDS | OUTGOING_WORDS else None
-        name, named = _find_named_account(payment, accounts)
+        name, named = _find_named_account(payment, accounts, name_starts)
         # The earlier choice outweighs a word in the text, unless the payer may be paying for another household.
         has_conflict = (
             chosen is not None and named is not None and named.sort == chosen.sort and named.name != chosen.name
@@ -128,63 +134,100 @@ def _match_sums(
     lines: the payments, each with its hash.
     sums: hash of a payment -> the total that the bank booked for it and others.
     """
+    by_amount = dict[tuple[str, str, int | None], str]()
+    by_direction = defaultdict[tuple[str, str, bool], list[BankEntry]](list)
+    for entry in bank_entries:
+        if entry.who:
+            by_amount.setdefault((entry.day, entry.unit, entry.amount), entry.entry)
+            by_direction[entry.day, entry.unit, entry.amount > 0].append(entry)
+    by_total = {
+        (day, unit, sum(part.amount for part in parts)): parts[0].entry
+        for (day, unit, _), parts in by_direction.items()
+        if len(parts) > 1
+    }
     entry_ids = dict[int, str]()
-    for index, (payment, mark) in enumerate(lines if bank_entries else ()):
-        same_day = [
-            entry for entry in bank_entries if entry.who and (entry.day, entry.unit) == (payment.day, payment.unit)
-        ]
-        total_entry = next((entry for entry in same_day if entry.amount == sums.get(mark)), None)
-        parts = [entry for entry in same_day if (entry.amount > 0) == (payment.amount > 0)]
-        if total_entry is not None:
-            entry_ids[index] = total_entry.entry
-        elif len(parts) > 1 and sum(entry.amount for entry in parts) == payment.amount:
-            entry_ids[index] = parts[0].entry
+    for index, (payment, mark) in enumerate(lines):
+        total_entry = by_amount.get((payment.day, payment.unit, sums.get(mark)))
+        if entry_id := total_entry or by_total.get((payment.day, payment.unit, payment.amount)):
+            entry_ids[index] = entry_id
     return entry_ids
 
 
 def _match_entries(payments: Sequence[Payment], bank_entries: Sequence[BankEntry]) -> dict[int, str]:
     """Match payments with the accounting entries that already record them, and return payment index -> entry id.
 
-    The most similar pairs are matched first, so that of two similar payments the right one counts as new.
+    The most similar pairs are matched first, so that of two similar payments the right one counts as new. Those are
+    entries of the same day that share a word with the payment, and those written by hand, the nearest first. Other
+    imported entries of the same day come last.
     """
-    pairs: list[tuple[tuple[bool, int], int, str, str]] = []
-    for index, payment in enumerate(payments):
-        for entry in bank_entries:
-            if payment.unit != entry.unit or payment.amount != entry.amount:
-                continue
-            is_same_day = payment.day == entry.day
-            if is_same_day or (not entry.who and _count_days_between(payment.day, entry.day) <= _MAX_DAYS_APART):
-                pairs.append((_measure_difference(payment, entry), index, entry.day, entry.entry))
+    unused = _UnusedEntries(bank_entries)
+    amounts = {entry.amount for entry in bank_entries}
+    left = {index: payment for index, payment in enumerate(payments) if payment.amount in amounts}
     entry_ids = dict[int, str]()
-    used = set[str]()
-    for _, index, _, entry_id in sorted(pairs):
-        if index not in entry_ids and entry_id not in used:
+    for distance in range(_MAX_DAYS_APART + 1):
+        for index, payment in list(left.items()):
+            words = [] if distance else normalize_words(f"{payment.who} {payment.text}").split()
+            if entry_id := unused.take(payment, distance, [_BY_HAND, *words]):
+                entry_ids[index] = entry_id
+                del left[index]
+    for index, payment in left.items():
+        if entry_id := unused.take(payment, 0, [_IMPORTED]):
             entry_ids[index] = entry_id
-            used.add(entry_id)
     return entry_ids
 
 
-def _measure_difference(payment: Payment, entry: BankEntry) -> tuple[bool, int]:
-    """Return a sort key for how badly a bank payment matches an existing accounting entry of the same amount.
+class _UnusedEntries:
+    """The entries that no payment has matched yet, indexed so that many similar ones do not slow down a search."""
 
-    The key is `(whether the counterparties' names differ, days apart)`.
-    """
-    payment_words, entry_words = (
-        set(normalize_words(text).split()) for text in (f"{payment.who} {payment.text}", entry.who)
-    )
-    return bool(entry.who) and payment_words.isdisjoint(entry_words), _count_days_between(payment.day, entry.day)
+    def __init__(self, entries: Iterable[BankEntry]) -> None:
+        self._used = set[str]()
+        self._stacks = defaultdict[tuple[str, int, int, str], list[str]](list)
+        for entry in sorted(entries, reverse=True):
+            day = date.fromisoformat(entry.day).toordinal()
+            labels = {_IMPORTED, *normalize_words(entry.who).split()} if entry.who else {_BY_HAND}
+            for label in labels:
+                self._stacks[entry.unit, entry.amount, day, label].append(entry.entry)
+
+    def take(self, payment: Payment, distance: int, labels: Sequence[str]) -> str | None:
+        """Use up an entry with the payment's amount that is `distance` days before or else after it. Return its id.
+
+        labels: the entry needs one of them: `_BY_HAND`, `_IMPORTED`, or a word of its counterparty.
+        """
+        paid = date.fromisoformat(payment.day).toordinal()
+        for day in sorted({paid - distance, paid + distance}):
+            found = list[str]()
+            for label in labels:
+                stack = self._stacks.get((payment.unit, payment.amount, day, label), [])
+                while stack and stack[-1] in self._used:
+                    stack.pop()
+                found += stack[-1:]
+            if found:
+                self._used.add(min(found))
+                return min(found)
+        return None
 
 
-def _find_named_account(payment: Payment, accounts: Mapping[str, CounterAccount]) -> tuple[str, CounterAccount | None]:
+def _find_named_account(
+    payment: Payment, accounts: Mapping[str, CounterAccount], name_starts: Container[str]
+) -> tuple[str, CounterAccount | None]:
     """Return `(name, account)` for the council's account whose name occurs in a payment's text or counterparty.
 
     Only whole words match, and a longer name wins: `flat 1 left` over `flat 1`. Return `("", None)` unless exactly one
     account matches.
+
+    name_starts: the first word of each name, its first two words, and so on.
     """
-    words = f" {normalize_words(payment.text)} {normalize_words(payment.who)} "
-    named = [name for name in accounts if name and f" {name} " in words]
-    longest = [name for name in named if not any(name != other and f" {name} " in f" {other} " for other in named)]
-    return (longest[0], accounts[longest[0]]) if len(longest) == 1 else ("", None)
+    phrases = list[str]()
+    found = set[str]()
+    for word in f"{normalize_words(payment.text)} {normalize_words(payment.who)}".split():
+        extended = [word, *(f"{phrase} {word}" for phrase in phrases)]
+        phrases = [phrase for phrase in extended if phrase in name_starts]
+        found.update(phrases)
+    named = [name for name in found if name in accounts]
+    longest = max(named, key=len, default="")
+    if named and all(f" {name} " in f" {longest} " for name in named):
+        return longest, accounts[longest]
+    return "", None
 
 
 def _is_clear(name: str, payment: Payment) -> bool:
@@ -202,7 +245,3 @@ def _is_clear(name: str, payment: Payment) -> bool:
         return True
     words = " ".join(word for word in f"{text} {normalize_words(payment.who)}".split() if word not in _NUMBER_WORDS)
     return any(f" {home} {name} " in f" {words} " for home in _HOME_WORDS)
-
-
-def _count_days_between(first: str, second: str) -> int:
-    return abs((date.fromisoformat(first) - date.fromisoformat(second)).days)

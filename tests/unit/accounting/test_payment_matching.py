@@ -4,6 +4,7 @@ from node.features.accounts.payment_matching import BankEntry, CounterAccount, M
 from node.formats.file_formats.accounts.bank_file import mark_payments
 from node.formats.file_formats.accounts.bank_statement import Payment
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
+from tests.support.harness.step_counter import count_instructions
 from tests.support.harness.table_tests import for_each_row
 
 FLAT, ATTIC, HOUSE = (
@@ -151,3 +152,17 @@ def test_sum_and_its_payments_are_recorded_once() -> None:
     entries = [BankEntry(name, "2027-05-03", "EUR", amount, "x") for name, amount in (("a", 5000), ("b", 6050))]
     assert [one.entry for one in match_payments([(make_payment(11050, "Sum"), b"3")], {}, {}, entries)] == ["a"]
     assert [one.entry for one in match_payments([(make_payment(11051, "Sum"), b"3")], {}, {}, entries)] == [None]
+
+
+@pytest.mark.parametrize(("amount", "who"), [(5000, ""), (5000, "Al"), (5000, "Bo"), (7, "Bo")])
+def test_matching_takes_linear_work(amount: int, who: str) -> None:
+    def count_steps(size: int) -> int:
+        lines = [(make_payment(5000, "Al", "flat"), bytes([number])) for number in range(size)]
+        entries = [BankEntry(str(number), "2027-05-03", "EUR", amount, who) for number in range(size)]
+        accounts = {f"flat {number}": FLAT for number in range(size)}
+        with count_instructions() as counter:
+            match_payments(lines, {}, accounts, entries)
+        return counter.steps
+
+    count_steps(1)  # Fill any caches.
+    assert count_steps(40) < 5 * count_steps(10)
