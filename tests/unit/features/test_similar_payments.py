@@ -6,8 +6,10 @@ import pytest
 
 from node.features.accounts.schemas import BankAnswer
 from node.features.year.bank_queries import compare_statement
+from node.features.year.duplicates_queries import list_duplicates
 from node.formats.file_formats.accounts.bank_statement import Balance, Payment, Statement
 from node.views.messages.people import PeopleNames
+from protocol.ids import format_operation_id
 from tests.support.councils.account_entries import lines_of, write_entry
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import PageClient, open_pages
@@ -51,3 +53,14 @@ async def test_a_similar_payment_is_new_if_the_balance_lacks_it(
         for file in (("bank", "Novak", 1500), (place, payer, balance), (place, payer, balance + 500)):
             again = await compare(hall, *file)
             assert (again.lines, again.twice) == ([], [])
+
+
+async def test_the_import_and_the_report_undo_the_same_duplicates(tmp_path: Path) -> None:
+    world = World(named=True)
+    async with open_pages(tmp_path, world) as hall:
+        answer = await compare(hall, "bank", "Novak", 500)
+        for _ in range(8):
+            record(world, "bank", answer)
+        (copies,) = (await compare(hall, "bank", "Novak", 500)).twice
+        council = hall.node.service.get_council(world.council.id)
+        assert copies[1:] == [format_operation_id(entry.id) for entry in list_duplicates(council)]
