@@ -6,7 +6,7 @@ from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
 from tests.pages.halls import ADA, BEN, BROKEN, Phones, RunningHall, drop_response, find_barriers, intercept_next
 from tests.pages.shortcuts import fetch_text, open_phone
@@ -72,6 +72,33 @@ def test_original_is_kept_with_its_text_until_it_is_removed(phones: Phones, hall
     ada.get_by_role("button", name="Remove only the original file").click()
     expect(ada.get_by_role("link", name="Download the original file")).to_have_count(0)
     expect(ada.get_by_text("A new gutter")).to_be_visible()
+
+
+@pytest.mark.long
+def test_an_outdated_preview_overwrites_nothing(phones: Phones, hall: RunningHall) -> None:
+    def preview(page: Page, text: bytes) -> None:
+        page.get_by_label("The file").set_input_files({"name": "Cellar.txt", "mimeType": "text/plain", "buffer": text})
+        page.get_by_role("button", name="See what is in it").click()
+        expect(page.get_by_role("button", name="Add to our archive")).to_be_visible()
+
+    def add(page: Page, total: int) -> None:
+        page.get_by_role("button", name="Add to our archive").click()
+        expect(page.locator("#rows a")).to_have_count(total)
+
+    address = f"{hall.path}/archive/new"
+    first = open_phone(phones, ADA, address)
+    preview(first, b"3 May 2019\nA pump")
+    add(first, 1)
+    first.goto(address)
+    preview(first, b"4 June 2020\nA drain")
+    second = open_phone(phones, ADA, address)
+    preview(second, b"5 July 2021\nA shelf")
+    add(second, 2)
+    first.get_by_role("button", name="Add to our archive").click()
+    expect(first.get_by_text("The archive has changed in the meantime.")).to_be_visible()
+    first.goto(address)
+    preview(first, b"4 June 2020\nA drain")
+    add(first, 3)
 
 
 @pytest.mark.long

@@ -78,6 +78,7 @@ class ImportPreview(msgspec.Struct, frozen=True):
     authors: the names of the people who wrote the most.
     people: the names of the members whom the files list as current.
     room: how many bytes of text may still be added.
+    version: the version of `archive` for which the numbers of the new entries are free.
     """
 
     title: str
@@ -89,6 +90,7 @@ class ImportPreview(msgspec.Struct, frozen=True):
     authors: list[str]
     people: list[str]
     room: int
+    version: str = ""
 
 
 @get("/c/{council:str}/archive/new", sync_to_thread=False)
@@ -144,6 +146,7 @@ async def read_archive_files(visit: VisitDependency, body: RawBody) -> Response[
             authors=sorted((name for name, _ in authors.most_common(_MAX_PEOPLE)), key=str.casefold),
             people=source.people,
             room=_measure_free_space(visit),
+            version=comparison.version,
         )
     )
 

@@ -18,7 +18,7 @@ from msgspec import structs
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.archive.file_queries import ArchiveFiles, KeptFile
-from node.features.archive.queries import has_posts
+from node.features.archive.queries import compute_version, has_posts
 from node.features.archive.removal_queries import DraftPage, draft_removal
 from node.formats.file_formats.archives.entry import FILE_TYPES, ArchiveEntry, FileLabel, parse_page, split_pages
 from node.formats.file_formats.archives.source import Source, SourceFile
@@ -65,6 +65,7 @@ class ImportComparison:
     groups: the new pages of each group in the files.
     removed_before: the pages of new texts that may have been removed from the archive, judging by their names.
     changed, known: how many entries have changed since an earlier import, and are unchanged.
+    version: the version of the archive with which the files were compared.
     """
 
     archive: str | None
@@ -74,6 +75,7 @@ class ImportComparison:
     files: list[NewFile] = field(default_factory=list)
     changed: int = 0
     known: int = 0
+    version: str = ""
 
 
 class _KnownEntry(msgspec.Struct):
@@ -127,6 +129,7 @@ class _ImportPlanner:
         self._council = council
         self._target = target
         self.result = ImportComparison(None if target is None else format_operation_id(target.id))
+        self.result.version = "" if target is None else compute_version(target)
         self._numbers = count(0 if target is None else 1 + max((entry for entry, _ in target.pages), default=-1))
         self._stored_files = None if target is None else ArchiveFiles(service, council, target)
         self._entries: dict[SourceFile, list[int]] = {}

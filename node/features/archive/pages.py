@@ -14,6 +14,7 @@ from node.features.archive.file_queries import ArchiveFiles
 from node.features.archive.messages import describe_post, list_notes
 from node.features.archive.queries import (
     ENTRIES_PER_PAGE,
+    compute_version,
     count_pages,
     get_archive_title,
     get_local_day,
@@ -204,6 +205,12 @@ def _group_replies(posts: Sequence[_ShownPost]) -> list[tuple[_ShownPost, list[_
     return threads
 
 
+@post("/c/{council:str}/archive/{archive:str}/version", status_code=200, sync_to_thread=False)
+def get_archive_version(visit: VisitDependency, archive: FromPath[str]) -> dict[str, str]:
+    """Return an archive's version, by which the page of an import checks that its preview is still valid."""
+    return {"version": compute_version(_find_archive(visit, archive))}
+
+
 class RemovalRequest(msgspec.Struct, frozen=True):
     """A request to remove texts from an archive.
 
@@ -257,4 +264,6 @@ def list_links(visit: Visit, place: LinkPlace) -> Iterator[Link]:
         yield Link("archive", get_reader(visit).language.gettext("Archive"))
 
 
-ROUTES = hooks.page_routes.provide([download_original, remove_texts, show_archive, show_archives, show_entry_page])
+ROUTES = hooks.page_routes.provide(
+    [download_original, get_archive_version, remove_texts, show_archive, show_archives, show_entry_page]
+)

@@ -5,6 +5,7 @@ Each discussion or document is a numbered entry, which is stored in one or more 
 
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime, tzinfo
+from hashlib import sha256
 from typing import Final, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -59,6 +60,11 @@ def list_archives(service: CouncilSource, council: Council) -> list[ArchiveSumma
 def get_archive_title(service: CouncilSource, council: Council, archive: Archive) -> str:
     """Return the title of an archive on one line. Empty if the title has not reached this node yet."""
     return " ".join((title_text(service, council, archive.id, archive.opened.title) or "").split())
+
+
+def compute_version(archive: Archive) -> str:
+    """Return a hash that changes whenever a page of an archive is added or replaced."""
+    return sha256(b"".join(sorted({page.operation for page in archive.pages.values()}))).hexdigest()
 
 
 def is_day(day: str) -> bool:
