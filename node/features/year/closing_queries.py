@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.account_exports_queries import build_export_items
 from node.features.accounts.amounts_messages import format_duration
+from node.features.accounts.queries import MAX_CHECKED_CLOSINGS
 from node.features.till.payments_queries import build_payment
 from node.formats.i18n.languages import Language
 from node.views.messages.people import PeopleNames
@@ -23,26 +24,41 @@ def describe_closings(service: CouncilSource, council: Council, version: bytes) 
         return []
     names = PeopleNames(service, council)
     entries = _list_confirmed_entries(council.book, version)
-    return [
-        names.language.gettext("Deciding this closes our accounts for a period."),
-        *(_describe_entry(service, council, names, entry) for entry in entries),
-    ]
+    lines = [names.language.gettext("Deciding this closes our accounts for a period.")]
+    if _has_too_many_closings(council.book, version):
+        lines.append(
+            names.language.gettext(
+                "Too much is attached to this text to check it. Assume that it confirms every unconfirmed entry. Do not agree; ask for a new proposal."
+            )
+        )
+    return [*lines, *(_describe_entry(service, council, names, entry) for entry in entries)]
 
 
 @hooks.list_riders.implement
 def list_riders(council: Council, version: bytes) -> list[hooks.Rider]:
     """List a version's closings, of which the first applies."""
     confirmed = [entry.id for entry in _list_confirmed_entries(council.book, version)]
-    return [hooks.Rider(close.body, confirmed, close.author) for close in council.book.closes(version)]
+    riders = [hooks.Rider(close.body, confirmed, close.author) for close in council.book.closes(version)]
+    # The entries are the same for all, and would be hashed again with each rider.
+    return riders[:MAX_CHECKED_CLOSINGS] + [rider._replace(confirmed=()) for rider in riders[MAX_CHECKED_CLOSINGS:]]
+
+
+def _has_too_many_closings(book: Book, version: bytes) -> bool:
+    return len(book.closes(version)) > MAX_CHECKED_CLOSINGS
 
 
 def _list_confirmed_entries(book: Book, version: bytes) -> list[SignedEntry[Entry]]:
-    """List the entries that a version's closings would count without the usual confirmations, in log order."""
-    ids = set[bytes]()
-    for close in book.closes(version):
-        ids.update(close.body.entries or ())
+    """List the entries that a version's closings would count without the usual confirmations, in log order.
+
+    If the closings are too many to check, list all that they could count.
+    """
+    closes = book.closes(version)
+    ids = {id for close in closes for id in close.body.entries or ()}
+    if _has_too_many_closings(book, version):
+        ids.update(entry.id for entry in book.waiting())
+    else:
         # A closing is judged by its own past, from which its author can leave out an objection or a revocation.
-        ids.update(id for id in book.counted_before(close.id) if not book.counts(id))
+        ids.update(id for close in closes for id in book.counted_before(close.id) if not book.counts(id))
     return sorted(filter(None, map(book.entry, ids)), key=get_log_position)
 
 

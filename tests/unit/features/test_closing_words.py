@@ -2,10 +2,15 @@
 
 import pytest
 
-from node.features.year.closing_queries import describe_closings
+from node.features.accounts.queries import check_closing_report
+from node.features.year.closing_queries import describe_closings, list_riders
 from protocol.council.units import MINUTES
+from tests.attacks.councils import found_with_members
 from tests.life.commune import MemoryService
 from tests.life.predictions.proposals import attach_closings
+from tests.support.councils.account_entries import write_entry
+from tests.support.councils.small_councils import Person
+from tests.support.harness.step_counter import count_instructions
 from tests.support.pages.signing_scenes import ADA, BEN, CLEO, Commune
 
 
@@ -26,3 +31,28 @@ def test_a_closing_words_its_entries_as_the_accounts_do(entry, words):
     report = attach_closings(us, [entry])["version"]
     _, line = describe_closings(MemoryService(us), us.council, report)
     assert line == f"It confirms this entry, even if someone disputes it: {words}"
+
+
+def test_a_flood_of_closings_costs_no_passes_and_hides_no_entry():
+    ada = Person("Ada")
+    ben = Person("Ben")
+
+    def count_steps(entries: int) -> int:
+        world = found_with_members("Ben", "Cyd", "Dov")[0]
+        for _ in range(entries):
+            write_entry(world, ada, (ben, 60), (ada, -60))
+        waiting = write_entry(world, ben, (ben, 30), (ada, -30))
+        version = world.proposal(ben)
+        for number in range(25):
+            world.say(ben, "book.close", {"on": version, "balances": bytes([number]) * 32}, (version,))
+        council = world.council
+        assert not council.book.counts(waiting)
+        with count_instructions() as counter:
+            check_closing_report(council, council.talk.proposals[version], None)
+            riders = list_riders(council, version)
+        is_named.append(waiting in riders[0].confirmed)
+        return counter.steps
+
+    is_named = list[bool]()
+    assert count_steps(30) < 2 * count_steps(1)
+    assert all(is_named)
