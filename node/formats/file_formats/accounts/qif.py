@@ -30,17 +30,15 @@ def qif_rows(lines: Sequence[str]) -> list[Row]:
     kind = ""
     start = 1
     fields = dict[str, str]()
-    for number, line in enumerate(lines, 1):
+    for number, line in enumerate([*lines, "^"], 1):  # The last payment of a file or a section may lack its `^`.
         line = line.strip()
-        if line.startswith("!"):
-            kind = line.casefold().removeprefix("!type:").strip()
-            start = number + 1
-            fields = {}
-        elif line.startswith("^"):
-            if kind in _PAYMENT_SECTIONS and fields:
+        if line.startswith(("^", "!")):
+            if kind in _PAYMENT_SECTIONS and not fields.keys().isdisjoint(_FIELD_LETTERS):
                 if fields.get("M") == fields.get("P"):  # Some banks repeat the payee as the memo.
                     fields.pop("M", None)
                 rows.append((start, [fields.get(letter, "") for letter in _FIELD_LETTERS]))
+            if line.startswith("!"):
+                kind = line.casefold().removeprefix("!type:").strip()
             start = number + 1
             fields = {}
         elif line:

@@ -353,3 +353,9 @@ def test_overlapping_files_import_each_payment_once(payments: list[Payment], end
     second = [one for one in payments if one.day >= days[begin]]
     by_mark = {mark: one for export in (first, second, first) for one, mark in mark_payments(export)}
     assert Counter(by_mark.values()) == Counter(one for one in payments if one in first or one in second)
+
+
+@pytest.mark.parametrize("end", [b"", b"\n!Type:Cat\nNFood\n^\n"])
+def test_the_last_qif_payment_needs_no_end_mark(end: bytes) -> None:
+    data = b"!Type:Bank\nD1/14'27\nT50.00\nPN. Novak\n^\nD1/15'27\nT-5.00\nPShop"
+    assert read_bank_file(data + end, "GBP") == read_bank_file(data + b"\n^\n", "GBP")
