@@ -127,6 +127,8 @@ def _find_booking_day(value_date: date, month: int, day: int) -> date:
 
     The file gives no year for it.
     """
+    if (month, day) == (2, 29):  # The years before and after a leap year have no such day.
+        return date(value_date.year, month, day)
     return min(
         (date(value_date.year + offset, month, day) for offset in (-1, 0, 1)),
         key=lambda candidate: abs((candidate - value_date).days),
