@@ -34,6 +34,13 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     expect(ada.get_by_role("button", name="That is right")).to_be_hidden()
     ada.get_by_label("SEK 50.00 N. Novak flat 21 May").select_option("A household that is not listed yet")
     ada.get_by_label("What is it called?").and_(ada.locator(":visible")).fill("flat 21")
+    ada.get_by_text("Several accounts, or another currency?").click()
+    place = ada.get_by_label("What do we call this account?")
+    previewed = place.input_value()
+    place.fill("savings")
+    ada.get_by_role("button", name="Record it").click()
+    expect(ada.get_by_text("You changed the name of the account.")).to_be_visible()
+    place.fill(previewed)
     ada.get_by_role("button", name="Record it").click()
     expect(ada.get_by_text("1 line is already in the accounts.")).to_be_visible()
 

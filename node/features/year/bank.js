@@ -81,6 +81,7 @@ document.addEventListener("click", ({ target }) => {
 });
 
 let preview = null;
+let previewedPlace = "";  // The field can be edited after the preview.
 function show(form) {
   const { asked, first, shown, told, twice, lines } = preview, toRecord = [...asked, ...lines, ...twice], newLines = lines.filter(({ entry }) => !entry);
   change(() => {
@@ -111,7 +112,9 @@ function showChoices(choiceForm) {
 
 async function loadPreview({ path }, fileForm) {
   const { unit, place } = fileForm.elements, choiceForm = document.getElementById("means");
-  preview = await call(`${path}/year/bank`, encode([await bytesOf(fileForm), unit.value, place.value.trim(), ...columnChoice]), "application/cbor");
+  const name = place.value.trim();
+  preview = await call(`${path}/year/bank`, encode([await bytesOf(fileForm), unit.value, name, ...columnChoice]), "application/cbor");
+  previewedPlace = name;
   afresh();
   if (preview.choices.length) return showChoices(choiceForm);
   choiceForm.hidden = true;
@@ -171,7 +174,8 @@ const buildReversal = ({ entry, unit, lines }, day) => {
 };
 
 export async function bankWrite(context, { called, wrong }, _, form) {
-  const fileForm = document.getElementById("file"), place = fileForm.elements.place.value, items = [];
+  const fileForm = document.getElementById("file"), place = fileForm.elements.place.value.trim(), items = [];
+  if (place !== previewedPlace) throw new Error("renamed");
   const changed = [...form.querySelectorAll("#shown .asked")].map((question) => readAccounts(question, called));
   for (const payment of preview.lines) {
     const other = payment.entry ? null : changed.shift(), accounts = other ?? [[payment.sort, payment.account, ""]];
