@@ -154,6 +154,7 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListInterpreta
             skipped.append(line)
     if not articles:
         return False, []
+    prices = [kind for kind in prices if any(_parse_price(amounts, row[kind]) for _, row, _ in articles)]
     is_net = bool(_list_tax_rates(articles)) and any(
         word in normalize_words(rows[header_index][1][columns[kind]]).split()
         for kind in prices
@@ -162,6 +163,10 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListInterpreta
     readings = list(_match_price_columns(articles, amounts, prices))
     if prices == ["price"] and not any(row["unit"] or row["many"] for _, row, _ in articles):
         readings = readings[:1]  # Each row describes a pack, so its price is that of a pack.
+    # A price in a column that is not used would leave the article free of charge.
+    unpriced = {line for line, row, _ in articles if not any(_parse_price(amounts, row[kind]) for kind, _ in readings)}
+    articles = [article for article in articles if article[0] not in unpriced]
+    skipped = sorted([*skipped, *unpriced])
     header = rows[header_index][1]
     discount_heading = header[columns["discount"]] if "discount" in columns else ""
     price_headings = [header[columns[kind]] for kind in prices]

@@ -267,3 +267,11 @@ def test_deposit_is_added_to_the_price() -> None:
     ]
     piece = "Product,Case size,Unit price,Bottle deposit\nJuice,6 x 1 l,1.50,0.15\n"
     assert [one.price for one in parse_unambiguous_list(piece.encode())] == ["9.90"]
+
+
+def test_an_article_without_a_pack_price_is_reported_instead_of_free() -> None:
+    parsed = parse_price_list(
+        b"Item;Pack size;Unit price;Pack price\nPasta;6 x 500 g;1.50;9.00\nRice;6 x 500 g;2.00;\n"
+    )
+    assert [row.name for row in parsed.rows] == ["Pasta"]
+    assert parsed.skipped_lines == [3]
