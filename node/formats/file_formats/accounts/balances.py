@@ -1,7 +1,7 @@
 """Compute each person's exact balance (given minus received) from an imported list of shared expenses or hours."""
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping
 from fractions import Fraction
 from typing import Final
@@ -44,13 +44,18 @@ class RunningBalances:
     def __init__(self, unit: str | None, others: Collection[str] = (), known: Collection[str] = ()) -> None:
         self.unit = unit
         self.known = frozenset(map(_normalize_name, known))
+        self._member_counts = Counter(map(_normalize_name, {name.casefold() for name in known}))
         self._others = tuple(others)
         self._names: dict[str, str] = {}
         self._balances = defaultdict[str, defaultdict[str, Fraction]](lambda: defaultdict(Fraction))
 
     def resolve_name(self, cell: str) -> str:
         """Return the name under which a person is listed: the first spelling of the name that was found in the file."""
-        return self._names.setdefault(_normalize_name(cell), " ".join(cell.split()))
+        spelling = " ".join(cell.split())
+        key = _normalize_name(cell)
+        if self._member_counts[key] > 1:  # Only accents or punctuation tell these members apart.
+            key = spelling.casefold()
+        return self._names.setdefault(key, spelling)
 
     def is_known(self, cell: str) -> bool:
         """Return whether a cell is the name of a current member."""

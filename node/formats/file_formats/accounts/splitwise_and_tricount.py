@@ -4,7 +4,7 @@ These are exports of the apps Splitwise and Tricount, and spreadsheets that peop
 """
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from fractions import Fraction
 from itertools import chain
@@ -58,6 +58,7 @@ def read_splitwise_table(rows: Sequence[Row], balances: RunningBalances) -> bool
     if any(normalize_words(cell) in EXPENSE_HEADINGS["payer"] for cell in header[:first_person]):
         return False  # With a payer column, the other columns are shares and not balances.
     names = [balances.resolve_name(cell) for cell in header[first_person:] if cell]
+    _check_distinct_names(next(line for line, row in rows if row is header), names)
     reader = AmountReader(
         chain.from_iterable(row[currency_column - 1 : currency_column] + row[first_person:] for _, row in rows[first:])
     )
@@ -94,6 +95,18 @@ def read_splitwise_table(rows: Sequence[Row], balances: RunningBalances) -> bool
         for name, amount in zip(names, unit_totals, strict=True):
             balances.add_amount(name, unit, amount)
     return True
+
+
+def _check_distinct_names(line: int, names: Sequence[str]) -> None:
+    """Raise `Malformed` if two people's columns have one name, since their balances would be added up."""
+    for name, count in Counter(names).items():
+        if count > 1:
+            raise_file_error(
+                line,
+                "brought.names",
+                f"two people are called '{shorten_text(name)}'. Add a surname to one of them.",
+                name,
+            )
 
 
 def _find_currency_column(row: Sequence[str]) -> int:
@@ -156,6 +169,7 @@ def read_tricount_table(rows: Sequence[Row], balances: RunningBalances) -> bool:
         for column, cell in enumerate(header)
         if (match := pattern.fullmatch(cell))
     ]
+    _check_distinct_names(rows[header_rows[0]][0], [name for _, name, sign in columns if sign > 0])
     currency_column = next(
         (column for column, cell in enumerate(header) if normalize_words(cell) in EXPENSE_HEADINGS["money"]), None
     )

@@ -44,6 +44,7 @@ ERROR_TEXTS: Final = {
     ),
     "brought.income": gettext_noop("This is money that came in, not a payment. Delete the row, and record it by hand."),
     "brought.money": gettext_noop("“%(cell)s” is not a currency. Write its three-letter code, such as EUR."),
+    "brought.names": gettext_noop("Two people are called “%(cell)s”. Add a surname to one of them."),
     "brought.payer": _MISSING_NAME,
     "brought.row": _SUMS,
     "brought.sums": _SUMS,

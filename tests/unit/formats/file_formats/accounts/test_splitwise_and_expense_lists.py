@@ -287,3 +287,17 @@ def test_per_person_columns_are_recognised_by_their_sum() -> None:
 def test_an_amount_for_a_person_is_refused_if_paid_or_owed_is_unclear() -> None:
     with pytest.raises(Malformed, match="paid or is owed"):
         read_expense_file(b"Wer;An wen;Betrag\nBen;Ada;30,00\n", "EUR")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Date,Description,Category,Cost,Currency,René,Rene\n2027-05-03,Tea,General,10.00,EUR,5.00,-5.00\n",
+        "Title,Paid by René,Paid by Rene,Paid for René,Paid for Rene\nTea,10.00,0,5.00,5.00\n",
+    ],
+)
+def test_two_people_with_similar_names_are_not_merged(text: str) -> None:
+    with pytest.raises(Malformed, match="people are called"):
+        read_expense_file(text.encode(), "EUR")
+    imported = read_expense_file(text.encode(), "EUR", known=["René", "Rene"])
+    assert imported.balances == {"EUR": {"René": 500, "Rene": -500}}
