@@ -39,7 +39,10 @@ def decode_app_html(data: bytes) -> str | None:
     """
     if len(data) > MAX_APP_BYTES:
         return None
-    data = _transcode_to_utf8(data)
+    try:
+        data = _transcode_to_utf8(data)
+    except LookupError:  # The page declares an unknown encoding.
+        return None
     if _count_decoding_steps(data) > _MAX_DECODING_STEPS:
         return None
     try:
@@ -63,7 +66,8 @@ def _transcode_to_utf8(data: bytes) -> bytes:
     try:
         data.decode()
     except UnicodeDecodeError:
-        return data.decode(charset[1].decode(), "replace").encode()
+        encoding = charset[1].decode().lower().replace("windows-874", "cp874")  # Python's name for Thai.
+        return data.decode(encoding, "replace").encode()
     return data
 
 

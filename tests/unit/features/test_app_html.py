@@ -42,6 +42,8 @@ PAGE = "<!doctype html><h1>%s</h1>"
             b'<?xml version="1.0"?>\n<!-- a -->\n<!-- b -->\n<!DOCTYPE html PUBLIC "-//W3C//DTD XHTML 1.0 Strict//EN" "">',
             True,
         ),
+        (b"<!doctype html><meta charset=windows-874>\xa1", True),
+        (b"<!doctype html><meta charset=windows-9999>\xa1", False),
         (b"<p>Hello</p>", False),
         (b"Look: <!doctype html>", False),
         (b"%PDF-1.7 \x00\xff", False),
