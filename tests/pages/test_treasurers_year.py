@@ -220,6 +220,10 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear, months:
     for amount, button, left in (("12", "We received it", "12.00"), ("7.50", "We gave it back", "4.50")):
         deposit.get_by_label("How much?").fill(amount)
         deposit.get_by_label("Whose is it?").fill("bottles")
+        form = deposit.element_handle()
+        form.evaluate("form => { form.wasSent = false; form.addEventListener('submit', () => (form.wasSent = true)); }")
+        deposit.get_by_label("How much?").press("Enter")
+        assert not form.evaluate("form => form.wasSent"), "Enter chooses no direction"
         result = page.get_by_text(f"We are holding €{left} for bottles.")
         press_with_late_response(deposit.get_by_role("button", name=button), result)
         assert deposit.get_by_label("How much?").input_value() == ""
