@@ -80,7 +80,13 @@ class TokenGuard:
                 status = 401 if refusal.rule == "token" else 403
                 await _send_refusal(send, status, refusal)
                 return
+            slot = scope.get("state", {}).get("seat")
+            if slot is not None and not self._is_open(scope["path"]):
+                slot.mark_as_member()  # It has sent the token, so the limit for strangers no longer applies.
         await self._app(scope, receive, send)
+
+    def _is_open(self, path: str) -> bool:
+        return any(path == prefix or path.startswith(prefix + "/") for prefix in self._open)
 
     def _check(self, path: str, headers: Iterable[tuple[bytes, bytes]]) -> Refusal | None:
         hosts = [value for name, value in headers if name == b"host"]
@@ -88,7 +94,7 @@ class TokenGuard:
             return Refusal(
                 "host", "This API only accepts requests addressed to a local host name: use http://127.0.0.1."
             )
-        if any(path == prefix or path.startswith(prefix + "/") for prefix in self._open):
+        if self._is_open(path):
             return None
         values = [value for name, value in headers if name == b"authorization"]
         if len(values) == 1 and values[0][:7].lower() == b"bearer " and hmac.compare_digest(values[0][7:], self._token):

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Final
 import trio
 
 from node.api import observer_hooks
+from node.api.http_connection_limits import ConnectionLimits
 from node.engine.context import NodeContext
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.decision_log import log_decisions
@@ -68,6 +69,9 @@ if TYPE_CHECKING:
 __all__ = ["Node", "lock_home", "open_node", "read_clock", "run", "serve"]
 
 log = logging.getLogger("folkmoot")
+
+_API_CONNECTIONS: Final = 512  # Those that have not sent the token yet.
+_API_TOKEN_CONNECTIONS: Final = 4096
 
 _STOP_DELAY: Final = 0.5  # Seconds to wait before stopping, so that clients still get a response.
 
@@ -340,7 +344,8 @@ async def serve(
                             node.arrival_counts.faults,
                         )
                     nursery.start_soon(reach.run)
-                    await nursery.start(serve_api, app, listener, node.arrival_counts.faults)
+                    limits = ConnectionLimits(_API_CONNECTIONS, _API_CONNECTIONS, _API_TOKEN_CONNECTIONS)
+                    await nursery.start(partial(serve_api, limits=limits), app, listener, node.arrival_counts.faults)
                     # If there is a council, browsers may keep its members' keys for this port. The menu and the guide
                     # name the port, too.
                     is_used = bool(node.service.councils) or is_system_service()

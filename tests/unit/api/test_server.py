@@ -3,7 +3,9 @@
 import gc
 import os
 import weakref
+from contextlib import AsyncExitStack
 from functools import partial
+from pathlib import Path
 from typing import Final
 
 import pytest
@@ -16,8 +18,10 @@ from trio.testing import wait_all_tasks_blocked
 from node.api.http_connection_limits import ConnectionLimits
 from node.api.server import HOST, open_listener, serve
 from node.api.token_auth import Receive, Scope, Send
+from node.embedding import run_node
 from node.support.isolated_tasks import FaultCounter
 from tests.support.harness.clocks import Clock
+from tests.support.nodes.homes import SETTINGS
 
 pytestmark = pytest.mark.trio
 
@@ -248,3 +252,26 @@ async def test_a_request_ends_when_its_http2_connection_breaks() -> None:
             with trio.fail_after(60):
                 await ended.wait()
         nursery.cancel_scope.cancel()
+
+
+@pytest.mark.slow
+async def test_the_api_limits_connections_without_the_token(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("node.runtime.run._API_CONNECTIONS", 1, raising=False)
+    monkeypatch.setattr("node.api.hypercorn_patches.monotonic", lambda: 0.0)  # No connection ends for being idle.
+    (tmp_path / "settings.toml").write_text(SETTINGS)
+    async with run_node(tmp_path) as node, AsyncExitStack() as stack:
+
+        async def is_answered(path: str, authorization: str) -> bool:
+            port = int(node.api.rpartition(":")[2])
+            stream = await stack.enter_async_context(await trio.open_tcp_stream(HOST, port))
+            request = f"GET {path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: {authorization}\r\n\r\n"
+            try:
+                await stream.send_all(request.encode())
+                return bool(await stream.receive_some())
+            except trio.BrokenResourceError:
+                return False
+
+        for _ in range(3):
+            assert await is_answered("/v1/councils", node.headers["authorization"])
+        assert await is_answered("/health", "none")
+        assert not await is_answered("/health", "none")
