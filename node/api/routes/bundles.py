@@ -141,7 +141,7 @@ async def take(
             "This node does not belong to that council, and has not asked to join it, so it accepts nothing for it. "
             "Take the file to a member's computer. If you want to join here, first ask with an invitation: moot join TICKET",
         )
-    results = await submit_signed(local, value, carried=carried)
+    results = await submit_signed(local, value, carried=carried, may_be_bundle=True)
     refused = [item for item in results if not isinstance(item, Accepted | AlreadyStored | WaitingForDependencies)]
     if prefers_strict(prefer) and not all(isinstance(item, Accepted | AlreadyStored) for item in results):
         raise _build_strict_refusal(local.service, results)

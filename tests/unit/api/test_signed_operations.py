@@ -222,3 +222,13 @@ async def test_a_title_needs_a_visible_character(hall: PageClient) -> None:
         signed = hall.world.draft(ADA.device_seed(), "quick.ask", body, contents=parts).encode()
         for route in ("/v1/operations?dry=true", "/operations"):
             assert (await post(hall, route, signed))[1]["rule"] == ("invisible" if title in invisible else None)
+
+
+@pytest.mark.trio
+async def test_the_pages_check_an_operation_on_which_another_author_builds(hall: PageClient) -> None:
+    world = hall.world
+    meeting = world.say(ADA, "meet.call", {"at": NEVER})
+    batch = [world.said[-1].encode(), world.draft(Person("Stranger").device_seed(), "merge", {}).encode()]
+    _, answer = await post(hall, "/c/{council}/operations", encode(batch))
+    assert meeting not in hall.node.service.councils[world.council.id]
+    assert answer["rule"] == "calendar"
