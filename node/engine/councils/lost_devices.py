@@ -13,6 +13,7 @@ from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 
 _LOST_NODES: Final = WeakKeyDictionary[Council, CachedValue[frozenset[bytes]]]()
+_REPLACED_PERSONS: Final = WeakKeyDictionary[Council, CachedValue[frozenset[bytes]]]()
 
 
 def list_lost_nodes(councils: Mapping[bytes, Council], group: Council) -> frozenset[bytes]:
@@ -33,10 +34,32 @@ def list_lost_nodes(councils: Mapping[bytes, Council], group: Council) -> frozen
 
 
 def is_lost_in_group(councils: Mapping[bytes, Council], group: Council, device: bytes) -> bool:
-    """Return whether `group` is a group, and an ordinary council on this node has removed the device as lost."""
+    """Return whether `group` is a group, and an ordinary council on this node has removed the device as lost.
+
+    A key that only the group lists, such as a program's, is lost once the council has replaced its owner's keys.
+    """
     return group.charter.chooses and any(
-        has_revoked(council, device) for council in councils.values() if not council.charter.chooses
+        has_revoked(council, device) or _has_replaced_owner(council, group, device)
+        for council in councils.values()
+        if not council.charter.chooses
     )
+
+
+def _has_replaced_owner(council: Council, group: Council, key: bytes) -> bool:
+    """Return whether a group lists a device or a program under a person's key that the council has replaced."""
+    cached = _REPLACED_PERSONS.setdefault(council, CachedValue())
+    replaced = cached.of((council.head,), lambda: _list_replaced_persons(council))
+    if not replaced or council.standings.at(key, council.head.number) is not None:
+        return False
+    if (program := group.head.programs.get(key)) is not None:
+        return group.head.members[program.membership].person in replaced
+    return any(key in member.devices and member.person in replaced for member in group.head.members.values())
+
+
+def _list_replaced_persons(council: Council) -> frozenset[bytes]:
+    effects = (effect for link in council.branch.links for effect in link.effects)
+    replaced = frozenset(effect["replaces"] for effect in effects if effect["kind"] == "rekey")
+    return replaced.difference(council.head.persons())
 
 
 def has_revoked(council: Council, device: bytes) -> bool:

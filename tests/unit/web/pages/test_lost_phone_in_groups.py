@@ -3,13 +3,16 @@
 import pytest
 import trio
 
+from node.api.routes.signed_operations import check_signed
 from node.engine.p2p.join_requests import process_join_request
 from node.engine.p2p.sync_messages import Acknowledgement
 from node.engine.p2p.sync_session import CLOSED_REFUSAL
 from protocol.council.operations.kinds import node_message
+from protocol.council.operations.members import program_message
 from protocol.ids import format_did_key
-from protocol.keys import NODE_DOMAIN, sign
-from tests.support.councils.small_councils import public_key
+from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, sign
+from tests.support.councils.roll_changes import rekey
+from tests.support.councils.small_councils import Person, public_key
 from tests.support.pages.group_scenes import ADA, BEN, CYD, DOV, open_street, path
 from tests.support.replication.memory_network import HOUR, play
 
@@ -109,3 +112,31 @@ async def test_a_removed_phone_gets_no_later_decisions_of_the_group(tmp_path):
         request = {**await scene.prove(BEN.device_seed()), "epoch": 0}
         _, reply = await scene.pages.post(None, f"{path(group)}/copy/end", request)
         assert b"talks to the lawyer" not in reply
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("is_limited", [True, False])
+async def test_new_keys_in_the_council_stop_a_program_in_a_group(tmp_path, is_limited):
+    async with open_street(tmp_path) as scene:
+        group = await scene.start_group("Mediation", ADA, BEN)
+        member = group.head.persons()[BEN.key]
+        key = BEN.device(1)
+        body = {"membership": member, **BEN.enrolment(member, 1)}
+        del body["person"]
+        if is_limited:
+            body["kinds"] = ["comment.write"]
+            message = program_message(member, BEN.key, key, body["kinds"])
+            body["grant"] = sign(BEN.seed, ENROLMENT_DOMAIN, message)
+            body["possession"] = sign(BEN.device_seed(1), POSSESSION_DOMAIN, message)
+        await scene.say(BEN, group, "program.enrol" if is_limited else "device.enrol", body)
+        await scene.until(lambda: key in group.head.devices_ever)
+        comment = scene.sign(BEN, group, "comment.write", {"on": group.id, "text": 0}, "It rains.", device=1)
+        assert check_signed(scene.service, comment) is None
+        motion = scene.world.move(ADA, rekey(scene.world, BEN, Person("Ben", 1)))
+        for who in (CYD, DOV, BEN):
+            scene.world.assent(who, motion)
+        scene.world.epoch()
+        await scene.pages.hears()
+        assert BEN.key not in scene.street.head.persons()
+        assert check_signed(scene.service, comment) is not None
+        await scene.say(ADA, group, "talk.open", {"title": 0}, "Others still write")
