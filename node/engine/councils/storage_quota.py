@@ -128,11 +128,15 @@ class StorageQuota:
     def get_author_free_bytes(self, author: bytes) -> float:
         """Return how many more bytes the owner of the key `author` may attach.
 
-        A program shares its member's quota. Returns infinity for a key without the right to write.
+        Programs and revoked keys share their member's quota. Returns infinity for other keys that are not those of
+        a device or a teller.
         """
         if (program := self._council.head.programs.get(author)) is not None:
             return self._get_owner_free_bytes(program.membership)
         standing = self._council.standings.at(author, self._council.head.number)
+        if standing is None:  # A revoked key can still sign on an earlier epoch.
+            former = (one for one in reversed(self._council.standings.all) if one.key == author and one.membership)
+            standing = next(former, None)
         return math.inf if standing is None else self._get_owner_free_bytes(standing.membership or standing.key)
 
     def add(self, row: int, size: int) -> None:

@@ -9,6 +9,7 @@ from node.engine.councils.submission_result import Accepted, Rejected
 from node.engine.storage.store import Store
 from protocol.errors import Refusal
 from protocol.log.operation import Content, Envelope
+from tests.attacks.councils import revoke
 from tests.support.councils.program_keys import Bot, enrol
 from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
 from tests.support.harness.step_counter import count_instructions
@@ -306,3 +307,19 @@ async def test_a_program_shares_the_quota_of_its_member(tmp_path: Path) -> None:
     assert isinstance(outcome, Rejected)
     assert outcome.refusal.rule == "storage"
     assert service.predict_outcome(surplus) == outcome
+
+
+async def test_a_revoked_key_shares_the_quota_of_its_member(tmp_path: Path) -> None:
+    service = start_service(tmp_path / "store.db")
+    world = await fill_quota(service, None)
+    start = len(world.said)
+    body = {"on": world.council.id, "text": 0}
+    contents = (Content(bytes(16), bytes(60_000)),)
+    late = [wire(world.draft(BEN.device_seed(), "comment.write", body, contents=contents)) for _ in range(2)]
+    revoke(world, BEN, carrier=ADA)
+    world.epoch()
+    await service.submit([wire(envelope) for envelope in world.said[start:]])
+    fitting, surplus = await service.submit(late)
+    assert isinstance(fitting, Accepted)
+    assert isinstance(surplus, Rejected)
+    assert surplus.refusal.rule == "storage"
