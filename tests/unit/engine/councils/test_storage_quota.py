@@ -323,3 +323,11 @@ async def test_a_revoked_key_shares_the_quota_of_its_member(tmp_path: Path) -> N
     assert isinstance(fitting, Accepted)
     assert isinstance(surplus, Rejected)
     assert surplus.refusal.rule == "storage"
+
+
+async def test_copies_in_one_batch_do_not_use_up_the_quota_of_their_author(tmp_path: Path) -> None:
+    service = start_service(tmp_path / "store.db")
+    world = found_council()
+    await service.submit([wire(envelope) for envelope in world.said])
+    await service.submit([wire(write_comment(world, BEN, 60_000))] * 20, PEER)
+    assert service.get_author_free_bytes(world.council.id, BEN.device()) > LIMIT - 120_000
