@@ -32,6 +32,7 @@ from node.engine.councils.replay import ReportProgress
 from node.engine.councils.seat_applications import SeatApplications
 from node.engine.councils.signature_pool import JOB_SIZE, SignaturePool
 from node.engine.councils.submission_result import AlreadyStored, Outcome, Rejected
+from node.engine.councils.teller_consent import RESTORED_FACT, is_open_offer, may_be_lost_in_restore
 from node.engine.councils.unlisted_keys import UnlistedKeys
 from node.engine.councils.validation import OperationValidator, ReceiptTimer, UnsavedChange
 from node.engine.storage.metadata import JoinState, PendingJoin
@@ -45,8 +46,6 @@ from protocol.errors import Malformed, Refusal
 from protocol.ids import OperationId, format_operation_id
 from protocol.log.operation import Content, Envelope, Operation, decode_envelope
 
-_MAX_COUNCILS: Final = 100
-"""With this many councils and groups, a node takes no further one that it has not asked for."""
 _MAX_UNFLUSHED_SECONDS: Final = 1.0
 """The longest time, in seconds, for which a large intake goes on before waiting until its data is on disk."""
 _MAX_STEP: Final = 0.05
@@ -247,7 +246,7 @@ class CouncilService(CouncilReader):
         Accepted ones are then on disk.
 
         An operation that founds a council is accepted from a local user, or from a peer if this node follows the
-        council or is one of its tellers. Raises `StoreFailed` if the disk fails.
+        council or agreed to be its teller. Raises `StoreFailed` if the disk fails.
 
         source: the node key of the peer that sent them, or None for a local user.
         """
@@ -541,20 +540,27 @@ class CouncilService(CouncilReader):
         """Return whether to accept a new council's founding operation when a peer sends it.
 
         It is accepted if this node is trying to fetch that council, or if the operation contains this node's signed
-        consent to be one of its tellers. Anyone who has seen a consent can use it again, so that case has a limit.
+        consent to be one of its tellers. Anyone can copy a consent, so `teller_consent` decides whether it counts.
         """
-        if operation.id in self.list_councils_to_fetch() or self.own_passes.has_pass(operation.id):
+        awaited = self.list_councils_to_fetch()
+        if operation.id in awaited or self.own_passes.has_pass(operation.id):
             return True
-        if len(self._councils) >= _MAX_COUNCILS:
-            return False
         try:
             body = parse_body(operation)
         except Malformed:
             return False
-        return isinstance(body, Found) and any(
+        if not isinstance(body, Found) or not any(
             teller.key == self.teller and teller.node == self.node and teller.proven(body.nonce)
             for teller in body.tellers
-        )
+        ):
+            return False
+        councils = self._councils.values()
+        if is_open_offer(body.nonce, councils, awaited):
+            return True
+        restored_at = self._store.load_fact(RESTORED_FACT)
+        if restored_at is None:
+            return False
+        return may_be_lost_in_restore(operation.author, councils, self.clock() - int(restored_at))
 
     # Subscriptions
 

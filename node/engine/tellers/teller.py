@@ -37,6 +37,7 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.councils.event_feed import MissedEvents, Subscription
 from node.engine.councils.operation_observers import OperationObserver, StoredOperation
 from node.engine.councils.submission_result import Accepted
+from node.engine.councils.teller_consent import RESTORED_FACT
 from node.engine.storage.database import read_previous_digest
 from node.engine.storage.store import Store
 from node.engine.tellers.arrival_times import ArrivalTimes
@@ -61,7 +62,6 @@ from protocol.time_units import DAY_MS
 
 log = logging.getLogger("folkmoot.teller")
 
-_RESTORED_FACT: Final = "teller-restored"
 _COPY_FACT_PREFIX: Final = "teller-double:"
 _COPY_RUNNING: Final = b"speaks"
 _CHECK_INTERVAL: Final = 20.0
@@ -131,7 +131,7 @@ class Teller(OperationObserver):
         service.set_receipt_timer(self._time_operations)
         service.earliest_clock = self._get_earliest_time
         if restored:
-            store.save_fact(_RESTORED_FACT, b"%d" % service.clock())
+            store.save_fact(RESTORED_FACT, b"%d" % service.clock())
         was_away = clock is not None and clock.downtime > _LONG_DOWNTIME_MS
         self.recovery.begin_all(self.list_councils(), restored=restored, cut_off=cut_off, away=was_away)
 
@@ -141,7 +141,7 @@ class Teller(OperationObserver):
 
         The time is in ms since 1970, as digits.
         """
-        return self._store.load_fact(_RESTORED_FACT)
+        return self._store.load_fact(RESTORED_FACT)
 
     def list_councils(self) -> list[bytes]:
         """Return the ids of the councils in which this node is a teller."""
@@ -364,7 +364,7 @@ class Teller(OperationObserver):
 
         Empty if this teller needs none in that council, or if its clock cannot be trusted now.
         """
-        if council in operations and self._store.load_fact(_RESTORED_FACT) is not None:
+        if council in operations and self._store.load_fact(RESTORED_FACT) is not None:
             # The lost database may have had this council, and this teller's signatures in it. Record that before the
             # council is saved.
             self.recovery.mark_incomplete(council)
@@ -447,7 +447,7 @@ class Teller(OperationObserver):
 
         founding_operation: the council's first operation.
         """
-        restored_at = self._store.load_fact(_RESTORED_FACT)
+        restored_at = self._store.load_fact(RESTORED_FACT)
         return restored_at is None or decode_envelope(founding_operation.envelope).operation.time >= int(restored_at)
 
     async def run(self) -> None:

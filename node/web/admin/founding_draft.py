@@ -1,11 +1,11 @@
 """Draft the operation that founds a council. The founder's browser adds the founder's keys and signatures."""
 
-import secrets
 from typing import Any
 
 import msgspec
 
 from node.engine.context import NodeContext
+from node.engine.councils.teller_consent import create_local_nonce
 from node.views.queries.node_key_proofs import build_key_proofs
 from protocol.codec import encode
 from protocol.council.charter import Charter
@@ -31,7 +31,7 @@ def build_founding_draft(local: NodeContext, charter: Charter, *, listed: bool =
 
     listed: whether the node belongs to the founder, who then counts as its administrator.
     """
-    nonce = secrets.token_bytes(32)
+    nonce = create_local_nonce()
     return FoundingDraft(
         nonce.hex(), encode(build_founding_body(local, charter, nonce, listed=listed)).hex(), local.clock()
     )

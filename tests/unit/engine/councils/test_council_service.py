@@ -242,13 +242,13 @@ async def test_council_is_accepted_from_a_peer_by_the_node_of_its_teller(tmp_pat
     assert get_refusal_rule((await other.submit(encode_log(world)[:1], ADA.node))[0]) == "unasked"
 
 
-async def test_a_copied_consent_of_a_teller_brings_only_a_limited_number_of_councils(tmp_path: Path) -> None:
+async def test_a_copied_consent_of_a_teller_brings_no_further_council(tmp_path: Path) -> None:
     worlds = [World(clock=1_790_000_000_000 + number) for number in range(101)]  # All have the same nonce.
     last = worlds[-1]
     hall = start_service(tmp_path / "hall.db", last.teller.node, last.teller.key)
     for world in worlds:
         await hall.submit(encode_log(world), STRANGER)
-    assert len(hall.councils) == 100
+    assert len(hall.councils) == 1
     await hall.fetch_council(last.council.id, [(STRANGER, ())])
     assert isinstance((await hall.submit(encode_log(last), STRANGER))[0], Accepted)
 

@@ -1,0 +1,48 @@
+"""Decide whether this node agreed to count for a new council that a peer sends.
+
+A teller's consent is a signature on 32 bytes, and does not say what they mean. Logs show consents, and the pages hand
+them to members. So a consent counts only if this node knows no other use of its bytes. This needs no list of offers,
+which a backup or an older program would lack.
+"""
+
+import secrets
+from collections.abc import Collection, Container
+from typing import Final
+
+from protocol.council.council import Council
+from protocol.time_units import DAY_MS
+
+RESTORED_FACT: Final = "teller-restored"
+"""The name under which the database stores when the node last noticed a restore (ms since 1970, as digits)."""
+_LOCAL_PREFIX: Final = b"on pages"
+_RETURN_MS: Final = 30 * DAY_MS
+_MAX_COUNCILS_AFTER_RESTORE: Final = 100
+
+
+def create_local_nonce() -> bytes:
+    """Return a nonce for a founding that has to be handed in on this node's pages, where their limits apply."""
+    return _LOCAL_PREFIX + secrets.token_bytes(32 - len(_LOCAL_PREFIX))
+
+
+def is_open_offer(nonce: bytes, councils: Collection[Council], awaited: Container[bytes]) -> bool:
+    """Return whether this node's consent for `nonce` is neither used up, nor known to be for something else.
+
+    councils: those on this node. If there are none, it may have lost the one that was founded on its pages.
+    awaited: the ids of the councils that it is trying to fetch.
+    """
+    if nonce in awaited or (councils and nonce.startswith(_LOCAL_PREFIX)):
+        return False
+    # Councils, memberships and invitations are all identified by operations.
+    return not any(
+        nonce == council.founded.nonce or nonce in council or nonce in council.head.parents for council in councils
+    )
+
+
+def may_be_lost_in_restore(author: bytes, councils: Collection[Council], since_restore_ms: int) -> bool:
+    """Return whether to believe that the device `author` founded a council here after the backup was made.
+
+    The node cannot know, so it believes current members, for a limited time and number of councils.
+    """
+    if since_restore_ms > _RETURN_MS or len(councils) >= _MAX_COUNCILS_AFTER_RESTORE:
+        return False
+    return any(author in member.devices for council in councils for member in council.head.members.values())

@@ -1,0 +1,70 @@
+"""Tests of which foundings a node takes from a peer when they carry its teller's consent."""
+
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.submission_result import Accepted
+from node.engine.storage.store import Store
+from node.engine.tellers.teller import Teller as NodeTeller
+from node.web.admin.founding_draft import build_founding_draft
+from protocol.codec import decode
+from protocol.log.operation import Draft
+from protocol.time_units import DAY_MS
+from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
+from tests.support.pages.page_client import open_pages
+
+pytestmark = pytest.mark.trio
+
+ADA = Person("Ada")
+EVE = Person("Eve")
+HALL = Teller("hall")
+
+
+def sign_founding(founder: Person, nonce: bytes, tellers: object = None) -> bytes:
+    body = {"nonce": nonce, "charter": small_charter().data(), "tellers": tellers or [HALL.keys(nonce)]}
+    body |= {key: founder.enrolment(nonce)[key] for key in ("person", "grant")}
+    return wire(Draft(b"", founder.device(), 0, (), 0, "council.found", body).signed(founder.device_seed()))
+
+
+async def is_taken(service: CouncilService, founding: bytes) -> bool:
+    return isinstance((await service.submit([founding], EVE.node))[0], Accepted)
+
+
+async def test_a_consent_for_something_else_founds_no_council(tmp_path: Path) -> None:
+    world = World()
+    invitation = world.invite(ADA)
+    awaited = seed("awaited")
+    with closing(Store(tmp_path / "db")) as store:
+        service = CouncilService(store, lambda: world.clock, HALL.node, HALL.key)
+        await service.submit([wire(one) for one in world.said])
+        await service.fetch_council(awaited, [])
+        for nonce in (world.council.founded.nonce, world.council.id, invitation.id, awaited):
+            assert not await is_taken(service, sign_founding(EVE, nonce))
+        for number in range(101):
+            assert await is_taken(service, sign_founding(EVE, seed(f"offer {number}")))
+
+
+async def test_a_draft_from_the_pages_is_not_taken_from_a_peer(tmp_path: Path) -> None:
+    async with open_pages(tmp_path, World()) as pages:
+        draft = build_founding_draft(pages.hall.local, small_charter())
+        body = decode(bytes.fromhex(draft.body))
+        founding = sign_founding(ADA, body["nonce"], body["tellers"])
+        assert not await is_taken(pages.node.service, founding)
+        assert isinstance((await pages.node.service.submit([founding]))[0], Accepted)
+
+
+async def test_a_restored_teller_takes_back_what_members_founded_for_a_month(tmp_path: Path) -> None:
+    world = World()
+    nonce = world.council.founded.nonce
+    with closing(Store(tmp_path / "db")) as store:
+        service = CouncilService(store, lambda: world.clock, HALL.node, HALL.key)
+        await service.submit([wire(one) for one in world.said])
+        assert not await is_taken(service, sign_founding(ADA, nonce))
+        NodeTeller(service, store, HALL.seed, restored=True)
+        assert not await is_taken(service, sign_founding(EVE, nonce))
+        assert await is_taken(service, sign_founding(ADA, nonce))
+        world.clock += 31 * DAY_MS
+        assert not await is_taken(service, sign_founding(ADA, world.council.id))
