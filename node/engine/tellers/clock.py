@@ -195,6 +195,16 @@ class Clock:
         if not self._latest - _MAX_BACKWARD_MS <= now <= self._latest + _SAVE_INTERVAL_MS and self.find_doubt() is None:
             self._save_trusted_time(now)
 
+    def find_time_without_jump(self) -> int | None:
+        """Return what the clock would show without an unconfirmed jump ahead, or None if there is no such jump."""
+        expected = self._steady_clock() + self._offset
+        has_jumped = self._now() - expected > _MAX_FORWARD_MS
+        return expected if has_jumped and self.find_doubt() is not None else None
+
+    def note_jump(self, time_without_jump: int) -> None:
+        """Doubt the clock as if this process had seen the jump that another one on this computer reports."""
+        self._save_trusted_time(time_without_jump)
+
     def accept_time(self) -> None:
         """Treat the computer's clock as correct despite earlier jumps, because a person has confirmed the time."""
         self._save_leap(None)

@@ -103,6 +103,10 @@ class HostAdministration:
         self._link.replace()
         return self.link
 
+    def find_time_without_jump(self) -> int | None:
+        """Return what the clock would show without an unconfirmed jump ahead, or None if there is no such jump."""
+        return self._node.clock.find_time_without_jump()
+
     def is_clock_right(self) -> bool:
         """Return whether this computer's clock is certainly right.
 

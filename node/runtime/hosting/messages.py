@@ -48,6 +48,7 @@ class StartRoom(Message, frozen=True):
         members of a council.
     entrance: the address through which the council connects to this server's other councils, and others connect to it;
         None if it connects to no one.
+    time_without_jump: what the clock would show without an unconfirmed jump ahead (ms since 1970), if there is one.
     """
 
     label: str
@@ -56,6 +57,7 @@ class StartRoom(Message, frozen=True):
     used: int
     is_clock_right: bool = True
     entrance: LocalHostAddress | None = None
+    time_without_jump: int | None = None
 
 
 class CreateRoom(Message, frozen=True):

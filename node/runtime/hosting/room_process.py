@@ -288,12 +288,14 @@ def _confirm_home(node: Node, start: StartRoom) -> None:
 
     An ordinary node asks its administrator these two questions. Here the first answer is certain, because a restored
     host starts no council until its own administrator has confirmed it. The clock is only confirmed if the host trusts
-    it.
+    it. A jump that the host has seen is passed on, so call this before the teller first runs.
     """
     for council in node.teller.list_councils():
         node.teller.confirm_no_newer_copy(council)
     if start.is_clock_right:
         node.clock.accept_time()
+    elif start.time_without_jump is not None:
+        node.clock.note_jump(start.time_without_jump)
 
 
 async def _end_on_signal(signals: AsyncIterator[int], phones: HostChannel) -> None:

@@ -372,8 +372,9 @@ class Rooms:
         self._schedule.remove_room(label)
         with theirs:
             is_clock_right = self._start_page.administration.is_clock_right()
+            without_jump = self._start_page.administration.find_time_without_jump()
             about = self._build_hosted_room(label, record)
-            start = StartRoom(label, about, record.since, record.used, is_clock_right, self._entrance)
+            start = StartRoom(label, about, record.since, record.used, is_clock_right, self._entrance, without_jump)
             await self._send(start, theirs)
         self._tasks.start_isolated(self._follow_room, label, room)
 

@@ -149,6 +149,18 @@ def test_a_date_far_ahead_is_certain_after_a_day_or_if_someone_confirms_it(compu
         assert computer.clock().get_certain_time() == computer.set_to, confirm
 
 
+def test_a_council_that_was_idle_doubts_a_jump_that_its_host_saw(computer: Computer, tmp_path: Path) -> None:
+    host = computer.clock()
+    assert host.find_time_without_jump() is None
+    computer.set_to += 5 * HOUR
+    room = Clock(Store(tmp_path / "room.db"), computer.now, lambda: computer.since_start, lambda: False)
+    assert host.find_time_without_jump() == NOON
+    room.note_jump(NOON)
+    assert "jumped ahead by 5 hours to " in (room.find_doubt() or "")
+    computer.set_to -= 5 * HOUR
+    assert room.find_doubt() is None
+
+
 def test_forward_jump_is_trusted_only_with_a_time_server(computer: Computer) -> None:
     clock = computer.clock()
     computer.set_to += 5 * HOUR
