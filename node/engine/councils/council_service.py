@@ -32,7 +32,7 @@ from node.engine.councils.replay import ReportProgress
 from node.engine.councils.seat_applications import SeatApplications
 from node.engine.councils.signature_pool import JOB_SIZE, SignaturePool
 from node.engine.councils.submission_result import AlreadyStored, Outcome, Rejected
-from node.engine.councils.teller_consent import RESTORED_FACT, is_open_offer, may_be_lost_in_restore
+from node.engine.councils.teller_consent import GROUP_NONCE_PREFIX, RESTORED_FACT, is_open_offer, may_be_lost_in_restore
 from node.engine.councils.unlisted_keys import UnlistedKeys
 from node.engine.councils.validation import OperationValidator, ReceiptTimer, UnsavedChange
 from node.engine.storage.metadata import JoinState, PendingJoin
@@ -555,7 +555,8 @@ class CouncilService(CouncilReader):
         ):
             return False
         councils = self._councils.values()
-        if is_open_offer(body.nonce, councils, awaited):
+        is_for_group = self._store.load_fact(GROUP_NONCE_PREFIX + body.nonce.hex()) is not None
+        if not is_for_group and is_open_offer(body.nonce, councils, awaited):
             return True
         restored_at = self._store.load_fact(RESTORED_FACT)
         if restored_at is None:

@@ -14,6 +14,8 @@ from protocol.time_units import DAY_MS
 
 RESTORED_FACT: Final = "teller-restored"
 """The name under which the database stores when the node last noticed a restore (ms since 1970, as digits)."""
+GROUP_NONCE_PREFIX: Final = "group-nonce:"
+"""Followed by a nonce in hex, the name under which the database stores that the pages drafted a group with it."""
 _LOCAL_PREFIX: Final = b"on pages"
 _RETURN_MS: Final = 30 * DAY_MS
 _MAX_COUNCILS_AFTER_RESTORE: Final = 100

@@ -9,6 +9,7 @@ from litestar import Response, get, post
 from litestar.params import JSONBody, RawBody
 
 from node.api.routes.signed_operations import raise_if_rejected
+from node.engine.councils.teller_consent import GROUP_NONCE_PREFIX
 from node.errors import Refused
 from node.features.group import queries
 from node.views.messages.people import PeopleNames
@@ -288,6 +289,8 @@ def draft_group(visit: VisitDependency, data: JSONBody[NewGroup]) -> GroupDraft:
         size={"min": 2, "max": _MAX_PEOPLE, "reason": _SIZE_REASON},
         limits={"storage": visit.council.charter.limits.storage},
     )
+    # A member of a group chose this context herself, so the consent for it would look like an offer to count.
+    visit.hall.service.save_fact(GROUP_NONCE_PREFIX + proof.context.hex(), b"")
     body = build_founding_body(visit.hall.local, charter, proof.context, listed=False)
     body |= {"person": visit.person, "grant": proof.grant, "name": 0}
     return GroupDraft(encode(body).hex(), [format_did_key(members[id].person) for id in sorted(chosen)])

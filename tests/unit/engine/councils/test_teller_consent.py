@@ -50,7 +50,7 @@ async def test_a_consent_for_something_else_founds_no_council(tmp_path: Path) ->
 async def test_a_draft_from_the_pages_is_not_taken_from_a_peer(tmp_path: Path) -> None:
     async with open_pages(tmp_path, World()) as pages:
         draft = build_founding_draft(pages.hall.local, small_charter())
-        body = decode(bytes.fromhex(draft.body))
+        body = decode(bytes.fromhex(draft.body), len(draft.body))
         founding = sign_founding(ADA, body["nonce"], body["tellers"])
         assert not await is_taken(pages.node.service, founding)
         assert isinstance((await pages.node.service.submit([founding]))[0], Accepted)
