@@ -290,7 +290,7 @@ def draft_group(visit: VisitDependency, data: JSONBody[NewGroup]) -> GroupDraft:
         limits={"storage": visit.council.charter.limits.storage},
     )
     # A member of a group chose this context herself, so the consent for it would look like an offer to count.
-    visit.hall.service.save_fact(GROUP_NONCE_PREFIX + proof.context.hex(), b"")
+    visit.hall.local.service.save_fact(GROUP_NONCE_PREFIX + proof.context.hex(), b"")
     body = build_founding_body(visit.hall.local, charter, proof.context, listed=False)
     body |= {"person": visit.person, "grant": proof.grant, "name": 0}
     return GroupDraft(encode(body).hex(), [format_did_key(members[id].person) for id in sorted(chosen)])

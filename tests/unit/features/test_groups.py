@@ -124,6 +124,16 @@ async def test_a_group_that_drops_its_rules_still_counts_against_the_limit(
         assert (status, reply.get("rule")) == (400, "group-full")
 
 
+async def test_the_consent_in_a_draft_founds_a_group_only_on_the_pages(street: World, tmp_path: Path) -> None:
+    async with open_pages(tmp_path, street) as hall:
+        sent = await sign_group_founding(hall, BEN, CYD)
+        service = hall.node.service
+        await service.submit(sent[:1], BEN.node)
+        assert len(service.councils) == 1
+        assert (await hall.press(BEN, "/groups", encode(sent)))[0] == 200
+        assert len(service.councils) == 2
+
+
 async def found_group(hall: PageClient) -> str:
     """Let Ada start the group Bean patrol and ask Ben to join. Return its id."""
     status, reply = await hall.press(ADA, "/groups", encode(await sign_group_founding(hall, ADA, BEN)))
