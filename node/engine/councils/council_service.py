@@ -561,7 +561,7 @@ class CouncilService(CouncilReader):
         restored_at = self._store.load_fact(RESTORED_FACT)
         if restored_at is None:
             return False
-        return may_be_lost_in_restore(operation.author, councils, self.clock() - int(restored_at))
+        return may_be_lost_in_restore(operation.author, body.nonce, councils, self.clock() - int(restored_at))
 
     # Subscriptions
 

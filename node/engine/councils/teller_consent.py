@@ -34,17 +34,24 @@ def is_open_offer(nonce: bytes, councils: Collection[Council], awaited: Containe
     """
     if nonce in awaited or (councils and nonce.startswith(_LOCAL_PREFIX)):
         return False
+    return not _is_used(nonce, councils)
+
+
+def _is_used(nonce: bytes, councils: Collection[Council]) -> bool:
     # Councils, memberships and invitations are all identified by operations.
-    return not any(
+    return any(
         nonce == council.founded.nonce or nonce in council or nonce in council.head.parents for council in councils
     )
 
 
-def may_be_lost_in_restore(author: bytes, councils: Collection[Council], since_restore_ms: int) -> bool:
+def may_be_lost_in_restore(author: bytes, nonce: bytes, councils: Collection[Council], since_restore_ms: int) -> bool:
     """Return whether to believe that the device `author` founded a council here after the backup was made.
 
-    The node cannot know, so it believes current members, for a limited time and number of councils.
+    The node cannot know, so for a limited time and number of councils it believes every device that was ever on one
+    of its rolls, and unused drafts of its pages. Founders replace their phones, and councils return in any order.
     """
     if since_restore_ms > _RETURN_MS or len(councils) >= _MAX_COUNCILS_AFTER_RESTORE:
         return False
-    return any(author in member.devices for council in councils for member in council.head.members.values())
+    if nonce.startswith(_LOCAL_PREFIX) and not _is_used(nonce, councils):
+        return True
+    return any(author in council.head.devices_ever for council in councils)

@@ -7,13 +7,16 @@ import pytest
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.submission_result import Accepted
+from node.engine.councils.teller_consent import create_local_nonce
 from node.engine.storage.store import Store
 from node.engine.tellers.teller import Teller as NodeTeller
 from node.web.admin.founding_draft import build_founding_draft
 from protocol.codec import decode
 from protocol.log.operation import Draft
 from protocol.time_units import DAY_MS
+from tests.attacks.councils import leave
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
+from tests.support.federations.federations import decide, found_test_commune
 from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
@@ -68,3 +71,37 @@ async def test_a_restored_teller_takes_back_what_members_founded_for_a_month(tmp
         assert await is_taken(service, sign_founding(ADA, nonce))
         world.clock += 31 * DAY_MS
         assert not await is_taken(service, sign_founding(ADA, world.council.id))
+
+
+async def test_a_restored_teller_takes_back_what_a_former_member_founded(tmp_path: Path) -> None:
+    world = World()
+    world.admit(EVE, ADA)
+    leave(world, ADA)
+    world.epoch()
+    assert len(world.council.head.members) == 1
+    with closing(Store(tmp_path / "db")) as store:
+        service = CouncilService(store, lambda: world.clock, HALL.node, HALL.key)
+        await service.submit([wire(one) for one in world.said])
+        NodeTeller(service, store, HALL.seed, restored=True)
+        assert await is_taken(service, sign_founding(ADA, world.council.founded.nonce))
+
+
+async def test_an_emptied_teller_takes_back_all_councils_of_its_pages(tmp_path: Path) -> None:
+    with closing(Store(tmp_path / "db")) as store:
+        service = CouncilService(store, lambda: DAY_MS, HALL.node, HALL.key)
+        NodeTeller(service, store, HALL.seed, restored=True)
+        for founder in (ADA, Person("Ben")):
+            nonce = create_local_nonce()
+            assert await is_taken(service, sign_founding(founder, nonce))
+            assert not await is_taken(service, sign_founding(EVE, nonce))
+
+
+async def test_an_offer_to_a_parent_council_founds_no_other(tmp_path: Path) -> None:
+    world, people = found_test_commune("Hill")
+    parent = seed("parent")
+    decide(world, people, {"kind": "join", "parent": parent})
+    with closing(Store(tmp_path / "db")) as store:
+        service = CouncilService(store, lambda: world.clock, HALL.node, HALL.key)
+        await service.submit([wire(one) for one in world.said])
+        assert not await is_taken(service, sign_founding(EVE, parent))
+        assert await is_taken(service, sign_founding(EVE, seed("offer")))
