@@ -352,7 +352,7 @@ class StoredCouncil:
         for index, content in enumerate(envelope.contents):
             if content is None or not content.salt or self._store.has_attachment(AttachmentLocation(store_row, index)):
                 continue
-            if any(place.row == store_row and place.index == index for place, _ in batch.contents):
+            if batch.has_attachment(AttachmentLocation(store_row, index)):
                 continue  # A second copy in one batch must not count against the author's quota again.
             if index not in self.council.erased(operation) and self._can_store(operation, len(content.data)):
                 batch.contents.append(SavedAttachment(AttachmentLocation(store_row, index), content))

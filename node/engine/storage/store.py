@@ -104,6 +104,9 @@ class StoreBatch:
 
     If an operation has a time already, that one is kept.
     """
+    _places: set[AttachmentLocation] = field(default_factory=set, init=False)
+    """The places of the first `_indexed` items of `contents`. It is filled on demand, since few batches need it."""
+    _indexed: int = field(default=0, init=False)
 
     def __bool__(self) -> bool:
         return bool(
@@ -115,6 +118,12 @@ class StoreBatch:
             or self.dropped
             or self.receipts
         )
+
+    def has_attachment(self, place: AttachmentLocation) -> bool:
+        """Return whether an attachment is about to be saved at this place."""
+        self._places.update(added for added, _ in self.contents[self._indexed :])
+        self._indexed = len(self.contents)
+        return place in self._places
 
     def get_attachment_sizes(self, row: int) -> dict[int, int]:
         """Return the sizes of the attachments that are about to be saved with a new operation: index -> bytes.
