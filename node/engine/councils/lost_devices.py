@@ -38,28 +38,38 @@ def is_lost_in_group(councils: Mapping[bytes, Council], group: Council, device: 
 
     A key that only the group lists, such as a program's, is lost once the council has replaced its owner's keys.
     """
-    return group.charter.chooses and any(
-        has_revoked(council, device) or _has_replaced_owner(council, group, device)
-        for council in councils.values()
-        if not council.charter.chooses
-    )
-
-
-def _has_replaced_owner(council: Council, group: Council, key: bytes) -> bool:
-    """Return whether a group lists a device or a program under a person's key that the council has replaced."""
-    cached = _REPLACED_PERSONS.setdefault(council, CachedValue())
-    replaced = cached.of((council.head,), lambda: _list_replaced_persons(council))
-    if not replaced or council.standings.at(key, council.head.number) is not None:
+    if not group.charter.chooses:
         return False
+    ordinary = [council for council in councils.values() if not council.charter.chooses]
+    return any(has_revoked(council, device) for council in ordinary) or _has_replaced_owner(ordinary, group, device)
+
+
+def _has_replaced_owner(councils: list[Council], group: Council, key: bytes) -> bool:
+    """Return whether a group lists a device or a program under a person's key that is replaced in all their councils.
+
+    One council is not enough: any former device of a person can found one in their name, and replace their key there.
+    """
+    if any(council.standings.at(key, council.head.number) is not None for council in councils):
+        return False
+    person = _find_owner(group, key)
+    if not any(person in _get_replaced_persons(council) for council in councils):
+        return False
+    return not any(person in council.head.persons() for council in councils)
+
+
+def _find_owner(group: Council, key: bytes) -> bytes | None:
+    """Return the key of the person under whom a group lists a device or a program, or None."""
     if (program := group.head.programs.get(key)) is not None:
-        return group.head.members[program.membership].person in replaced
-    return any(key in member.devices and member.person in replaced for member in group.head.members.values())
+        return group.head.members[program.membership].person
+    return next((member.person for member in group.head.members.values() if key in member.devices), None)
 
 
-def _list_replaced_persons(council: Council) -> frozenset[bytes]:
-    effects = (effect for link in council.branch.links for effect in link.effects)
-    replaced = frozenset(effect["replaces"] for effect in effects if effect["kind"] == "rekey")
-    return replaced.difference(council.head.persons())
+def _get_replaced_persons(council: Council) -> frozenset[bytes]:
+    def collect() -> frozenset[bytes]:
+        effects = (effect for link in council.branch.links for effect in link.effects)
+        return frozenset(effect["replaces"] for effect in effects if effect["kind"] == "rekey")
+
+    return _REPLACED_PERSONS.setdefault(council, CachedValue()).of((council.head,), collect)
 
 
 def has_revoked(council: Council, device: bytes) -> bool:

@@ -12,7 +12,7 @@ from protocol.council.operations.members import program_message
 from protocol.ids import format_did_key
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.support.councils.roll_changes import rekey
-from tests.support.councils.small_councils import Person, public_key
+from tests.support.councils.small_councils import Person, World, public_key, wire
 from tests.support.pages.group_scenes import ADA, BEN, CYD, DOV, open_street, path
 from tests.support.replication.memory_network import HOUR, play
 
@@ -131,7 +131,13 @@ async def test_new_keys_in_the_council_stop_a_program_in_a_group(tmp_path, is_li
         await scene.say(BEN, group, "program.enrol" if is_limited else "device.enrol", body)
         await scene.until(lambda: key in group.head.devices_ever)
         comment = scene.sign(BEN, group, "comment.write", {"on": group.id, "text": 0}, "It rains.", device=1)
-        assert check_signed(scene.service, comment) is None
+        other = World(CYD)
+        other.admit(BEN, CYD)
+        other.assent(BEN, other.move(CYD, rekey(other, BEN, Person("Ben", 2))))
+        other.epoch()
+        await scene.service.submit([wire(one) for one in other.said])
+        assert BEN.key not in scene.service.councils[other.council.id].head.persons()
+        assert check_signed(scene.service, comment) is None  # Another council cannot lock him out.
         motion = scene.world.move(ADA, rekey(scene.world, BEN, Person("Ben", 1)))
         for who in (CYD, DOV, BEN):
             scene.world.assent(who, motion)
