@@ -30,10 +30,12 @@ def qif_rows(lines: Sequence[str]) -> list[Row]:
     kind = ""
     start = 1
     fields = dict[str, str]()
-    for number, line in enumerate([*lines, "^"], 1):  # The last payment of a file or a section may lack its `^`.
+    for number, line in enumerate([*lines, "!"], 1):
         line = line.strip()
         if line.startswith(("^", "!")):
-            if kind in _PAYMENT_SECTIONS and not fields.keys().isdisjoint(_FIELD_LETTERS):
+            # The last payment of a section may lack its `^`. A date and an amount tell it from a closing remark.
+            is_payment = line.startswith("^") or (fields.get("D", "")[:1].isdecimal() and "T" in fields)
+            if kind in _PAYMENT_SECTIONS and fields and is_payment:
                 if fields.get("M") == fields.get("P"):  # Some banks repeat the payee as the memo.
                     fields.pop("M", None)
                 rows.append((start, [fields.get(letter, "") for letter in _FIELD_LETTERS]))

@@ -361,6 +361,11 @@ def test_the_last_qif_payment_needs_no_end_mark(end: bytes) -> None:
     assert read_bank_file(data + end, "GBP") == read_bank_file(data + b"\n^\n", "GBP")
 
 
+def test_a_remark_after_the_last_qif_payment_is_ignored() -> None:
+    data = b"!Type:Bank\nD1/14'27\nT50.00\nPN. Novak\n^\n"
+    assert read_bank_file(data + b"Downloaded 1/15/27\nTotal 50.00\n", "GBP") == read_bank_file(data, "GBP")
+
+
 def test_an_mt940_payment_can_be_booked_on_a_leap_day() -> None:
     (payment,) = read_bank_file(b":60F:C280201EUR1,\n:61:2802290229C5,NTRF\n").payments
     assert payment.day == "2028-02-29"
