@@ -3,16 +3,19 @@
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.till.contributions_queries import list_open_contributions
 from node.features.till.decision_queries import build_decision_money, build_spending
 from node.features.till.queries import list_unpaid_claims
+from node.features.till.surplus_queries import build_effort
 from node.features.year.queries import get_period_sums
 from node.views.messages.people import PeopleNames
+from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
 from protocol.ids import parse_operation_id
 from tests.life.commune import Commune
 
-__all__ = ["find_wrong_money"]
+__all__ = ["find_wrong_claims", "find_wrong_money"]
 
 
 def find_wrong_money(c: Commune, names: PeopleNames) -> Iterator[str]:
@@ -24,6 +27,60 @@ def find_wrong_money(c: Commune, names: PeopleNames) -> Iterator[str]:
         yield from _check_payments(c, names, entries)
         yield from _check_capital(c, names, entries)
         yield from _check_purchases(c, names, entries)
+        yield from find_wrong_claims(c.shelf, c.council)
+
+
+def find_wrong_claims(service: CouncilSource, council: Council) -> Iterator[str]:
+    """Yield a message for each purchase or share of a surplus that is both paid and due, or neither."""
+    claims = list(_list_claims(council))
+    if not claims:
+        return
+    names = PeopleNames(service, council)
+    due = {parse_operation_id(one.entry) for one in list_unpaid_claims(service, council, names)}
+    for id, is_paid, may_be_paid in claims:
+        if is_paid and id in due:
+            yield "a claim is both paid and due"
+        if not may_be_paid and id not in due:
+            yield "a claim is neither paid nor due"
+    if any(one.body.heading == "pay" for one in council.book.entries()):
+        for surplus in build_effort(service, council, names).agreed:
+            for part in surplus.parts:
+                if part.entry and (part.state == "owed") != (parse_operation_id(part.entry) in due):
+                    yield f"a share of a surplus is {part.state}, and the common fund disagrees"
+
+
+def _list_claims(council: Council) -> Iterator[tuple[bytes, bool, bool]]:
+    """Yield each claim's id, whether confirmed refunds cover it, and whether any payments to its owner could.
+
+    An entry that neither counts nor has a treasurer's signature pays nothing, and undoes nothing.
+    """
+    book = council.book
+    entries = {
+        one.id: one.body
+        for one in book.entries()
+        if one.body.unit == "EUR" and (book.counts(one.id) or book.is_signed_by_treasurer(one.id))
+    }
+    undone = {body.on for body in entries.values() if _is_reversal(body, entries)}
+    people = {id: member.person for id, member in council.branch.people.items()}
+    claims = []
+    sent = Counter[tuple[bytes | None, bytes | None]]()
+    received = Counter[tuple[bytes | None, bytes | None]]()
+    for id, body in entries.items():
+        is_standing = book.counts(id) and id not in undone
+        match sorted(body.lines):
+            case [("member", member, price), ("ours", _, _)] if price > 0 and is_standing:
+                claims.append((id, member, price))
+            case [("member", member, _), ("place", _, amount)] if amount > 0 and body.heading != "member shares":
+                sent[people.get(member), body.on] += amount
+                received[member, body.on] += amount * is_standing
+    for id, member, price in claims:
+        person = people.get(member)
+        yield id, received[member, id] >= price, sent[person, id] + sent[person, None] >= price
+
+
+def _is_reversal(body: Entry, entries: dict[bytes, Entry]) -> bool:
+    other = entries.get(body.on or b"")
+    return other is not None and sorted(body.lines) == sorted((kind, name, -n) for kind, name, n in other.lines)
 
 
 def _check_purchases(c: Commune, names: PeopleNames, entries: dict[bytes, Entry]) -> Iterator[str]:
@@ -70,9 +127,8 @@ def _check_dues(c: Commune, names: PeopleNames, entries: dict[bytes, Entry]) -> 
 
 def _compute_cost(body: Entry, entries: dict[bytes, Entry]) -> int:
     """Return what an entry spends of the common money."""
-    other = entries.get(body.on or b"")
-    if other and sorted(body.lines) == sorted((kind, name, -amount) for kind, name, amount in other.lines):
-        return -_compute_cost(other, entries)
+    if _is_reversal(body, entries):
+        return -_compute_cost(entries[body.on or b""], entries)
     if body.heading == "count" or not any(kind in ("place", "member") and n > 0 for kind, _, n in body.lines):
         return 0
     return -sum(amount for kind, _, amount in body.lines if kind == "ours")

@@ -6,7 +6,7 @@ import pytest
 
 from node.views.messages.people import PeopleNames
 from tests.life.account_entries import _entry, buy, yes
-from tests.life.money_laws import find_wrong_money
+from tests.life.money_laws import find_wrong_claims, find_wrong_money
 from tests.life.stories import commune_after
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
@@ -32,6 +32,7 @@ async def test_refunded_purchase_stays_refunded(tmp_path: Path, claim: str) -> N
         else:
             second = write_entry(world, CYD, (TILL, -900), (CYD, 900), unit="EUR", on=refund, needs=(refund,))
         await hall.hears()
+        assert list(find_wrong_claims(hall.node.service, hall.node.service.get_council(world.council.id))) == []
         assert "Not paid back yet." not in await hall.page(ADA, "/till")
         write_entry(world, ADA, (TILL, -900), (CYD, 900), unit="EUR", on=refund, needs=(refund,))
         await hall.hears()
@@ -63,6 +64,7 @@ async def test_only_a_full_payment_to_the_buyer_settles_a_purchase(tmp_path: Pat
         ):
             write_entry(world, author, (TILL, amount), (payee, -amount), unit=unit, on=purchase, needs=(purchase,))
             await hall.hears()
+            assert list(find_wrong_claims(hall.node.service, hall.node.service.get_council(world.council.id))) == []
             assert ("Not paid back yet." in await hall.page(ADA, "/till")) == is_owed
 
 

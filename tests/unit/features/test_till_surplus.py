@@ -18,6 +18,7 @@ from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT,
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
+from tests.life.money_laws import find_wrong_claims
 from tests.pages.halls import ADA, BEN, CLEO, admit_member
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.small_councils import Person, World, small_charter
@@ -239,4 +240,5 @@ async def test_a_share_is_paid_only_if_the_fund_paid_it(tmp_path: Path, event: s
         service = hall.node.service
         council = service.councils[world.council.id]
         (agreed,) = build_effort(service, council, PeopleNames(service, council)).agreed
+        assert list(find_wrong_claims(service, council)) == []
         assert [part.state for part in agreed.parts] == [state]
