@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import find_barriers, open_pending_item
+from tests.pages.halls import find_barriers, intercept_next, open_pending_item
 from tests.pages.other_councils import FAY, GUS
 from tests.pages.signatures import split_address
 from tests.support.federations.federations import VALLEY
@@ -28,7 +28,7 @@ def test_the_delegates_phone_copies_only_the_signed_bytes(phones, hall):
     gus.evaluate(KEEP, [f"above {valley}", list(GUS.device_seed(5))])
     open_pending_item(gus, "A seed library")
     assert find_barriers(gus) == []
-    gus.route("**/contents/2", lambda route: route.fulfill(body=b"b" * 70_000), times=1)
+    intercept_next(gus, "**/contents/2", lambda route: route.fulfill(body=b"b" * 70_000))
     gus.get_by_role("button", name="Take it up").click()
     expect(gus.locator("#upward [role=status]")).to_contain_text("does not match")
 
@@ -38,7 +38,7 @@ def test_the_delegates_phone_copies_only_the_signed_bytes(phones, hall):
         hall.node.say(VALLEY[1], parse_operation_id(valley), "book.close", closing, needs=[copy])
         upload.continue_()
 
-    gus.route(f"**/c/{valley}/operations/*/contents/2", attach_closing, times=1)
+    intercept_next(gus, f"**/c/{valley}/operations/*/contents/2", attach_closing)
     gus.get_by_role("button", name="Take it up").click()
     expect(gus.locator("#upward [role=status]")).to_contain_text("closes our accounts")
     expect(fay.locator("#upward")).to_contain_text("Not yet taken up")
