@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Final
 
-__all__ = ["RESULT_TABLES", "Rows", "list_loads", "list_readme_figures", "list_readme_waits", "list_setup"]
+__all__ = ["RESULT_TABLES", "Rows", "list_readme_figures", "list_readme_waits", "list_setup"]
 
 Rows = Iterator[tuple[str, ...]]
 _Results = Mapping[str, Any]
@@ -61,16 +61,12 @@ def list_setup(run: Mapping[str, Any]) -> Rows:
     yield "date", ", ".join(sorted({one["date"].partition("T")[0] for one in benchmarks.values()}))
     yield "processor", f"{setup['processor']}, {setup['cores']} cores"
     yield "Python", setup["python"]
+    for runs in sorted({one["runs"] for one in benchmarks.values()} - {1}):
+        names = sorted(name for name, one in benchmarks.items() if one["runs"] == runs)
+        yield f"medians of {runs} runs", ", ".join(f"`{name}`" for name in names)
     if peers := benchmarks.get("peers"):
         for key, name in (_PEERS | {"node": "Node.js"}).items():
             yield name, peers["result"]["versions"][key]
-
-
-def list_loads(run: Mapping[str, Any]) -> Rows:
-    """Yield the table that says how busy the computer was during each benchmark."""
-    yield "benchmark", "runs", "duration", "load average"
-    for name, one in sorted(run["benchmarks"].items()):
-        yield f"`{name}`", str(one["runs"]), _time(one["seconds"]), str(one["load"])
 
 
 def list_readme_figures(results: _Results) -> Rows:

@@ -23,13 +23,19 @@ sys.exit(pathlib.Path("../broken-" + sys.argv[1]).exists())
 def test_the_tables_show_the_saved_run():
     for path, text in fill_figures().items():
         assert path.read_text() == text, "run: make docs"
-    assert len(re.findall(r"(?m)^\|-", FIGURES.read_text())) == len(RESULT_TABLES) + 2, "a table is typed by hand"
+    assert len(re.findall(r"(?m)^\|-", FIGURES.read_text())) == len(RESULT_TABLES) + 1, "a table is typed by hand"
 
 
 def test_the_saved_run_is_complete_and_has_the_rules_of_new_councils():
     run = json.loads(SAVED_RUN.read_text())
     assert run["setup"]["rules"] == NEWEST_RULES, "run: make figures"
     assert run["benchmarks"].keys() == set(measure.BENCHMARKS), "run: make figures"
+
+
+@pytest.mark.parametrize("name", ["peers", "gate", "years", "secret", "old_federation"])
+def test_close_comparisons_are_medians_of_several_runs(name):
+    saved = json.loads(SAVED_RUN.read_text())["benchmarks"][name]
+    assert saved["runs"] >= 3, f'run: make figures ARGS="{name} --runs 3"'
 
 
 def test_a_table_is_replaced_and_a_missing_one_is_an_error(tmp_path):
