@@ -82,7 +82,7 @@ class TokenGuard:
                 return
             slot = scope.get("state", {}).get("seat")
             if slot is not None and not self._is_open(scope["path"]):
-                slot.mark_as_member()  # It has sent the token, so the limit for strangers no longer applies.
+                slot.mark_as_member()  # Connections with the token have their own, higher limit.
         await self._app(scope, receive, send)
 
     def _is_open(self, path: str) -> bool:

@@ -350,12 +350,13 @@ class StoredCouncil:
             return frozenset()
         filled = set()
         for index, content in enumerate(envelope.contents):
-            if content is None or not content.salt or self._store.has_attachment(AttachmentLocation(store_row, index)):
+            if content is None or not content.salt:
                 continue
-            if batch.has_attachment(AttachmentLocation(store_row, index)):
-                continue  # A second copy in one batch must not count against the author's quota again.
+            place = AttachmentLocation(store_row, index)
+            if self._store.has_attachment(place) or batch.has_attachment(place):
+                continue  # A second copy must not count against the author's quota again.
             if index not in self.council.erased(operation) and self._can_store(operation, len(content.data)):
-                batch.contents.append(SavedAttachment(AttachmentLocation(store_row, index), content))
+                batch.contents.append(SavedAttachment(place, content))
                 filled.add(index)
         return frozenset(filled)
 
