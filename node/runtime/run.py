@@ -230,6 +230,7 @@ def _start_council_tasks(
     for observer in (node.teller, node.gossip, node.syncer, node.peer_connections, carriers.follower, counts):
         service.observe(observer)
     IsolatedNursery(nursery, "arrivals", faults).keep_running(log_decisions, service)
+    node.teller.orphans = orphans
     IsolatedNursery(nursery, "teller", faults).keep_running(node.teller.run)
     carriers.start(nursery)
     IsolatedNursery(nursery, "files", faults).keep_running(orphans.watch)

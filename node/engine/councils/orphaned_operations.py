@@ -113,6 +113,13 @@ def move_bundles(folder: Path, home: Path) -> list[Path]:
     return moved
 
 
+class _Gap(NamedTuple):
+    """An operation on which a bundle builds, and which neither it nor the log has."""
+
+    council: bytes
+    operation: bytes
+
+
 class OrphanSubmitter:
     """Retries submitting operations whose dependencies were missing, until all of them are accepted.
 
@@ -128,6 +135,9 @@ class OrphanSubmitter:
         self._home = home
         self._pause = pause
         self._unreadable_paths: set[Path] = set()
+        self._lock = trio.Lock()
+        # File of a repair or restore -> what its last attempt lacked, or None before the first.
+        self._gaps: dict[Path, set[_Gap] | None] = dict.fromkeys(filter(is_from_log, sorted(home.glob(BUNDLE_PATTERN))))
 
     async def watch(self) -> None:
         """Submit the waiting operations in the data folder's bundle files, now and after each change in a council.
@@ -146,25 +156,52 @@ class OrphanSubmitter:
         Bundles that cannot be read are left out.
         """
         pause = self._pause
-        while files := sorted(set(self._home.glob(BUNDLE_PATTERN)) - self._unreadable_paths):
+        while self._list_files():
             changed = self._service.changed
-            # One bundle may depend on another, so all are tried.
-            if not any([await self._try_submit(file) for file in files]):
+            async with self._lock:
+                # One bundle may depend on another, so all are tried.
+                done = [await self._try_submit(file) for file in self._list_files()]
+            if done and not any(done):
                 await changed.wait()
                 await trio.sleep(pause)
                 pause = min(2 * pause, _MAX_PAUSE_SECONDS)
 
+    def _list_files(self) -> list[Path]:
+        return sorted(set(self._home.glob(BUNDLE_PATTERN)) - self._unreadable_paths)
+
+    async def submit_unblocked(self) -> None:
+        """Submit the bundles of repairs and restores as far as their dependencies have arrived.
+
+        This does not wait for missing operations.
+        """
+        while self.find_unblocked() is not None:
+            async with self._lock:
+                if (file := self.find_unblocked()) is not None:
+                    await self._try_submit(file)
+
+    def find_unblocked(self) -> Path | None:
+        """Return a bundle of a repair or restore that is untried, or of whose gaps one has closed since."""
+        return next(
+            (file for file, gaps in self._gaps.items() if gaps is None or any(map(self._is_closed, gaps))), None
+        )
+
+    def _is_closed(self, gap: _Gap) -> bool:
+        return gap.operation in self._service.councils.get(gap.council, ())
+
     async def _try_submit(self, file: Path) -> bool:
         done = True
+        gaps: set[_Gap] = set()
         with self._faults.isolate("files", str(file)) as attempt:
-            done = await self._submit_and_delete(file)
+            done = await self._submit_and_delete(file, gaps)
         if attempt.fault is not None:
             self._unreadable_paths.add(file)
+        if is_from_log(file):
+            self._gaps[file] = set() if done else gaps
         return done
 
-    async def _submit_and_delete(self, file: Path) -> bool:
+    async def _submit_and_delete(self, file: Path, gaps: set[_Gap]) -> bool:
         try:
-            if not await self._submit_bundle(file):
+            if not await self._submit_bundle(file, gaps):
                 return False
         except (Malformed, OSError) as error:
             log.warning("The saved operations in %s cannot be read: %s", file, error)
@@ -175,10 +212,10 @@ class OrphanSubmitter:
         log.info("The operations in %s are in the log again.", file)
         return True
 
-    async def _submit_bundle(self, file: Path) -> bool:
-        """Submit the operations in a bundle, and return whether all of them were accepted."""
+    async def _submit_bundle(self, file: Path, gaps: set[_Gap]) -> bool:
+        """Submit the operations in a bundle, add its gaps to `gaps`, and return whether all were accepted."""
         bundle = Bundle()
-        has_begun = False
+        ids: set[bytes] = set()
         done = True
         batch: list[bytes] = []
         attachments: list[LargeAttachment] = []
@@ -188,9 +225,13 @@ class OrphanSubmitter:
                     if isinstance(item, LargeAttachment):
                         attachments.append(item)
                     elif isinstance(item, Envelope):
-                        if not (has_begun or self._can_begin(item.operation)):
+                        operation = item.operation
+                        if not (ids or self._can_begin(operation)):
+                            gaps.add(_Gap(operation.council, operation.council))
                             return False
-                        has_begun = True
+                        ids.add(operation.id)
+                        needed = (_Gap(operation.council, dep) for dep in operation.deps if dep not in ids)
+                        gaps.update(gap for gap in needed if not self._is_closed(gap))
                         if attachments or len(batch) == JOB_SIZE:
                             done &= await self._submit_batch(file, bundle, batch, attachments)
                             batch = []

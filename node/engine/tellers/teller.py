@@ -36,6 +36,7 @@ from node.engine.councils.branch_choice import NO_NEWER_COPY
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.event_feed import MissedEvents, Subscription
 from node.engine.councils.operation_observers import OperationObserver, StoredOperation
+from node.engine.councils.orphaned_operations import OrphanSubmitter
 from node.engine.councils.submission_result import Accepted
 from node.engine.councils.teller_consent import RESTORED_FACT
 from node.engine.storage.database import read_previous_digest
@@ -113,6 +114,8 @@ class Teller(OperationObserver):
         self.recovery = TellerRecovery(service, store, patience, run_clock or time.monotonic, asks_parents=asks_parents)
         self.check_connection: Callable[[Council, int], bool | None] = lambda council, deadline: True
         """Returns whether this node is not cut off at a ballot's deadline (see `TellerTasks`), or None until `wake`."""
+        self.orphans: OrphanSubmitter | None = None
+        """Adds what a repair or restore has left beside the log, which can be votes and this teller's signatures."""
         self._contacts = Contacts(service, self._request_sync, self.wake)
         self._tellerships: dict[bytes, TellerTasks] = {}
         self.clocks = PeerClocks(clock, run_clock)
@@ -502,7 +505,7 @@ class Teller(OperationObserver):
         """
         self._failed_councils.discard(council)
         with self._faults.isolate("teller", f"the council {format_operation_id(council)}") as result:
-            while (due := self._find_due(council)) is not None:
+            while (due := await self._prepare_due(council)) is not None:
                 if isinstance(due, DeferredWork):
                     await self._service.background_worker.advance(due)
                     continue
@@ -513,6 +516,12 @@ class Teller(OperationObserver):
         if result.fault is not None:
             self._failed_councils.add(council)
             self._tellerships.pop(council, None)  # Its state may be inconsistent after the error.
+
+    async def _prepare_due(self, council: bytes) -> bytes | DeferredWork | None:
+        """Like `_find_due`, but first complete the log from this node's own files."""
+        if self.orphans is not None and self.orphans.find_unblocked() and not self.recovery.is_waiting(council):
+            await self.orphans.submit_unblocked()
+        return self._find_due(council)
 
     def _find_due(self, council: bytes) -> bytes | DeferredWork | None:
         """Return the next operation to submit in a council, or a long computation that is needed before it.
