@@ -1,5 +1,7 @@
 """Propose a council's text to its parent council: a member asks, and the delegate takes it up."""
 
+from collections.abc import Callable
+
 from node.client.motions import build_first_adoption
 from node.client.signer import MemberSigner
 from node.errors import Refused
@@ -40,11 +42,19 @@ def read_original(signer: MemberSigner, plan: UpwardPlanAnswer) -> list[bytes]:
     return _read_parts(signer, plan.status.council, plan.parts)
 
 
-def take_up(delegate: MemberSigner, plan: UpwardPlanAnswer, original: list[bytes], matter: str = "") -> str:
+def take_up(
+    delegate: MemberSigner,
+    plan: UpwardPlanAnswer,
+    original: list[bytes],
+    matter: str = "",
+    check_new_copy: Callable[[str], None] | None = None,
+) -> str:
     """Copy a text into the parent council, as far as that is not done. Return the copy's id.
 
     In its destination, move its adoption under `matter`. On the way there, make it a draft and ask the next delegate.
     Raise `Refused` if the node names an earlier copy that differs from `original`.
+
+    check_new_copy: called with the id of a copy that was just made, before its adoption is moved.
     """
     title, text, *files = original
     copy = plan.status.copy
@@ -59,6 +69,8 @@ def take_up(delegate: MemberSigner, plan: UpwardPlanAnswer, original: list[bytes
             delegate.sign("talk.draft", on=copy, draft=True)
             delegate.sign("talk.about", council=parse_operation_id(plan.status.destination), on=copy)
         else:
+            if check_new_copy is not None and plan.status.copy is None:
+                check_new_copy(copy)
             delegate.sign("motion.move", effect=build_first_adoption(copy, matter), needs=[copy])
     return copy
 

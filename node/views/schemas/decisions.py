@@ -218,6 +218,8 @@ class AgreeingAnswer(Answer, frozen=True):
     """A digest of the rotas and closings of accounts that are attached to the text; empty if there are none."""
     unseen: dict[str, str] = msgspec.field(default_factory=dict)
     """Only for pages: sentences on what was left out because the form did not show it, by the keys to send next."""
+    riders_to_read: bool = False
+    """For a version: whether someone else has attached one of its `riders`, or one confirms waiting entries."""
 
 
 class FileAnswer(Answer, frozen=True):

@@ -1,11 +1,12 @@
 """The steps of `moot propose --up`."""
 
 import re
+from functools import partial
 
 from node.cli.actions.discussion.version_output import fetch_changes
 from node.cli.actions.federation.matters import get_matters, pick_matter
 from node.cli.actions.federation.seats import pick_parent
-from node.cli.actions.motions.seen_terms import confirm_riders
+from node.cli.actions.motions.seen_terms import check_new_text, confirm_riders
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.consent import get_consent
 from node.cli.terminal.dry_run import is_dry_run
@@ -145,7 +146,7 @@ def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, st
     _show_taking_up(delegate, title, text, matter, status.destination_name if goes_further(plan) else None)
     if delegate.asks and status.copy is not None and status.state != "taken up" and not goes_further(plan):
         _confirm_earlier_copy(delegate, status.copy)
-    copy = take_up(delegate, plan, original, matter)
+    copy = take_up(delegate, plan, original, matter, partial(check_new_text, delegate))
     if not goes_further(plan):
         return copy, f"You took '{title}' up to {one_line(status.parent_name)}, word for word, and agreed to it there."
     if is_dry_run():  # The node has not seen the copy.

@@ -1,5 +1,7 @@
 """Let a person at a terminal read the reasons, riders and check codes that her yes signs besides what she named."""
 
+from typing import NoReturn
+
 from node.cli.actions.discussion.version_output import fetch_changes
 from node.cli.actions.signing import Signer
 from node.cli.terminal.consent import ShownEffect, get_consent
@@ -57,11 +59,21 @@ def confirm_riders(signer: Signer, plan: MotionPlan) -> None:
     _ = signer.device_key  # A rider can also arrive while she types her passphrase.
     version = format_operation_id(bytes.fromhex(effect["version"]))
     if fetch_assent_steps(signer, version, version).riders != plan.steps.riders:
-        print_notes(fetch_changes(signer.client, signer.council.council, [version]))
-        raise Refused(
-            "text-changed",
-            "What is decided with this text has changed, so your agreement was not signed. If you still agree, type the command again.",
-        )
+        _refuse_riders(signer, version, "type the command again.")
+
+
+def check_new_text(signer: Signer, version: str) -> None:
+    """At a terminal, raise `Refused` if someone else has attached a rider to a text that the command has just made."""
+    if signer.asks and fetch_assent_steps(signer, version, version).riders_to_read:
+        _refuse_riders(signer, version, f"type: moot vote {version} yes -c {signer.council.council}")
+
+
+def _refuse_riders(signer: Signer, version: str, advice: str) -> NoReturn:
+    print_notes(fetch_changes(signer.client, signer.council.council, [version]))
+    raise Refused(
+        "text-changed",
+        f"What is decided with this text has changed, so your agreement was not signed. If you still agree, {advice}",
+    )
 
 
 def _list_shown_effects() -> list[ShownEffect]:

@@ -22,7 +22,7 @@ from node.views.queries.discussion.proposal_status import (
 )
 from node.views.queries.federation.parent_membership import find_prior_join_motion
 from node.views.queries.motions.later_answers import follow_last_answers
-from node.views.queries.motions.riders import compute_riders_key
+from node.views.queries.motions.riders import compute_riders_key, has_riders_to_read
 from node.views.queries.motions.twins import group_twins, list_alike_motions, list_covered_motions
 from node.views.schemas import AgreeingAnswer
 from protocol.council.council import Council
@@ -131,7 +131,12 @@ def build_version_plan(
     if version not in proposal.versions:
         raise Refused("motion-version", "That version does not belong to this proposal.")
     plan = _build_text_plan(service, council, proposal, version, me, holds, matter)
-    return replace(plan, version=format_operation_id(version), riders=compute_riders_key(council, version))
+    return replace(
+        plan,
+        version=format_operation_id(version),
+        riders=compute_riders_key(council, version),
+        riders_to_read=has_riders_to_read(council, version, me),
+    )
 
 
 def _build_text_plan(
