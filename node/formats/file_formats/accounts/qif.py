@@ -1,7 +1,7 @@
 """Read QIF (Quicken Interchange Format): the first letter of a line names its field, and `^` ends a payment."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from node.formats.file_formats.spreadsheets.text_tables import Row
@@ -33,8 +33,7 @@ def qif_rows(lines: Sequence[str]) -> list[Row]:
     for number, line in enumerate([*lines, "!"], 1):
         line = line.strip()
         if line.startswith(("^", "!")):
-            # The last payment of a section may lack its `^`. A date and an amount tell it from a closing remark.
-            is_payment = line.startswith("^") or (fields.get("D", "")[:1].isdecimal() and "T" in fields)
+            is_payment = line.startswith("^") or _has_date_and_amount(fields)  # The last one may lack its `^`.
             if kind in _PAYMENT_SECTIONS and fields and is_payment:
                 if fields.get("M") == fields.get("P"):  # Some banks repeat the payee as the memo.
                     fields.pop("M", None)
@@ -48,3 +47,12 @@ def qif_rows(lines: Sequence[str]) -> list[Row]:
             text = line[1:].strip()
             fields.setdefault("T" if code == "U" else code, _YEAR_SEPARATOR.sub("/", text) if code == "D" else text)
     return rows
+
+
+def _has_date_and_amount(fields: Mapping[str, str]) -> bool:
+    """Return whether fields are a payment, and not closing remarks such as `Downloaded ...` and `Total ...`."""
+    day = fields.get("D")
+    amount = fields.get("T")
+    if not day or amount is None:
+        return False
+    return day[0].isdecimal() or not amount[:1].isalpha()

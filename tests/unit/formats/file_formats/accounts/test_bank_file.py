@@ -361,6 +361,11 @@ def test_the_last_qif_payment_needs_no_end_mark(end: bytes) -> None:
     assert read_bank_file(data + end, "GBP") == read_bank_file(data + b"\n^\n", "GBP")
 
 
+def test_the_last_qif_payment_can_begin_with_the_name_of_a_month() -> None:
+    data = b"!Type:Bank\nDJan 14, 2027\nT50.00\nPN. Novak\n^\nDJan 15, 2027\nT-5.00\nPShop"
+    assert [payment.amount for payment in read_bank_file(data, "GBP").payments] == [5000, -500]
+
+
 def test_a_remark_after_the_last_qif_payment_is_ignored() -> None:
     data = b"!Type:Bank\nD1/14'27\nT50.00\nPN. Novak\n^\n"
     assert read_bank_file(data + b"Downloaded 1/15/27\nTotal 50.00\n", "GBP") == read_bank_file(data, "GBP")
