@@ -36,7 +36,7 @@ def list_lost_nodes(councils: Mapping[bytes, Council], group: Council) -> frozen
 def is_lost_in_group(councils: Mapping[bytes, Council], group: Council, device: bytes) -> bool:
     """Return whether `group` is a group, and an ordinary council on this node has removed the device as lost.
 
-    A key that only the group lists, such as a program's, is lost once the council has replaced its owner's keys.
+    A key that only the group lists, such as a program's, is lost once its owner has new keys in all their councils.
     """
     if not group.charter.chooses:
         return False
