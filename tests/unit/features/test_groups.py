@@ -15,9 +15,9 @@ from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.council.operations.kinds import enrolment_message
 from protocol.ids import Membership, format_operation_id, parse_did_key
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign, verify
-from protocol.log.operation import Draft, Envelope
+from protocol.log.operation import Draft, Envelope, decode_envelope
 from tests.attacks.councils import membership
-from tests.support.councils.small_councils import Person, World, attachment, public_key, small_charter, wire
+from tests.support.councils.small_councils import Person, World, attachment, public_key, seed, small_charter, wire
 from tests.support.federations.federations import decide
 from tests.support.pages.page_client import PageClient, open_pages
 
@@ -132,6 +132,23 @@ async def test_the_consent_in_a_draft_founds_a_group_only_on_the_pages(street: W
         assert len(service.councils) == 1
         assert (await hall.press(BEN, "/groups", encode(sent)))[0] == 200
         assert len(service.councils) == 2
+
+
+async def test_a_draft_for_a_context_that_the_member_chose_is_no_offer_to_count(tmp_path: Path) -> None:
+    group = World(ADA, small_charter(rules=[NEWEST_RULES, GROUP_RULES]))
+    choice = group.say(ADA, "council.choose", {"person": BEN.key})
+    context = seed("in no log")
+    body = {**BEN.enrolment(choice), "context": context, "grant": BEN.enrolment(context)["grant"]}
+    accept = Draft(group.council.id, BEN.device(), 2, (choice,), group.clock, "council.accept", body)
+    group.insert(accept.signed(BEN.device_seed()))
+    group.epoch()
+    async with open_pages(tmp_path, group) as hall:
+        sent = await sign_group_founding(hall, BEN, ADA)
+        founding = decode_envelope(sent[0]).operation
+        assert founding.body["nonce"] == context
+        await hall.node.service.submit(sent[:1], BEN.node)
+        assert founding.id not in hall.node.service.councils
+        assert (await hall.press(BEN, "/groups", encode(sent)))[0] == 200
 
 
 async def found_group(hall: PageClient) -> str:

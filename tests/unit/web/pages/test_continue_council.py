@@ -8,7 +8,7 @@ from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_roo
 from node.runtime.hosting.counting_duty import CountingDuty
 from node.views.pending.inbox import list_inbox_items
 from protocol.codec import decode
-from protocol.council.charter import NEWEST_RULES
+from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 from protocol.log.operation import Draft
@@ -170,3 +170,19 @@ async def test_hosted_council_keeps_its_pages_if_a_member_moves_a_federation_of_
         await service.submit([wire(one) for one in moving.said])
         assert service.councils[moving.council.id].head.tellers[0].node != service.node
         assert CountingDuty(hall.node, None).is_counting
+
+
+@pytest.mark.trio
+async def test_a_council_that_becomes_a_group_still_counts_against_the_limit(tmp_path, monkeypatch):
+    monkeypatch.setattr("node.web.pages.found_parent_council._MAX_COUNCILS", 3)
+    world, (_, ben, *_) = found_test_commune("Hill")
+    own = World(Person("Eve"), small_charter(rules=[NEWEST_RULES], durations={"notice": 0, "discussion": 0}))
+    as_group = {**own.charter.data(), "rules": [NEWEST_RULES, GROUP_RULES]}
+    decide(own, [Person("Eve")], {"kind": "charter", "charter": as_group, "replaces": own.charter.digest()})
+    async with open_pages(tmp_path, world) as hall:
+        await hall.node.service.submit([wire(one) for one in own.said])
+        assert hall.node.service.councils[own.council.id].charter.chooses
+        for expected in ((200, None), (400, "councils")):
+            new = await sign_founding(hall, ben, "/above/draft")
+            status, reply = await hall.press(ben, "/above/found", wire(new.said[0]))
+            assert (status, reply.get("rule")) == expected
