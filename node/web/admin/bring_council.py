@@ -14,7 +14,7 @@ from node.errors import Refused
 from node.views.queries.group_moves import expect_groups
 from node.views.queries.node_key_proofs import build_key_proofs
 from node.web.admin.first_council import get_local_user
-from node.web.auth.local_users import save_administrator
+from node.web.auth.local_users import is_administrator, save_administrator
 from node.web.cookies import BrowserRequest
 from node.web.council_move import HomeComputer, MovingCouncil, format_move_text, parse_move_text
 from node.web.rendering import render_public_page
@@ -43,9 +43,9 @@ def show_bringing(hall: HallDependency, request: BrowserRequest, council: FromQu
 
     council: a `MovingCouncil`, which identifies the council, encoded by `format_move_text`.
     """
-    get_local_user(request)
+    user = get_local_user(hall, request)
     moving = parse_move_text(council, MovingCouncil)
-    _check_no_other_council(hall, moving)
+    _check_can_bring(hall, user, moving)
     return render_public_page(hall, request, "bring_council.html", name=moving.name, text=council)
 
 
@@ -57,12 +57,12 @@ async def bring_council(hall: HallDependency, request: BrowserRequest, data: JSO
     and begins to copy the council's log. If the browser repeats the request because the response was lost, this has no
     further effect.
     """
-    user = get_local_user(request)
+    user = get_local_user(hall, request)
     moving = parse_move_text(data.text, MovingCouncil)
     if hall.local.gate_client is None or not moving.page.startswith("https://"):
         raise AccessDenied
     async with hall.storage.first_council_lock:
-        _check_no_other_council(hall, moving)
+        _check_can_bring(hall, user, moving)
         await hall.local.gate_client.use(moving.gateway)
         council = parse_operation_id(moving.council)
         nodes = [(bytes.fromhex(node), tuple(addresses)) for node, addresses in moving.nodes]
@@ -81,8 +81,13 @@ async def bring_council(hall: HallDependency, request: BrowserRequest, data: JSO
     return NextPage(f"{moving.page}?computer={format_move_text(home)}")
 
 
-def _check_no_other_council(hall: Hall, moving: MovingCouncil) -> None:
-    """Raise `Refused` if this computer already has another council than the one that is moving here."""
+def _check_can_bring(hall: Hall, user: int, moving: MovingCouncil) -> None:
+    """Raise `Refused` if this computer already has another council than the one that is moving here.
+
+    Once it has any council, raise `AccessDenied` unless `user` is an administrator, since the move makes them one.
+    """
+    if hall.service.councils and not is_administrator(user, hall.local.config.hall_path):
+        raise AccessDenied
     council_ids = {id for id, council in hall.service.councils.items() if not council.charter.chooses}
     if council_ids - {parse_operation_id(moving.council)}:
         raise Refused("bring", "This computer already has another council.")

@@ -62,7 +62,7 @@ def _get_owner(hall: Hall, request: BrowserRequest) -> int:
     """Return the id of the person at this computer. Raise `AccessDenied` for others, and once it has a council."""
     if hall.room is not None or not can_begin_council(hall, request):
         raise AccessDenied
-    return get_local_user(request)
+    return get_local_user(hall, request)
 
 
 @post("/begin/relay", status_code=200)

@@ -129,7 +129,7 @@ def _get_first_user(hall: Hall, request: BrowserRequest) -> int:
     """
     if hall.service.councils or serves_other_groups(hall.local.config):
         raise AccessDenied
-    return get_local_user(request)
+    return get_local_user(hall, request)
 
 
 async def _run_python(*args: str, home: Path, stdin: bytes = b"") -> "subprocess.CompletedProcess[bytes]":

@@ -27,7 +27,7 @@ def find_stranded_council(hall: Hall) -> Council | None:
 
 def _get_user(hall: Hall, request: BrowserRequest) -> int:
     """Return the local user, who has to be an administrator unless this computer has neither a council nor a rescue."""
-    user = get_local_user(request)
+    user = get_local_user(hall, request)
     is_unused = not hall.service.councils and hall.storage.rescue.find_state(hall.local.clock()) is None
     if not is_unused and not is_administrator(user, hall.local.config.hall_path):
         raise AccessDenied
