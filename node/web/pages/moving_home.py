@@ -68,6 +68,7 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
         bring=_TAKEOVER_URL + quote(format_move_text(_build_move(visit, room.move))),
         answer=computer if _has_reader_asked(visit, computer) else "",
         known=home is not None,
+        shown="" if home is None else _identify_computer(home),
         copied=home is not None and visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node)),
         tellers=[] if home is None else [{"key": bytes.fromhex(home.teller), "node": bytes.fromhex(home.node)}],
         happens=describe_handover(council.head.profile, "1", visit.names.language),
@@ -111,6 +112,10 @@ def _load_computer(visit: Visit) -> HomeComputer | None:
     return None if saved is None else json.decode(saved, type=HomeComputer)
 
 
+def _identify_computer(home: HomeComputer) -> str:
+    return f"{home.node}-{home.teller}"
+
+
 def _find_motion(visit: Visit) -> str | None:
     motion = find_replacement(visit.council)
     return None if motion is None else format_operation_id(motion)
@@ -143,15 +148,19 @@ def choose_home_computer(visit: VisitDependency, data: JSONBody[HomeComputerText
 
 
 @post("/c/{council:str}/move", status_code=200, sync_to_thread=False)
-def offer_home_computer(visit: VisitDependency) -> TellerOffer:
+def offer_home_computer(visit: VisitDependency, shown: FromQuery[str] = "") -> TellerOffer:
     """Return the data for a motion that the group's own computer counts the votes in place of the hosting server.
 
-    Raises `Refused` until that computer has a full copy of the council.
+    Raises `Refused` until that computer has a full copy of the council, or if a member has chosen another one.
+
+    shown: the result of `_identify_computer` for the computer on the page.
     """
     home = _load_computer(visit)
     council = visit.council
     if home is None or not visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node)):
         raise Refused("move-copy", "That computer does not have a copy of everything yet.")
+    if shown and shown != _identify_computer(home):
+        raise Refused("tellers-changed", "That change of tellers is out of date.")
     motion = council.pending().motions.get(find_replacement(council) or b"")
     key = bytes.fromhex(home.teller)
     return TellerOffer(

@@ -110,3 +110,14 @@ async def test_no_link_offers_its_reader_a_computer_that_someone_else_has_asked(
         (offer,) = await list_offers_to_ada(ADA)
         status, reply = await pages.press(ADA, "/move/computer", {"text": offer})
         assert (status, reply["node"]) == (200, CYD.node.hex())
+
+
+async def test_a_member_proposes_only_the_computer_that_her_page_named(tmp_path, monkeypatch):
+    async with open_room(tmp_path) as pages:
+        monkeypatch.setattr(type(pages.hall.local.network), "has_copy", lambda *_: True, raising=False)
+        assert await choose(pages, BEN) == 200
+        (path,) = re.findall(r'data-act="letCount" data-from="([^"]+)', await pages.page(ADA, "/move"))
+        assert (await pages.press(ADA, f"/{path}", {}))[1]["node"] == BEN.node.hex()
+        assert await choose(pages, CYD) == 200
+        status, reply = await pages.press(ADA, f"/{path}", {})
+        assert (status, reply.get("rule")) == (400, "tellers-changed")
