@@ -56,7 +56,8 @@ _REPLACEMENTS: Final = tuple(
             r"Money was left, so everyone's share was raised by \1.",
         ),
         (
-            r"^The rounds are too long for the record; it holds their digest\. Whoever counts .*\.$",
+            r"^The rounds are too long for the record; it holds their digest\. "
+            r"Whoever counts the casts again has them all\.$",
             "The rounds are too long for the record, which only has their digest. Count the votes again to see them.",
         ),
         # Lots
@@ -71,11 +72,13 @@ _REPLACEMENTS: Final = tuple(
         (r" were equal; by lot (.*) was bought first\.$", r" were tied. \1 was bought first, by lot."),
         (r" were equal in round (.*); the lot fell to (.*)\.$", r" were tied in round \1. \2 was chosen by lot."),
         (
-            r"^So many lots were drawn that the record holds their digest\. Whoever counts .*\.$",
+            r"^So many lots were drawn that the record holds their digest\. "
+            r"Whoever counts the casts again has them all\.$",
             "So many lots were drawn that the record only has their digest. Count the votes again to see them.",
         ),
         (
-            r"^A lot comes from numbers to which the tellers bound themselves before anybody voted, .*\.$",
+            r"^A lot comes from numbers to which the tellers bound themselves before anybody voted, "
+            r"never from the casts; whoever has the certificate draws it again\.$",
             "Lots are drawn from numbers that the counting computers had fixed before anyone voted. Anyone who has the "
             "certificate can repeat the draw.",
         ),

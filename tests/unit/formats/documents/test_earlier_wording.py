@@ -70,6 +70,19 @@ def test_earlier_sentences_about_weights_and_absent_tellers_are_recognised() -> 
         ),
         ("yes 3, no 1, abstain 1: 5 of 10.", "yes 1, no 3, abstain 1; 5 of 10 votes cast."),
         (None, "Adopted."),
+        (
+            "The rounds are too long for the record; it holds their digest. Whoever counts finds that Gas won.",
+            "The rounds are too long for the record, which only has their digest. Count the votes again to see them.",
+        ),
+        (
+            "So many lots were drawn that the record holds their digest. Whoever counts finds that Gas won.",
+            "So many lots were drawn that the record only has their digest. Count the votes again to see them.",
+        ),
+        (
+            "A lot comes from numbers to which the tellers bound themselves before anybody voted, and Gas won.",
+            "Lots are drawn from numbers that the counting computers had fixed before anyone voted. Anyone who has the "
+            "certificate can repeat the draw.",
+        ),
     ],
 )
 def test_a_sentence_with_another_meaning_is_not_recognised(written: Any, derived: str) -> None:
