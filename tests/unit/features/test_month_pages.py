@@ -3,7 +3,7 @@
 import json
 import re
 from collections import Counter
-from datetime import date
+from datetime import date, timedelta
 from html import unescape
 from pathlib import Path
 from typing import Any
@@ -195,3 +195,17 @@ async def test_invalid_and_past_months_cannot_be_planned(tmp_path: Path, world: 
         vote_and_count(world, teller, ballot, [10, 0, 0], [20, 0, 0], [0, 0, 2])
         await hall.hears()
         assert "There is more to do than fits in one rota" in await hall.page(ADA, "/month")
+
+
+@pytest.mark.parametrize(("days", "is_planned"), [(400, True), (401, False), (2_900_000, False)])
+async def test_a_period_that_no_rota_can_cover_is_not_planned(
+    tmp_path: Path, world: World, days: int, is_planned: bool
+) -> None:
+    """Planning visits each day for each task, while the node answers no one else."""
+    teller = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
+    world.say(ADA, "rota.task", {"task": "Cooking", "days": list(range(7))})
+    period = (OCTOBER[0], OCTOBER[0] + timedelta(days=days - 1))
+    question = build_pledge_question([("Hours", 62)], 3, secret=False, days=period)
+    open_ballot(world, teller, to_builtins(question))
+    async with open_pages(tmp_path / "hall", world) as hall:
+        assert ("Say how many hours you can give." in await hall.page(BEN, "/month")) == is_planned
