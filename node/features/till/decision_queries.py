@@ -11,8 +11,8 @@ from node.features.accounts.schemas import SumAnswer
 from node.features.till.contributions_queries import group_charges, moves_money
 from node.features.till.schemas import DecisionEntry, DecisionMoney, DecisionSums, SpendingAnswer, UnitSum
 from node.features.till.spending_queries import Part, find_decision, get_spending
+from node.formats.parsing.ballot_question import get_rule
 from node.formats.parsing.opened_ballots import opens_election
-from node.formats.parsing.pledges import parse_pledge_settings
 from node.views.messages.discussion.attachments import attachment_text, format_version_title
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
@@ -26,6 +26,7 @@ from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
 from protocol.council.units import get_decimal_places
 from protocol.council.voting.ballot import Ballot
+from protocol.counting.elections import BudgetElection
 from protocol.ids import format_operation_id, parse_operation_id
 
 _MAX_CHOICES: Final = 30
@@ -59,8 +60,8 @@ def _sum_by_unit(parts: Iterable[Part]) -> Counter[str]:
 
 
 def _is_budget(ballot: Ballot) -> bool:
-    # Pledge rounds are counted by a rule for budgets too.
-    return "costs" in ballot.body.question.settings and parse_pledge_settings(ballot.body.question) is None
+    # Any ballot can have the setting `costs`, but only a budget's costs are validated and shown to voters.
+    return get_rule(ballot.body.question).takes is BudgetElection
 
 
 def _sum_allocations(service: CouncilSource, council: Council, names: PeopleNames, decision: bytes) -> dict[str, int]:
