@@ -1,6 +1,7 @@
 """How members wanted their council to vote in a ballot of a parent council, and what the council decided."""
 
 from collections.abc import Iterator
+from fractions import Fraction
 from typing import Any, Final, Literal
 
 import msgspec
@@ -101,14 +102,16 @@ def _list_from_ballots(
         if not isinstance(effect, Instruct) or effect.ballot != ballot or own_ballot.endorsing:
             continue
         certified = find_certificate(own_ballot)
-        record = None if certified is None else read_decision(certified.record)
-        rounds = ((record or {}).get("result") or {}).get("rounds") or [{}]
+        record = {} if certified is None else read_decision(certified.record)
+        by_heads = record.get("equal") or record.get("result") or {}
+        rounds = by_heads.get("rounds") or [{}]
         answers: dict[str, Any] = dict(rounds[0].get("answers", ()))
+        supporters = Fraction(answers.get("yes") or answers.get("agree") or 0)  # A member council can split its vote.
         yield WordAnswer(
             sort="ballot",
             id=format_operation_id(own_ballot.id),
             words=describe_instruct_effect(service, effect),
-            yes=int(answers.get("yes") or answers.get("agree") or 0),
+            yes=int(supporters),
             needed=own_ballot.charter.ballots.quorum.needed(len(own_ballot.roll)),
             decided=is_decision_in_force(council, own_ballot),
             own=_get_own_answer(own_ballot, me),

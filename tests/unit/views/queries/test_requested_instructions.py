@@ -53,3 +53,17 @@ def test_vote_on_an_instruction_is_listed_with_its_result(tmp_path: Path) -> Non
     run_tellers(child, tellers, 1000)
     assert summarize_instructions(tmp_path, sitting, 0) == [("no", 2, True, "no")]
     assert summarize_instructions(tmp_path, sitting, 1) == [("no", 2, True, "yes")]
+
+
+@pytest.mark.parametrize("weight", [(1, 3), (50, 1)])
+def test_weighted_vote_on_an_instruction_lists_its_supporters_by_heads(tmp_path: Path, weight: tuple[int, int]) -> None:
+    sitting = FederationBallot()
+    child = sitting.child
+    tellers = [TellerTasks(child.council, child.teller.seed, PunctualWitness())]
+    effect = {"kind": "instruct", "parent": sitting.parent.council.id, "ballot": sitting.ballot, "split": NO}
+    weights = [[member, *weight] for member in sorted(child.council.head.members)]
+    ballot = open_ballot(child, tellers, {"rule": "majority-simple/1"}, effect=effect, weights=weights)
+    for who, choice in zip(sitting.people, ("no", "yes", "yes"), strict=True):
+        cast_in_ballot(child, ballot, who, choice)
+    run_tellers(child, tellers, 1000)
+    assert [one.yes for one in load_instructions(tmp_path, sitting, 0)] == [2]
