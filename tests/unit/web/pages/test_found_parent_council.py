@@ -72,13 +72,13 @@ async def read_invitation(hall: PageClient, world: World, letter: Invitation) ->
 async def test_a_single_applicant_to_a_council_of_communes_is_warned(tmp_path: Path) -> None:
     parent, (commune, _) = found_parent(), found_test_commune("Hill", "Otto", "Nia", "Tom")
     letter, communes_letter = parent.invite(ADA), commune.invite(commune.founder)
-    equal_vote = "your vote counts as much as anyone"
+    own_vote = "and you have a vote"
     async with open_pages(tmp_path / "commune", commune) as hall:
-        assert equal_vote in await read_invitation(hall, commune, communes_letter)
+        assert own_vote in await read_invitation(hall, commune, communes_letter)
     async with open_pages(tmp_path / "hall", parent) as hall:
         hello = await read_invitation(hall, parent, letter)
         assert "In The valley, communes decide together" in hello
-        assert equal_vote not in hello
+        assert own_vote not in hello
         request = parent.request(letter, Person("Tim"))
         await hall.hears()
         assert "counts as much as that of a whole commune" in await hall.page(ADA, f"/m/{format_operation_id(request)}")
