@@ -77,6 +77,13 @@ def render_member_text(text: str | None, *own_origins: str) -> Markup:
     return Markup("\n").join(render_paragraphs(text, *own_origins))
 
 
+def render_plain_text(text: str) -> Markup:
+    """Render a member's text at little cost: without links or formatting, and with direction marks as code points."""
+    normalized = normalize_line_breaks(text[:MAX_TEXT_LENGTH])
+    code_points = {ord(mark): format_code_point(mark) for mark in set(normalized) if CONTROL_OR_MARK.match(mark)}
+    return Markup(f"<p>{_escape_lines(reveal_controls(normalized.translate(code_points)))}</p>")
+
+
 def render_paragraphs(text: str | None, *own_origins: str, anchors: bool = False) -> list[Markup]:
     """Render a text like `render_member_text`, with one element for each entry of `list_paragraphs`.
 

@@ -201,7 +201,7 @@ SUBLAYERS: dict[str, list[str]] = {
         "operation_hooks",  # the texts and pages of the operations of features
         "search_text",  # which spellings a search treats as equal
         "hosted_space",  # the disk that a hosted council may fill
-        "text_allowance",  # the work that the comments on one page may cause
+        "text_allowance",  # the work that the texts on one page may cause
         "upload_limits",  # the amount of data that is accepted at a time
         "json_file",  # a small file that is kept in memory too
     ],

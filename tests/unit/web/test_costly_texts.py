@@ -66,3 +66,22 @@ async def test_costly_comments_share_a_page_and_ordinary_ones_stay_whole(tmp_pat
         assert 'href="https://mill.test"' in html
         assert f'{last_costly}">And ' in html
         assert (await pages.page(ADA, last_costly)).count("mailto:") == 1000
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("kind", ["talk.summary", "talk.edit"])
+async def test_surplus_costly_texts_without_a_page_of_their_own_are_whole_but_plain(tmp_path, kind):
+    world = found_council()
+    proposal = world.proposal(ADA)
+    comment = world.say(BEN, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=("Yes.",))
+    on = proposal if kind == "talk.summary" else comment
+    route = "p" if kind == "talk.summary" else "w"
+    ordinary = "See https://mill.test"
+    costly = "* " * 5100 + "https://barn.test <i>1\u202e2"
+    for text in [ordinary, *[costly] * 5, ordinary]:
+        world.say(BEN, kind, {"on": on, "text": 0}, (on,), texts=(text,))
+    async with open_pages(tmp_path, world) as pages:
+        html = await pages.page(ADA, f"/{route}/{format_operation_id(on)}")
+    assert html.count('href="https://barn.test"') == 2
+    assert html.count("* " * 5100 + "https://barn.test &lt;i&gt;1[U+202E]2") == 3
+    assert html.count('href="https://mill.test"') == 2
