@@ -366,6 +366,22 @@ def test_the_last_qif_payment_can_begin_with_the_name_of_a_month() -> None:
     assert [payment.amount for payment in read_bank_file(data, "GBP").payments] == [5000, -500]
 
 
+@pytest.mark.parametrize(
+    ("end", "amounts"),
+    [
+        (b"DJan 15, 2027\nTGBP -5.00\nPShop", [5000, -500]),
+        (b"DFri, Jan 15, 2027\nT-5.00\nPShop", [5000, -500]),
+        (b"Downloaded today\nT&Cs apply", [5000]),
+        (b"Downloaded Jan 15, 2027\nU.S. Bank", [5000]),
+        (b"Downloaded Jan 15, 2027\nTotal 50.00", [5000]),
+        (b"Date: Jan 15, 2027\nTOTAL 50.00", [5000]),
+    ],
+)
+def test_a_last_qif_payment_is_told_from_remarks_by_its_amount(end: bytes, amounts: list[int]) -> None:
+    data = b"!Type:Bank\nDJan 14, 2027\nT50.00\nPN. Novak\n^\n" + end
+    assert [payment.amount for payment in read_bank_file(data, "GBP").payments] == amounts
+
+
 def test_a_remark_after_the_last_qif_payment_is_ignored() -> None:
     data = b"!Type:Bank\nD1/14'27\nT50.00\nPN. Novak\n^\n"
     assert read_bank_file(data + b"Downloaded 1/15/27\nTotal 50.00\n", "GBP") == read_bank_file(data, "GBP")
