@@ -16,7 +16,7 @@ from node.views.queries.node_key_proofs import build_key_proofs
 from node.web.admin.first_council import get_local_user
 from node.web.auth.local_users import is_administrator, save_administrator
 from node.web.cookies import BrowserRequest
-from node.web.council_move import HomeComputer, MovingCouncil, format_move_text, parse_move_text
+from node.web.council_move import HomeComputer, MovingCouncil, format_move_text, is_counted_by_host, parse_move_text
 from node.web.rendering import render_public_page
 from node.web.visits import AccessDenied, Hall, HallDependency
 from protocol.ids import parse_operation_id
@@ -85,12 +85,19 @@ def _check_can_bring(hall: Hall, user: int, moving: MovingCouncil) -> None:
     """Raise `Refused` if this computer already has another council than the one that is moving here.
 
     Once it has any council, raise `AccessDenied` unless `user` is an administrator, since the move makes them one.
+    Also raise it if this computer counts the council's votes without a host. Nothing is left to move then, and anyone
+    can write a link that names their own gate.
     """
     if hall.service.councils and not is_administrator(user, hall.local.config.hall_path):
         raise AccessDenied
     council_ids = {id for id, council in hall.service.councils.items() if not council.charter.chooses}
     if council_ids - {parse_operation_id(moving.council)}:
         raise Refused("bring", "This computer already has another council.")
+    for id in council_ids:
+        council = hall.service.councils[id]
+        is_teller = any(teller.node == hall.service.node for teller in council.head.tellers)
+        if is_teller and not is_counted_by_host(hall, council):
+            raise AccessDenied
 
 
 ROUTES = [bring_council, show_bringing]

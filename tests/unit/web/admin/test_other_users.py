@@ -5,6 +5,7 @@ import pwd
 
 import pytest
 
+from node.engine.p2p.resting_peers import RestingPeers
 from node.runtime.gateway.client import GatewayClient
 from node.web.auth.local_users import is_administrator
 from node.web.council_move import MovingCouncil, format_move_text
@@ -31,6 +32,7 @@ def test_only_an_administrator_brings_a_council_that_is_here_already(tmp_path, m
         return "mill.valley.test"
 
     monkeypatch.setattr(GatewayClient, "use", accept_invitation)
+    monkeypatch.setattr(RestingPeers, "is_resting", lambda *_: True)  # A host counts, so the council can still move.
     with run_in_thread(tmp_path / "home") as node:
         owner = Browser.at(node.home.config)
         other = owner._replace(user=STRANGER)

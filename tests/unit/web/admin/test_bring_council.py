@@ -1,0 +1,27 @@
+"""Tests that a link to "Move to this computer" cannot change the gate of an established server."""
+
+import pytest
+
+from node.runtime.gateway.client import GatewayClient
+from node.web.council_move import MovingCouncil, format_move_text
+from protocol.ids import format_operation_id
+from tests.support.councils.small_councils import Person
+from tests.support.nodes.homes import run_in_thread
+from tests.support.pages.local_browser import Browser
+
+
+@pytest.mark.slow
+def test_no_council_moves_to_the_computer_that_counts_its_votes(tmp_path, monkeypatch):
+    used = []
+
+    async def accept_invitation(self, text):
+        used.append(text)
+
+    monkeypatch.setattr(GatewayClient, "use", accept_invitation)
+    with run_in_thread(tmp_path / "home") as node:
+        owner = Browser.at(node.home.config)
+        assert owner.begins(Person("Ana")).status == 200
+        (council,) = map(format_operation_id, node.node.service.councils)
+        text = format_move_text(MovingCouncil(council, "Mill", council, [], "Eve's gate", "https://mill.valley.test"))
+        assert (owner.ask("POST", "/begin/bring", {"text": text}).status, used) == (403, [])
+        assert owner.ask("GET", f"/bring?council={text}").status == 403
