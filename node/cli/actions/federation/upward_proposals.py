@@ -146,7 +146,7 @@ def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, st
     _show_taking_up(delegate, title, text, matter, status.destination_name if goes_further(plan) else None)
     if delegate.asks and status.copy is not None and status.state != "taken up" and not goes_further(plan):
         _confirm_earlier_copy(delegate, status.copy)
-    copy = take_up(delegate, plan, original, matter, partial(check_new_text, delegate))
+    copy = take_up(delegate, plan, original, matter, partial(check_new_text, delegate, matter=matter))
     if not goes_further(plan):
         return copy, f"You took '{title}' up to {one_line(status.parent_name)}, word for word, and agreed to it there."
     if is_dry_run():  # The node has not seen the copy.

@@ -62,10 +62,12 @@ def confirm_riders(signer: Signer, plan: MotionPlan) -> None:
         _refuse_riders(signer, version, "type the command again.")
 
 
-def check_new_text(signer: Signer, version: str) -> None:
+def check_new_text(signer: Signer, version: str, matter: str) -> None:
     """At a terminal, raise `Refused` if someone else has attached a rider to a text that the command has just made."""
     if signer.asks and fetch_assent_steps(signer, version, version).riders_to_read:
-        _refuse_riders(signer, version, f"type: moot vote {version} yes -c {signer.council.council}")
+        vote = f"type: moot vote {version} yes -c {signer.council.council}"
+        # Only a motion records the matter, so `moot vote` would move the text for all communes.
+        _refuse_riders(signer, version, "type the command again." if matter else vote)
 
 
 def _refuse_riders(signer: Signer, version: str, advice: str) -> NoReturn:
