@@ -14,7 +14,7 @@ from protocol.log.operation import MAX_CONTENTS, Content
 from tests.life.commune import Commune, ImpossibleAction
 from tests.support.councils.small_councils import attachment
 
-__all__ = ["SIGNING_TIMES", "Author"]
+__all__ = ["SIGNING_TIMES", "Author", "list_stray_questions"]
 
 TEXTS: Final = (
     "", " ", "x" * 3000, "%% {0}", "<b>&amp;</b>", "\u202e\u0000\ud7ff", "1e999", "✗", "9" * 400, "a\n" * 900,
@@ -33,6 +33,15 @@ These are 1970, the last day that calendars can show, and almost the latest time
 """
 TRIES: Final = 40
 """How many random contents of one kind of operation to try until the council accepts one."""
+_STRAY_SETTINGS: Final = ("best", "budget", "costs", "classes", "shares")
+"""Settings that every ballot can have. They are only validated if its counting rule reads them."""
+_STRAY_VALUES: Final[tuple[Any, ...]] = ([9000, 9000], [], 2**53 - 1, "x", [["x", 1, 0]])
+
+
+def list_stray_questions(question: dict[str, Any]) -> list[dict[str, Any]]:
+    """Return copies of a ballot's question with arbitrary values in the settings that its rule ignores."""
+    own = question.get("settings", {})
+    return [question | {"settings": dict.fromkeys(_STRAY_SETTINGS, value) | own} for value in _STRAY_VALUES]
 
 
 class Author:

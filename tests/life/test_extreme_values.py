@@ -4,7 +4,7 @@ import re
 from contextlib import suppress
 from pathlib import Path
 from random import Random
-from typing import Final
+from typing import Any, Final
 
 import pytest
 
@@ -22,7 +22,7 @@ from protocol.ids import format_operation_id
 from protocol.log.operation import Content
 from tests.attacks.councils import found_with_members, leave, membership, new_tellers, revoke
 from tests.life.commune import DAY, Actor, Commune, ImpossibleAction
-from tests.life.extreme_values import SIGNING_TIMES, Author
+from tests.life.extreme_values import SIGNING_TIMES, Author, list_stray_questions
 from tests.life.page_links import find_broken_pages, serve_pages
 from tests.life.stories import commune_after
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
@@ -33,8 +33,16 @@ from tests.support.councils.small_councils import Person, Teller, attachment
 from tests.support.councils.small_councils import seed as derive_seed
 from tests.support.federations.federations import build_application, build_mandate, epochs_from, pack_epochs
 from tests.support.harness.repetitions import repetitions
+from tests.support.pages.page_client import plain_page_text
 from tests.vectors.chosen_people import choose, found_group, sign_acceptance
-from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, decide, run_tellers
+from tests.vectors.council_histories import (
+    PunctualWitness,
+    cast_in_ballot,
+    charter_change,
+    decide,
+    open_ballot,
+    run_tellers,
+)
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
@@ -289,3 +297,39 @@ async def test_a_malformed_operation_breaks_no_page_of_its_author_or_of_comments
             assert back.endswith(own) or (await pages.asks(ada, f"/{back}"))[0] == 200
         for path in ("/me", "/me?show=activity", f"/us/{format_operation_id(membership(c.world, ben))}"):
             assert (await pages.asks(ben, path))[0] == 200
+
+
+@pytest.mark.parametrize(
+    ("question", "choice"),
+    [
+        ({"rule": "majority-simple/1"}, "yes"),
+        ({"rule": "approval/1", "options": ["Oak", "Elm"]}, [0]),
+        ({"rule": "score/1", "options": ["Oak", "Elm"], "settings": {"best": 5}}, [5, 0]),
+        ({"rule": "equal-shares-cost/1", "options": ["Oak"], "settings": {"budget": 8, "costs": [8]}}, [[0, 1]]),
+    ],
+    ids=["majority", "approval", "score", "budget"],
+)
+async def test_settings_that_a_rule_ignores_break_no_result_and_change_no_sum(
+    question: dict[str, Any], choice: Any, tmp_path: Path
+) -> None:
+    c = commune_after("Ada ask")
+    world = c.world
+    lines = [["ours", b"", 500], ["place", b"till", -500]]
+    c.say("Ada", "book.entry", {"day": "2026-09-21", "unit": "EUR", "lines": lines})
+    tellers = [TellerTasks(c.council, world.teller.seed, PunctualWitness())]
+    ballots = [open_ballot(world, tellers, one) for one in (question, *list_stray_questions(question))]
+    for ballot in ballots:
+        for who in c.people.values():
+            cast_in_ballot(world, ballot, who.person, choice)
+    run_tellers(world, tellers, 2000)
+    assert all(c.council.box.ballots[ballot].certified for ballot in ballots)
+    reader = c.people["Cyd"].person
+    sums = []
+    async with serve_pages(tmp_path, c) as pages:
+        for id in map(format_operation_id, ballots):
+            shown = [await pages.page(reader, path) for path in (f"/b/{id}", f"/till/decision/{id}")]
+            sums.append([re.findall(r"€[\d,.]+", plain_page_text(page)) for page in shown])
+        for path in ("", "/decided", "/till", "/month"):
+            await pages.page(reader, path)
+        assert not pages.node.arrival_counts.faults.latest
+    assert sums == [sums[0]] * len(ballots)
