@@ -48,6 +48,7 @@ _MAX_AUTHORITY: Final = 900
 _MAX_LINKS: Final = 3_000
 _MAX_MARKS: Final = 10_000
 """A text with more direction marks and controls shows them all, since judging each of them takes too long."""
+_MAX_PLAIN_MARKS: Final = 1_000
 
 
 class _LinkAllowance:
@@ -78,10 +79,17 @@ def render_member_text(text: str | None, *own_origins: str) -> Markup:
 
 
 def render_plain_text(text: str) -> Markup:
-    """Render a member's text at little cost: without links or formatting, and with direction marks as code points."""
+    """Render a member's text at less cost: without links or formatting, but with its words in the same order."""
     normalized = normalize_line_breaks(text[:MAX_TEXT_LENGTH])
-    code_points = {ord(mark): format_code_point(mark) for mark in set(normalized) if CONTROL_OR_MARK.match(mark)}
-    return Markup(f"<p>{_escape_lines(reveal_controls(normalized.translate(code_points)))}</p>")
+    marks = CONTROL_OR_MARK.findall(normalized)
+    if len(marks) > _MAX_PLAIN_MARKS:
+        normalized = normalized.translate({ord(mark): format_code_point(mark) for mark in set(marks)})
+    if not _RIGHT_TO_LEFT.search(normalized):  # Then no paragraph needs a direction of its own.
+        return Markup(f"<p>{_escape_lines(reveal_controls(normalized))}</p>")
+    return Markup("\n").join(
+        _wrap_paragraph(normalized, one, "prose", _escape_lines(reveal_controls(one.text)))
+        for one in list_paragraphs(normalized)
+    )
 
 
 def render_paragraphs(text: str | None, *own_origins: str, anchors: bool = False) -> list[Markup]:

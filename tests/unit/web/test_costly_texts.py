@@ -8,9 +8,17 @@ import pytest
 from node.formats.texts.paragraphs import MAX_PARAGRAPHS
 from node.support.unicode_forms import normalize
 from node.web.formatted_text import render_member_text, render_paragraphs
+from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.phone_requests import ADA, BEN, found_council
+from tests.vectors.council_histories import PunctualWitness, open_ballot, run_tellers
+
+_YES_OR_NO = {"rule": "majority-simple/1"}
+
+
+def _list_tellers(world):
+    return [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
 
 
 @pytest.mark.parametrize("sign", ".)")
@@ -85,3 +93,33 @@ async def test_surplus_costly_texts_without_a_page_of_their_own_are_whole_but_pl
     assert html.count('href="https://barn.test"') == 2
     assert html.count("* " * 5100 + "https://barn.test &lt;i&gt;1[U+202E]2") == 3
     assert html.count('href="https://mill.test"') == 2
+
+
+@pytest.mark.trio
+async def test_costly_questions_do_not_turn_another_voting_paper_around(tmp_path):
+    world = found_council()
+    tellers = _list_tellers(world)
+    lines = ["PayPal עולה יותר ממזומן.", "\u200fהיתרה היא \u200e-50.", "שלום pays Ben 20."]
+    terms = {"epoch": world.council.head.digest, "question": _YES_OR_NO, "deadline": world.clock + 2 * 86_400_000}
+    text = "\n\n".join([*lines * 20, "<i>א 1\u200f2\u202e"])
+    for who, words in [(BEN, "* " * 5100), (BEN, "* " * 5100), (ADA, text)]:
+        terms["deadline"] += 1
+        world.say(who, "ballot.open", {"title": 0, "text": 1, **terms}, texts=("Fees", words))
+        run_tellers(world, tellers, 0, "teller.accept")
+    voter = list(world.council.head.members)[-1]
+    async with open_pages(tmp_path, world) as pages:
+        html = await pages.page(ADA, f"/paper/{format_operation_id(voter)}")
+    for line, direction in zip(lines, ["rtl", "rtl", "ltr"], strict=True):
+        assert html.count(f'<p dir="{direction}">{line}</p>') == 20
+    assert "&lt;i&gt;א 1[U+200F]2[U+202E]" in html
+
+
+@pytest.mark.trio
+async def test_the_texts_that_a_vote_names_share_its_page(tmp_path):
+    world = found_council()
+    texts = [world.proposal(ADA, f"Plan {number}", "* " * 5100 + "https://barn.test") for number in range(4)]
+    ballot = open_ballot(world, _list_tellers(world), _YES_OR_NO, tuple(texts), pins=texts)
+    async with open_pages(tmp_path, world) as pages:
+        html = await pages.page(BEN, f"/b/{format_operation_id(ballot)}")
+    assert html.count('href="https://barn.test"') == 2
+    assert html.count("* " * 5100 + "https://barn.test") == 2
