@@ -221,6 +221,12 @@ def list_grids(rows: Sequence[Row]) -> Iterator[PaymentGrid]:
                     yield grid
 
 
+def is_amount(cell: str) -> bool:
+    """Return whether a cell can be read as an amount of money other than 0."""
+    parser = _CellParser()
+    return any(parser.amount(cell, point) for point in ",.")
+
+
 class _CellParser:
     """Parses the cells of a bank's table as dates or as amounts of money.
 

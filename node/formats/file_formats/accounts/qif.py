@@ -4,6 +4,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from node.formats.file_formats.accounts.payment_grid import is_amount
 from node.formats.file_formats.spreadsheets.text_tables import Row
 
 _FILE_STARTS: Final = ("!type:", "!account", "!option:", "!clear:")
@@ -11,8 +12,6 @@ _PAYMENT_SECTIONS: Final = ("bank", "cash", "ccard", "oth a", "oth l")
 """Sections with payments. The others list categories or investments."""
 _YEAR_SEPARATOR: Final = re.compile(r"\s*['/]\s*")
 """The separator before the year, as in `1/ 5'27`, which is 1/5/27."""
-_AMOUNT_START: Final = re.compile(r"(?:\W\D{0,5}|[A-Z]{3}\W*)?\d")
-"""An amount up to its first digit, as in `-5`, `(£5` or `GBP -5`."""
 _FIELD_LETTERS: Final = "DPMT"
 _HEADINGS: Final = ["Date", "Payee", "Memo", "Amount"]
 
@@ -57,4 +56,4 @@ def _has_date_and_amount(fields: Mapping[str, str]) -> bool:
     amount = fields.get("T")
     if not day or amount is None:
         return False
-    return day[0].isdecimal() or _AMOUNT_START.match(amount) is not None
+    return day[0].isdecimal() or is_amount(amount)

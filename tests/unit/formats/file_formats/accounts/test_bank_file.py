@@ -371,6 +371,8 @@ def test_the_last_qif_payment_can_begin_with_the_name_of_a_month() -> None:
     [
         (b"DJan 15, 2027\nTGBP -5.00\nPShop", [5000, -500]),
         (b"DFri, Jan 15, 2027\nT-5.00\nPShop", [5000, -500]),
+        (b"DJan 15, 2027\nTUS$5.00\nPShop", [5000, 500]),
+        (b"DATE: Jan 15, 2027\nTIME: 10:30", [5000]),
         (b"Downloaded today\nT&Cs apply", [5000]),
         (b"Downloaded Jan 15, 2027\nU.S. Bank", [5000]),
         (b"Downloaded Jan 15, 2027\nTotal 50.00", [5000]),
