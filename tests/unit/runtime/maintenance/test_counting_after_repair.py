@@ -34,7 +34,7 @@ async def test_a_repaired_teller_counts_all_votes_that_can_return(tmp_path, lost
     config = Config(tmp_path / "hall", LOOPBACK)
     async with node_at(config.home, keys=keys_of(HALL), clock=lambda: NOON + MINUTE) as hall:
         await hall.service.submit([wire(one) for one in world.said])
-        await settled(hall, hall.service.get_council(id).box.ballots[scene.ballot].accepted)
+        await settled(hall, lambda: bool(list_saved(hall, id, "teller.accept")))
         shared = [wire(one) for one in hall.service.list_envelopes(id)]
         for number in range(comments):
             world.clock = NOON
@@ -58,13 +58,11 @@ async def test_a_repaired_teller_counts_all_votes_that_can_return(tmp_path, lost
             await member.service.submit(shared)
             await hall.service.fetch_council(id, [(member.host.peer, ())])
             await hall.peer_connections.add_peer(parse_address(address(member)))
-            await settled(hall, lambda: id in hall.service.councils and bool(list_closes(hall, id)))
-            (close,) = list_closes(hall, id)
-    assert (vote in close) == is_counted
+            await settled(hall, lambda: id in hall.service.councils and bool(list_saved(hall, id, "teller.close")))
+            (close,) = list_saved(hall, id, "teller.close")
+    assert (vote in close.contents[close.operation.body["casts"]].data) == is_counted
     assert any(config.home.glob(BUNDLE_PATTERN)) != is_counted
 
 
-def list_closes(node, council):
-    """Return the encoded list of votes of each close."""
-    closes = [one for one in node.service.list_envelopes(council) if one.operation.kind == "teller.close"]
-    return [one.contents[one.operation.body["casts"]].data for one in closes]
+def list_saved(node, council, kind):
+    return [one for one in node.service.list_envelopes(council) if one.operation.kind == kind]
