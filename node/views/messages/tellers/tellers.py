@@ -82,9 +82,9 @@ def describe_teller_quorum(profile: str) -> str | None:
     if f == 0:
         dishonesty = "but a dishonest one could leave out votes, or split the council"
     elif f == 1:
-        dishonesty = "and a dishonest one can do no harm"
+        dishonesty = "and a dishonest one cannot forge a count"
     else:
-        dishonesty = f"and {f} dishonest ones can do no harm"
+        dishonesty = f"and {f} dishonest ones cannot forge a count"
     return f"{q} of the {n} have to be on and reach each other, {dishonesty}."
 
 
