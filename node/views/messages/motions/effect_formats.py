@@ -18,7 +18,8 @@ from protocol.time_units import DAY_MS
 
 _ENDLESS: Final = 36_500 * DAY_MS
 _DOUBLE_QUOTES: Final = re.compile('["“”„«»]')
-_ISOLATES: Final = re.compile("[\u2068\u2069]")
+_ISOLATES: Final = re.compile("[\u200e\u200f]?\u2068|\u2069")
+"""The marks that `Language` puts around words in the other writing direction, and before a list of them."""
 _ODD_NAME: Final = re.compile('[,،;:\x00-\x1f\x7f-\x9f"“”„«»⟨\u2028-\u202e\u2066\u2067]')
 """What lets a name pose as a list, a label or a quotation."""
 
