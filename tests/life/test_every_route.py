@@ -16,6 +16,7 @@ from node.web.app import _build_litestar_app, build_closed_litestar_app, build_l
 from node.web.route_access import OPEN_ROUTES
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, remove, revoke
+from tests.life import stories
 from tests.life.page_links import serve_pages
 from tests.life.test_all_texts import live_a_while
 from tests.support.councils import small_councils
@@ -57,8 +58,10 @@ def fill(pattern, council, other):
 def live_with_marks():
     """Return a commune that has used each feature, with markup at the end of its names and texts."""
     plain = small_councils.attachment
-    with mock.patch.object(
-        small_councils, "attachment", lambda text: plain(text if text[:1] in "{[<" else text + MARK)
+    with (
+        mock.patch.object(small_councils, "attachment", lambda text: plain(text if text[:1] in "{[<" else text + MARK)),
+        # A cached commune would lack the marks, or pass them on to other tests.
+        mock.patch.object(stories, "_pickle_new_commune", stories._pickle_new_commune.__wrapped__),
     ):
         return live_a_while()
 
