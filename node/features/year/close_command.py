@@ -6,6 +6,7 @@ Once the council adopts the report, the accounting entries that it covers can no
 import click
 
 from node.cli.actions.answer_hints import suggest_agreement
+from node.cli.actions.duplicates import confirm_second_proposal
 from node.cli.actions.signing import unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
@@ -42,6 +43,7 @@ def close(caller: CommandContext, title: str, unit: str | None) -> None:
     if not title.strip():
         raise Refused("title", "The report needs a title, such as 2027.")
     signer = unlock_signer(caller, members_only=True)
+    confirm_second_proposal(signer, title)
     sums = signer.client.get(f"{signer.path}/year", YearAnswer, unit=unit and unit.upper())
     text = format_proposal_text(format_report(sums, terminal_language()))
     proposal = signer.sign("proposal.open", title=" ".join(title.split()), text=text)

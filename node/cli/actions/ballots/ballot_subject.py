@@ -5,14 +5,14 @@ An effect is the change that a decision makes, such as a new rule or an adopted 
 
 from typing import Any
 
-from node.cli.actions.ballots.ballots import list_running_ballots, quoted_title
+from node.cli.actions.ballots.ballots import quoted_title
 from node.cli.actions.discussion.proposals import check_not_reserved, get_latest_version, get_named_version
 from node.cli.actions.discussion.version_output import describe_author, fetch_changes, format_for_signing
+from node.cli.actions.duplicates import SECOND_VOTE_QUESTION, describe_same_vote
 from node.cli.actions.signing import Signer
-from node.cli.terminal.advice import name_council
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.consent import get_consent, is_typed_by_person
-from node.cli.terminal.formatting import print_notes, short_id
+from node.cli.terminal.formatting import print_notes
 from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_member, pick_operation, pick_request
 from node.client.motions import build_admission
 from node.errors import Refused
@@ -49,7 +49,7 @@ def warn_before_opening(signer: Signer, title: str, params: dict[str, Any]) -> N
     A person at a terminal is then asked whether she means it. A script only gets the warnings.
     """
     doubts = {
-        "Open a second vote?": _describe_same_vote(signer, title),
+        SECOND_VOTE_QUESTION: describe_same_vote(signer, title),
         "Open a separate vote?": _describe_same_proposal(signer, title, params),
         "Open it with these options anyway?": _describe_yes_and_no(params),
     }
@@ -79,16 +79,6 @@ def _describe_yes_and_no(params: dict[str, Any]) -> list[str]:
         f"Warning: {YES_NO_WARNING}",
         "For a yes-or-no vote, in which members can also abstain, leave out --option.",
     ]
-
-
-def _describe_same_vote(signer: Signer, title: str) -> list[str]:
-    for line in list_running_ballots(signer.client, signer.council.council):
-        if line.is_undecided and is_whole_title(line.title, title):
-            return [
-                f"Warning: a vote called {quoted_title(line.title)} is already running. Each would have its own result.",
-                name_council(f"To see it: moot ballot show {short_id(line.ballot)}"),
-            ]
-    return []
 
 
 def _describe_same_proposal(signer: Signer, title: str, params: dict[str, Any]) -> list[str]:
