@@ -4,7 +4,9 @@ import re
 from collections.abc import Callable
 from typing import Final
 
-_COMMAND: Final = re.compile(r'(?<=[: ]\smoot )(?:"[^"]*"|[^"\n])+?(?=(?<!\.)[.,;](?: |$)|\)| \(|$)')
+_COMMAND: Final = re.compile(
+    r"""(?<=[: ]\smoot )(?>"[^"]*"|(?<= )'[^'\n]*'|[^"\n])+?(?=(?<!\.)[.,;](?: |$)|\)| \(|$)"""
+)
 _HAS_COUNCIL: Final = re.compile(r" -c | --help| bafy")
 """Matches commands that need no `-c`. An id selects its council."""
 

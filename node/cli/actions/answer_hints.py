@@ -9,10 +9,12 @@ import click
 from node.cli.actions.open_questions import OpenQuestion, QuestionFinder
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.advice import is_read_at_terminal
-from node.cli.terminal.context import CommandContext, list_home_people
+from node.cli.terminal.context import OFFLINE, CommandContext, list_home_people
+from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import short_id
-from node.cli.terminal.selection import TYPEABLE_TITLE, format_council_argument
+from node.cli.terminal.selection import TYPEABLE_TITLE, command_argument, format_council_argument
 from node.support.name_matching import LATEST_WORDS, normalized_name
+from node.support.system.shell import quote_argument
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.pending import TurnAnswer
 
@@ -33,6 +35,25 @@ def format_script_command(question: OpenQuestion) -> str:
     """Return the command with which a script answers a question, without `-c`."""
     how = "" if question.kind == "agreement" else question.how
     return f"moot {_SCRIPT_COMMANDS[question.kind]} {short_id(question.id)} {how}".rstrip()
+
+
+def format_assent_command(finder: QuestionFinder, question: OpenQuestion) -> str:
+    """Return the `moot assent` that a script uses in place of the running `moot ballot cast`, with the same options."""
+    ctx = click.get_current_context()
+    caller = ctx.ensure_object(CommandContext)
+    label = command_argument(finder.client, question.origin, question.id, question.title)
+    chosen = short_id(question.origin) if len(finder.councils) > 1 else None
+    values = {
+        "--as": caller.name if caller.seat is None else f"{caller.name or ''}@{caller.seat}",
+        "-c": caller.council or chosen,
+        "--seconds": None if ctx.params["seconds"] is None else f"{ctx.params['seconds']:g}",
+        "--passphrase-fd": caller.passphrase_fd,
+        "--offline": ctx.meta.get(OFFLINE),
+    }
+    flags = {"--wait": ctx.params["wait"], "--yes": caller.yes, "--json": caller.as_json, "--dry-run": is_dry_run()}
+    options = [f"{name} {quote_argument(str(value))}" for name, value in values.items() if value is not None]
+    options += [name for name, is_set in flags.items() if is_set]
+    return " ".join(["moot assent", label, *options])
 
 
 def format_vote_command(finder: QuestionFinder, question: OpenQuestion, how: str) -> str:
@@ -105,11 +126,21 @@ def suggest_command(turn: TurnAnswer, council_option: str = "", label: str | Non
     return suggest_answer(command, turn.id, how, turn.council)
 
 
+def _is_reader_known() -> bool:
+    """Return whether the output goes to a terminal, at a computer that has someone's key."""
+    return is_read_at_terminal() and bool(list_home_people(click.get_current_context().ensure_object(CommandContext)))
+
+
+def is_action_offered(council: str) -> bool:
+    """Return whether to suggest signing in the council with this id. At a terminal, the reader has to be able to."""
+    return not _is_reader_known() or _get_finder().can_sign(council)
+
+
 def is_answer_offered(id: str, council: str | None = None) -> bool:
     """Return whether to say how an item is answered. At a terminal, someone whose key is here has to be able to.
 
     council: the id of the council in which they would have to answer, or None for any.
     """
-    if not is_read_at_terminal() or not list_home_people(click.get_current_context().ensure_object(CommandContext)):
+    if not _is_reader_known():
         return True
     return any(one.id == id and council in (None, one.home.council) for one in _get_finder().find(id))

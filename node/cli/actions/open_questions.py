@@ -94,9 +94,13 @@ class QuestionFinder:
             for line in self.councils
         }
 
+    def can_sign(self, council: str) -> bool:
+        """Return whether one of these people is a member or a delegate in the council with this id."""
+        return bool(self._signers.get(council))
+
     @property
     def _homes(self) -> list[CouncilLine]:
-        return [line for line in self.councils if self._signers[line.council]]
+        return [line for line in self.councils if self.can_sign(line.council)]
 
     @property
     def _voting_homes(self) -> list[CouncilLine]:
@@ -206,13 +210,33 @@ class QuestionFinder:
                 yield OpenQuestion("approval", text.ballot, list_approval_titles(text)[0], home, text.council, how)
 
     def _find_motions(self, query: str) -> Iterator[OpenQuestion]:
-        for home in [] if is_copied_id(query) else self._homes:
-            motions = self.client.get(f"/v1/councils/{home.council}/motions", list[MotionAnswer])
-            # Texts and answers to the federation are found under their own titles, where yes means something else.
-            plain = [one for one in motions if one.state == "open" and one.kind not in ("adopt", "instruct")]
-            for motion in find_by_title(plain, query, lambda one: [one.effect_title, one.words]):
-                title = motion.effect_title or motion.words
-                yield OpenQuestion("agreement", motion.motion, title, home, home.council, "yes")
+        for home in self._homes:
+            for motion in find_motions(self.client, home.council, query):
+                if motion.open:
+                    yield OpenQuestion("agreement", motion.id, motion.title or "", home, home.council, "yes")
+
+
+def find_motions(client: Client, council: str, query: str) -> list[Resolved]:
+    """List a council's open motions whose words `query` names. If there are none, list those that are not open."""
+    motions = [] if is_copied_id(query) else client.get(f"/v1/councils/{council}/motions", list[MotionAnswer])
+    # Texts and answers to the federation are found under their own titles, where yes means something else.
+    plain = [one for one in motions if one.kind not in ("adopt", "instruct")]
+
+    def search(among: list[MotionAnswer]) -> list[MotionAnswer]:
+        return find_by_title(among, query, lambda one: [one.effect_title, one.words])
+
+    return [
+        Resolved(
+            id=one.motion,
+            council=council,
+            kind="motion.move",
+            title=one.effect_title or one.words,
+            author=one.mover.name,
+            time=one.time,
+            open=one.state == "open",
+        )
+        for one in search([one for one in plain if one.state == "open"]) or search(plain)
+    ]
 
 
 def fetch_answerable(client: Client, council: str, ballot: str) -> AskedItem | None:

@@ -5,10 +5,11 @@ from collections.abc import Sequence
 import click
 
 from node.cli.actions.members.group_admission import admit_applicants, assent_to_admissions
+from node.cli.actions.members.request_output import show_requests
 from node.cli.actions.motions.motions import wait_for_decision, withdraw_duplicate_assents
 from node.cli.actions.motions.sole_decisions import alone_option, explain_missing_say
 from node.cli.actions.signing import check_can_sign, connect_to_node, unlock_signer
-from node.cli.actions.wait_for_effect import describe_endorsement_step, describe_motion_status, wait_until
+from node.cli.actions.wait_for_effect import describe_motion_status, wait_until
 from node.cli.terminal.advice import is_read_at_terminal, print_advice
 from node.cli.terminal.context import (
     CommandContext,
@@ -18,7 +19,7 @@ from node.cli.terminal.context import (
     pass_command_context,
     signing_options,
 )
-from node.cli.terminal.formatting import indent, one_line, print_json, print_lines, print_notes, short_id
+from node.cli.terminal.formatting import one_line, print_json, print_lines, print_notes, short_id
 from node.cli.terminal.selection import council_option, pick_council, pick_member, pick_request, wait_options
 from node.client import Client
 from node.errors import Refused
@@ -81,7 +82,7 @@ def command(
         requests = _wait_for_requests(client, line.council, wait_for or 0, seconds)
         if caller.as_json and not everybody:
             return print_json({"requests": requests})
-        _show_requests(requests, everybody or caller.as_json, details)
+        show_requests(requests, everybody or caller.as_json, details)
         if not everybody:
             if len(requests) > 1 and line.members == 1:
                 # A person who is admitted alone has to agree to the admission of all who come later.
@@ -122,30 +123,6 @@ def _suggest_admission(client: Client, caller: CommandContext, council: str, req
     members = {one.person for one in client.get(f"/v1/councils/{council}/roll", list[MemberAnswer])}
     signers = [one.name for one in list_home_people(caller) if one.person in members]
     return f"moot admit {who} --as {quote_argument(signers[0]) if len(signers) == 1 else 'YOU'}"
-
-
-def _show_requests(requests: Sequence[RequestAnswer], to_stderr: bool, details: bool) -> None:
-    """Print who asks to join the council, with the letter that each of them wrote.
-
-    to_stderr: whether to print to stderr, because stdout is for the command's own answer.
-    details: whether to add each request's id and the applicant's public key, which can be compared with the key on
-        their computer.
-    """
-    if not requests:
-        (print_notes if to_stderr else print_lines)("No one is asking to join.")
-    for request in requests:
-        note = " Someone has already agreed." if request.motions else ""
-        if request.waits is not None:
-            note = f" The delegates agree. {describe_endorsement_step(request.waits)}"
-        (print_notes if to_stderr else print_lines)(f"{one_line(request.name)} wants to join.{note}")
-        if request.letter:
-            (print_notes if to_stderr else print_lines)(indent(request.letter))
-        if details:
-            (print_notes if to_stderr else print_lines)(f"    {request.person}, request {short_id(request.request)}")
-    if requests:
-        (print_notes if to_stderr else print_lines)(
-            "Anyone with an invitation can enter any name, so ask these people whether it was them. To compare keys, type 'moot admit --details' here, and 'moot key show' on their computer."
-        )
 
 
 def _find_request(client: Client, council: str, query: str, as_json: bool) -> RequestAnswer | None:

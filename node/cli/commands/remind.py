@@ -17,6 +17,7 @@ from node.cli.terminal.advice import make_pasteable
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import (
+    clean_text,
     format_end,
     format_time_left,
     indent,
@@ -27,8 +28,10 @@ from node.cli.terminal.formatting import (
     short_id,
 )
 from node.cli.terminal.page_terms import use_page_terms
+from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import pick_council
 from node.client import Client
+from node.views.messages.ballots.ballot_status import describe_ballot_status
 from node.views.messages.ballots.missing_voters import list_missing_voters
 from node.views.messages.rule_versions import join_english_names
 from node.views.schemas import CouncilLine, MemberAnswer
@@ -57,7 +60,7 @@ def command(caller: CommandContext, ballot: str | None) -> None:
         ballot, title, deadline: The vote's id, title and deadline.
         here: The members who use this computer and have not voted.
         missing: Everyone who has not voted, as a list of PersonAnswer objects.
-        text: The reminder to send.
+        text: The reminder to send. It is empty if no one is missing, or if the vote is not open.
     """
 
     client = connect_to_node(caller)
@@ -76,6 +79,8 @@ def command(caller: CommandContext, ballot: str | None) -> None:
         members = {member.membership for member in roll if not member.absent}
         local_members = list_local_signers(client, line, local_names, roll) if ids else {}
         answers = [client.get(f"{path}/ballots/{id}", BallotAnswer) for id in ids]
+        if ballot is not None and not answers[0].takes_votes and not caller.as_json:
+            return _print_state(answers[0])
         pages = [find_ballot_url(client, line.council, answer.ballot) for answer in answers]
         reminders += [
             _build_reminder(answer, line, local_members, members, page)
@@ -156,7 +161,7 @@ def _build_reminder(
         "here": [local_members[membership] for membership in eligible if membership in local_members],
         "missing": missing,
         "text": _format_message(answer, line, [person.name for person in missing], undelegated, page)
-        if missing
+        if missing and answer.takes_votes
         else "",
     }
 
@@ -186,6 +191,12 @@ def _format_message(
         f"{voting_body} {'is voting on' if answer.endorsement is None else 'asks'} {quoted_title(answer.title)} "
         f"{format_end(answer)}. Still to vote: {listed}. {instructions}"
     )
+
+
+def _print_state(answer: BallotAnswer) -> None:
+    print_lines(f"{quoted_title(answer.title)} is not open, so there is no one to remind.")
+    print_lines(f"  {clean_text(str(describe_ballot_status(answer, terminal_reader())))}")
+    print_lines(f"  To see it: moot ballot show {short_id(answer.ballot)}")
 
 
 def _print_reminder(reminder: dict[str, Any]) -> None:

@@ -7,6 +7,7 @@ from typing import Any, Final
 import click
 
 from node.cli.actions.answer_hints import format_vote_command
+from node.cli.actions.federation.reading_passes import is_missing
 from node.cli.actions.open_questions import OpenQuestion, QuestionFinder, QuestionKind
 from node.cli.actions.signing import check_can_sign, connect_to_node, unlock_signer
 from node.cli.commands.subcommands._ballot_cast import cast
@@ -16,6 +17,7 @@ from node.cli.terminal.context import CommandContext, json_option, pass_command_
 from node.cli.terminal.formatting import one_line, print_notes, short_id
 from node.cli.terminal.prompts import ask
 from node.cli.terminal.selection import (
+    BALLOT_KINDS,
     PROPOSAL_KINDS,
     ask_choice,
     council_option,
@@ -24,9 +26,10 @@ from node.cli.terminal.selection import (
     pick_operation,
     wait_options,
 )
+from node.client.own_computer import list_unread
 from node.errors import Refused
 from node.support.name_matching import LATEST_WORDS, normalized_name
-from node.views.schemas import ProposalAnswer
+from node.views.schemas import ProposalAnswer, Resolved
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.log import ProgressAnswer
 
@@ -65,7 +68,7 @@ def command(caller: CommandContext, /, title: str, answer: str | None, **params:
 
     You first see what you will sign and who can read it, and are then asked. If a vote and something else have the
     title, the vote is taken, and the other is mentioned. A delegate who wants to answer as a member names her commune
-    with -c.
+    with -c. If you come too early or too late, you see where the item stands, and nothing is signed.
 
     In a script, and with --yes, --json or --passphrase-fd, the command only casts a vote, as `moot ballot cast` does.
     For the other answers, scripts use `moot assent`, `moot endorse` and `moot mandate instruct`.
@@ -80,9 +83,16 @@ def command(caller: CommandContext, /, title: str, answer: str | None, **params:
     The same object as `moot ballot cast` prints.
     """
     ctx = click.get_current_context()
-    question = _pick_question(caller, title) if is_typed_by_person() else None
-    if question is None:
+    if not is_typed_by_person() or normalized_name(title) in LATEST_WORDS:
         ctx.invoke(cast, ballot=title, choice=answer, **params)
+        return
+    client = connect_to_node(caller)
+    check_can_sign(caller)
+    finder = QuestionFinder(client, [caller.keystore().person(caller.person())])
+    question = _pick_question(caller, finder, title)
+    if question is None:
+        ballot = title if _is_left_to_cast(caller, finder, title) else _pick_ballot_or_refuse(caller, finder, title)
+        ctx.invoke(cast, ballot=ballot, choice=answer, **params)
         return
     ctx.obj = caller = replace(caller, council=question.home.council)
     if readers := _describe_readers(caller, question):
@@ -97,12 +107,50 @@ def command(caller: CommandContext, /, title: str, answer: str | None, **params:
         _instruct(question, answer or _ask_answer(question), params)
 
 
-def _pick_question(caller: CommandContext, query: str) -> OpenQuestion | None:
-    """Return the question that the reader means, and mention the others. None leaves it to `moot ballot cast`."""
-    client = connect_to_node(caller)
-    check_can_sign(caller)
-    finder = QuestionFinder(client, [caller.keystore().person(caller.person())])
-    found = [] if normalized_name(query) in LATEST_WORDS else finder.find(query)
+def _is_left_to_cast(caller: CommandContext, finder: QuestionFinder, query: str) -> bool:
+    """Return whether `moot ballot cast` knows best what to do with a title under which no question was found.
+
+    It fetches a new delegate's federation, and says why someone cannot take part in a council or in its undecided vote.
+    """
+    client = finder.client
+    person = caller.keystore().person(caller.person()).person
+    if list_unread(client, person) and is_missing(client, caller.council, query):
+        return True
+    if not any(finder.can_sign(line.council) for line in finder.councils):
+        return True
+    council = None if caller.council is None else pick_council(client, caller.council).council
+    ballots = client.get("/v1/resolve", list[Resolved], what=query, council=council, kind="ballot")
+    return any(one.kind in BALLOT_KINDS and one.open and finder.can_sign(one.council) for one in ballots)
+
+
+def _pick_ballot_or_refuse(caller: CommandContext, finder: QuestionFinder, query: str) -> str:
+    """Find an item as `moot show` does. Return its id if it is a vote, and `moot ballot cast` can say what is wrong.
+
+    Otherwise print where it stands, and raise `Refused`.
+    """
+    from node.cli.actions.item_search import ItemAbove, pick_item
+    from node.cli.commands.show import command as show
+
+    item = pick_item(finder.client, caller.council, query)
+    line = item.line
+    if isinstance(item, ItemAbove):
+        id = item.asked.id
+    else:
+        id = item.operation.id
+        if item.operation.kind in BALLOT_KINDS and (item.operation.open or finder.can_sign(line.council)):
+            return id
+    ctx = click.get_current_context()
+    ctx.obj = replace(caller, council=line.council)
+    ctx.invoke(show, what=id)
+    # An applicant chooses her own name, so it must not turn an answer to something else into her admission.
+    if not isinstance(item, ItemAbove) and item.operation.kind == "council.request" and finder.can_sign(line.council):
+        raise Refused("not-answerable", "Nothing was signed: this command takes a request to join only by its id.")
+    raise Refused("not-answerable", "You cannot answer this now, so nothing was signed. See above for where it stands.")
+
+
+def _pick_question(caller: CommandContext, finder: QuestionFinder, query: str) -> OpenQuestion | None:
+    """Return the question that the reader means, and mention the others. None if she can answer nothing like it."""
+    found = finder.find(query)
     meant = finder.narrow(found, query, caller.council)
     if not meant:
         return None

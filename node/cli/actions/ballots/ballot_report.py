@@ -46,10 +46,10 @@ def _build_hints(caller: CommandContext, client: Client, answer: BallotAnswer) -
 
 
 def describe_answer_at_home(caller: CommandContext, client: Client, query: str) -> str | None:
-    """Say how the user answers an open question of a council above hers. None if `query` names no such question."""
+    """Say how the user answers or reads a question of a council above hers. None if `query` names no such question."""
     for line, members, _ in list_relevant_councils(client, list_home_people(caller)):
         item = find_asked(client, line.council, query) if members else None
-        if item is None or not item.open:
+        if item is None:
             continue
         path = f"/v1/councils/{line.council}/turns"
         option = f" -c {council_argument(client, line.council)}"
@@ -57,6 +57,8 @@ def describe_answer_at_home(caller: CommandContext, client: Client, query: str) 
         if turn := next((one for one in turns if one.id == item.id and "answer" in one.can), None):
             return f"To answer as a member of {one_line(line.name)}: {suggest_command(turn, option)}"
         hint = f"To see it as a member of {one_line(line.name)}: moot show {short_id(item.id)}{option}"
+        if not item.open:
+            return f"It is not open for answers. {hint}"
         if item.binds is None and item.reported_by is None:
             return f"Your time to answer is over, or your commune has not been asked. {hint}"
         return hint

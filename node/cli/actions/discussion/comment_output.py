@@ -60,11 +60,8 @@ def describe_hiding(folding: FoldingAnswer | None) -> str | None:
     return "hidden: " + "; ".join(one_line(request.reason or "", 80) for request in folding.words if request.hidden)
 
 
-def show_talk(talk: TalkAnswer, label: str) -> None:
-    """Print a talk with its comments.
-
-    label: the name for the talk in suggested commands.
-    """
+def show_talk(talk: TalkAnswer) -> None:
+    """Print a talk with its comments."""
     missing = "(deleted)" if talk.erased else "(title missing)"
     print_lines(one_line(talk.title or missing, 200))
     print_lines(f"  A talk. It decides nothing. Started by {clean_text(talk.author.name)}, {format_time(talk.time)}")
@@ -74,4 +71,3 @@ def show_talk(talk: TalkAnswer, label: str) -> None:
         print_lines([indent(talk.text)] if talk.text else [], hang=0)
         print_lines(format_files(talk.files))
     show_comments(talk.comments)
-    print_lines(["", f"To comment: moot comment {label} --text TEXT"])

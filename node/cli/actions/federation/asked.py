@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 
-from node.cli.actions.answer_hints import is_answer_offered, suggest_answer
+from node.cli.actions.answer_hints import is_action_offered, is_answer_offered, suggest_answer
 from node.cli.actions.discussion.comment_output import show_comment
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_instruction_reason
@@ -102,6 +102,8 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         show_instruction_reason(client, council, answer.id)
     if client and answer.asks:
         show_last_answer(client, council, answer.id, me, is_assent=False)
+    if not is_action_offered(council):
+        return
     print_lines(["", f"To comment: moot comment {label} --text TEXT"])
     print_lines([f"Add --pass to tell {name} too."] if answer.can_pass else [])
     if not (answer.binds and is_answer_offered(answer.id)) or (endorsement and endorsement.all_answered):

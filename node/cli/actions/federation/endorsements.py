@@ -125,6 +125,11 @@ def pick_endorsement(client: Client, council: str | None, query: str) -> Endorse
         endorsement = _get_only_text(matches, query)
         council_id = endorsement.council
         subject_id = endorsement.ballot or endorsement.subject
+    elif is_copied_id(query):
+        # The overview names a decision by its ballot or motion, which is in the federation's log whatever `-c` says.
+        picked = pick_operation(client, query, None, (*PROPOSAL_KINDS, "ballot.open", "motion.move"))
+        council_id = picked.council
+        subject_id = picked.id
     else:
         picked = pick_operation(
             client, query, None if council is None else pick_council(client, council).council, PROPOSAL_KINDS

@@ -9,7 +9,7 @@ from typing import Any
 
 import msgspec
 
-from node.cli.actions.answer_hints import suggest_vote
+from node.cli.actions.answer_hints import is_action_offered, suggest_vote
 from node.cli.actions.ballots.ballots import wait_for_ballot
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_instruction_reason
@@ -186,9 +186,10 @@ def show_mandate(mandate: MandateAnswer) -> None:
     parent = clean_text(mandate.parent_name)
     if mandate.state == "none" or mandate.since is None or mandate.until is None:
         print_lines(f"No one represents {child} in {parent}.")
-        print_advice(
-            "  To offer to be the delegate: moot mandate give me. The council then decides with 'moot mandate give NAME' or 'moot mandate elect'."
-        )
+        if is_action_offered(mandate.council):
+            print_advice(
+                "  To offer to be the delegate: moot mandate give me. The council then decides with 'moot mandate give NAME' or 'moot mandate elect'."
+            )
         return
     first, *others = [clean_text(delegate.name) for delegate in mandate.delegates]
     if mandate.state == "over":

@@ -27,17 +27,26 @@ from node.cli.terminal.formatting import (
     print_json,
     print_lines,
     print_notes,
+    short_id,
 )
 from node.cli.terminal.passphrase import is_passphrase_piped, read_line
 from node.cli.terminal.prompts import ask
 from node.cli.terminal.reader_language import terminal_reader
-from node.cli.terminal.selection import council_argument, council_option, wait_options
+from node.cli.terminal.selection import (
+    council_argument,
+    council_option,
+    describe_kind,
+    pick_council,
+    pick_operation,
+    wait_options,
+)
 from node.client import Client
 from node.client.signer import cast_vote
 from node.errors import Refused
 from node.formats.parsing.elections import read_ticks
 from node.formats.parsing.pledges import restore_question
 from node.views.messages import status
+from node.views.schemas import CouncilLine, MotionAnswer, Resolved
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.log import ProgressAnswer
 from node.views.schemas.nodes import PeerAnswer
@@ -62,12 +71,53 @@ def _prepare_vote(caller: CommandContext, query: str) -> tuple[Signer, BallotAns
                 "Councils answer this with a decision of their members, not through a delegate. To propose an answer: moot endorse",
             )
     except Refused as refused:
+        if refused.rule in ("id-unknown", "id-kind") and (advice := _suggest_agreement(caller, query)):
+            raise Refused(refused.rule, advice) from None
         if refused.rule == "no-node" or (hint := _suggest_other_answer(caller, query, refused.rule)) is None:
             raise
         reason = "This is a question of a federation."
         message = reason if refused.rule in (*_MISSING_RULES, "cast-endorsement") else refused.message
         raise Refused(refused.rule, f"{message} {make_pasteable(hint)}") from None
     return signer, answer, draft
+
+
+def _suggest_agreement(caller: CommandContext, query: str) -> str | None:
+    """Say how the user agrees to the one proposal or motion that `query` names, or that the motion has ended."""
+    from node.cli.actions.answer_hints import format_assent_command, format_vote_command
+    from node.cli.actions.open_questions import QuestionFinder
+
+    client = connect_to_node(caller)
+    finder = QuestionFinder(client, [caller.keystore().person(caller.person())])
+    meant = finder.narrow(finder.find(query), query, caller.council)
+    if not meant:
+        return _describe_ended_motion(caller, finder.councils, query)
+    if len(meant) > 1 or meant[0].kind != "agreement" or meant[0].is_draft:
+        return None
+    question = meant[0]
+    kind = pick_operation(client, question.id, question.origin).kind
+    motion_path = f"/v1/councils/{question.origin}/motions/{question.id}"
+    if kind == "motion.move" and client.get(motion_path, MotionAnswer).state != "open":
+        return f"This motion is no longer open. To see it: moot show {short_id(question.id)}"
+    start = f"{question.title or query!r} is {describe_kind(kind)}"
+    if is_typed_by_person():
+        return f"{start}, but this command needs a vote. To agree: {format_vote_command(finder, question, 'yes')}"
+    return (
+        f"{start}, and in a script this command only casts votes. To agree: {format_assent_command(finder, question)}"
+    )
+
+
+def _describe_ended_motion(caller: CommandContext, councils: list[CouncilLine], query: str) -> str | None:
+    """Say that the motion with the words `query` has ended. None if they fit a title, or not just one such motion."""
+    from node.cli.actions.open_questions import find_motions
+
+    client = connect_to_node(caller)
+    if client.get("/v1/resolve", list[Resolved], what=query):
+        return None
+    lines = councils if caller.council is None else [pick_council(client, caller.council)]
+    motions = [motion for line in lines for motion in find_motions(client, line.council, query)]
+    if len(motions) != 1 or motions[0].open:
+        return None
+    return f"{motions[0].title!r} is a motion that is no longer open. To see it: moot show {short_id(motions[0].id)}"
 
 
 def _suggest_other_answer(caller: CommandContext, query: str, rule: str) -> str | None:
