@@ -9,6 +9,7 @@ import click
 from node.cli.terminal import passphrase
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option, print_json
 from node.cli.terminal.formatting import print_columns, print_lines, print_notes
+from node.cli.terminal.key_passphrase import ask_key_passphrase, choose_key_passphrase
 from node.cli.terminal.recovery_input import read_person_seed, words_language_option, words_option
 from node.engine.home.keystore import FIRST_KEY_ADVICE, Person
 from node.errors import Refused
@@ -52,7 +53,7 @@ def new(caller: CommandContext, name: str) -> None:
     """
     keystore = caller.keystore()
     keystore.check_new(name)
-    keystore.create(name, passphrase.choose_passphrase(f"Choose a passphrase for {name}: ", caller.passphrase_fd))
+    keystore.create(name, choose_key_passphrase(f"Choose a passphrase for {name}: ", caller.passphrase_fd))
     _print_person(keystore.person(name), caller.as_json)
     if not caller.as_json:
         print_lines(
@@ -123,9 +124,9 @@ def change(caller: CommandContext, name: str | None, new_passphrase_fd: int | No
     name = keystore.pick_name(name or caller.name)
     old = passphrase.ask_passphrase(f"{name}'s passphrase: ", caller.passphrase_fd)
     keystore.unlock(name, old)
-    keystore.change_passphrase(
-        name, old, passphrase.choose_passphrase(f"Choose a new passphrase for {name}: ", new_passphrase_fd)
-    )
+    advice = passphrase.advise_descriptor("--new-passphrase-fd", 4, "new-passphrase.txt")
+    chosen = passphrase.choose_passphrase(f"Choose a new passphrase for {name}: ", new_passphrase_fd, advice=advice)
+    keystore.change_passphrase(name, old, chosen)
     print_lines(f"{name}'s passphrase has been changed.")
 
 
@@ -158,9 +159,7 @@ def unlock(caller: CommandContext, name: str | None, span: str) -> None:
         raise Refused("unlock-span", "A key can stay unlocked for at most one day. Choose a time such as --for 2h.")
     keystore = caller.keystore()
     name = keystore.pick_name(name or caller.name)
-    if not keystore.keep_unlocked(
-        name, passphrase.ask_passphrase(f"{name}'s passphrase: ", caller.passphrase_fd), seconds
-    ):
+    if not keystore.keep_unlocked(name, ask_key_passphrase(f"{name}'s passphrase: ", caller.passphrase_fd), seconds):
         raise Refused(
             "no-keyring",
             "This system has no keyring that can lock your key again after a while, so you have to keep typing your passphrase.",
@@ -263,7 +262,7 @@ def import_(caller: CommandContext, name: str, words_fd: int | None, language: s
     keystore = caller.keystore()
     keystore.check_new(name)
     seed = read_person_seed(words_fd, caller.passphrase_fd, language)
-    keystore.create(name, passphrase.choose_passphrase(f"Choose a passphrase for {name}: ", caller.passphrase_fd), seed)
+    keystore.create(name, choose_key_passphrase(f"Choose a passphrase for {name}: ", caller.passphrase_fd), seed)
     _print_person(keystore.person(name), caller.as_json)
 
 

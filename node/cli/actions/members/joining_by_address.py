@@ -20,7 +20,7 @@ from node.cli.actions.wait_for_effect import HOW_TO_STOP
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run
 from node.cli.terminal.formatting import clean_text, print_notes
-from node.cli.terminal.passphrase import choose_passphrase
+from node.cli.terminal.key_passphrase import choose_key_passphrase
 from node.cli.terminal.recovery_input import read_person_seed
 from node.client import Client
 from node.engine.home.keystore import Secrets
@@ -113,7 +113,7 @@ def _identify(
     memberships = _fetch_memberships(origin, seed, "these recovery words. Check the address, and use your latest words")
     first_word = re.search(r"\w{1,32}", memberships[0].name.lower())
     name = keystore.check_new(caller.name or (first_word[0] if first_word else "me"))
-    passphrase = choose_passphrase(f"Choose a passphrase for {name}: ", caller.passphrase_fd)
+    passphrase = choose_key_passphrase(f"Choose a passphrase for {name}: ", caller.passphrase_fd)
     keystore.create(name, passphrase, seed)
     caller = replace(caller, name=name)
     unlock_keys(caller, passphrase)
