@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Final
 
 from scripts.figures import SAVED_RUN
-from scripts.figures.tables import RESULT_TABLES, Rows, list_readme_figures, list_readme_waits, list_setup
+from scripts.figures.tables import RESULT_TABLES, Rows, list_readme_figures, list_setup
 from scripts.links import ROOT
 
 __all__ = ["FIGURES", "fill_figures", "replace_tables"]
@@ -21,7 +21,7 @@ def fill_figures() -> dict[Path, str]:
     results = {name: one["result"] for name, one in run["benchmarks"].items()}
     documents = {
         FIGURES: [list_setup(run), *(table(results) for table in RESULT_TABLES)],
-        ROOT / "README.md": [list_readme_figures(results), list_readme_waits(results)],
+        ROOT / "README.md": [list_readme_figures(results)],
     }
     return {path: replace_tables(path, tables) for path, tables in documents.items()}
 

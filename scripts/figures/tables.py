@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Final
 
-__all__ = ["RESULT_TABLES", "Rows", "list_readme_figures", "list_readme_waits", "list_setup"]
+__all__ = ["RESULT_TABLES", "Rows", "list_readme_figures", "list_setup"]
 
 Rows = Iterator[tuple[str, ...]]
 _Results = Mapping[str, Any]
@@ -70,20 +70,12 @@ def list_setup(run: Mapping[str, Any]) -> Rows:
 
 
 def list_readme_figures(results: _Results) -> Rows:
-    """Yield the README's table: our processor time, and that of other programs as multiples of it."""
+    """Yield the README's table: our processor time, and that of other programs."""
     columns = [("processor time", "Folkmoot", *_PEERS.values())]
     if peers := results.get("peers"):
         for label, task, times in _list_peer_tasks(peers):
-            ours = peers["folkmoot"][task]["cpu"]
-            factors = [_factor(peers[name][task]["cpu"] / ours) for name in _PEERS]
-            columns.append((label, _time(ours / times), *factors))
+            columns.append((label, *(_time(peers[name][task]["cpu"] / times) for name in ("folkmoot", *_PEERS))))
     yield from zip(*columns, strict=True)
-
-
-def list_readme_waits(results: _Results) -> Rows:
-    """Yield the README's table of how long a voter waits while all members have the vote's page open."""
-    yield "after a press in a full room", "median wait"
-    yield from _list_room_waits(results)
 
 
 def _list_room_waits(results: _Results) -> Rows:

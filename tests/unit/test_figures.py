@@ -43,13 +43,11 @@ def test_a_table_is_replaced_and_a_missing_one_is_an_error(tmp_path):
     peers = {name: {"fresh": {"cpu": cpu}, "back": {"cpu": cpu}} for name, cpu in times.items()}
     results, page = {"peers": {"entries": 5000, "times": 100, **peers}}, tmp_path / "page.md"
     page.write_text("Before\n\n| processor time | old |\n|---|---|\n| old | 1 |\n\n| other |\n")
-    assert replace_tables(page, [list_readme_figures(results)]).replace("\N{MULTIPLICATION SIGN}", "x").splitlines()[
-        4:
-    ] == [
+    assert replace_tables(page, [list_readme_figures(results)]).splitlines()[4:] == [
         "| Folkmoot | 2 s | 20 ms |",
-        "| OrbitDB | 120x | 120x |",
-        "| hypercore | 0.25x | 0.25x |",
-        "| automerge-repo (unsigned) | 1x | 1x |",
+        "| OrbitDB | 250 s | 2.5 s |",
+        "| hypercore | 510 ms | 5.1 ms |",
+        "| automerge-repo (unsigned) | 2 s | 20 ms |",
         "",
         "| other |",
     ]

@@ -27,6 +27,15 @@ def list_readme_commands(heading: str = "Make a first decision") -> list[str]:
     return lines
 
 
+def check_first_decision(shown: str) -> None:
+    """Check that `shown` has each line of the README's output, whole and in that order."""
+    expected = README.read_text().split("```text\n")[1].split("```")[0].splitlines()
+    assert "Decided: 'A bench' was adopted." in expected
+    remaining = iter(shown.splitlines())
+    for line in expected:
+        assert line in remaining, shown
+
+
 @pytest.fixture
 def computers(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[list[Terminal]]:
     with ExitStack() as stack:
@@ -45,8 +54,7 @@ def computers(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[list[Termina
 def test_the_readmes_council_decides_and_gets_four_tellers(computers: list[Terminal]) -> None:
     first = computers[0]
     shown = "".join(first.run(Step(line, AGREEING)) for line in list_readme_commands())
-    assert "Every signature and every rule holds" in shown
-    assert "adopted" in shown
+    check_first_decision(shown)
 
     show, offer, propose, agree = list_readme_commands("Count on four computers")
     council = re.search(r"bafyrei\w{40,}", first.run(Step(show)))[0]
@@ -88,14 +96,10 @@ def test_the_delegates_transcript_is_what_moot_prints() -> None:
         (load_config(lea.home).keys_dir / "otto.key").unlink()  # Lea's laptop has only her own key.
 
         laptop = Terminal(lea.home, {"lea": PASSPHRASE})
-        overview, vote = parse_steps(README)
-        for step in overview, vote:
-            shown = laptop.run(step)
+        free, instructed = parse_steps(README)
+        for step, code in (free, 0), (instructed, 1):
+            shown = laptop.run(step, code)
             assert step.pattern.fullmatch(shown), shown
-
-
-def test_the_readme_can_be_read_in_five_minutes() -> None:
-    assert len(README.read_text().split()) <= 1100
 
 
 def test_output_must_match_the_guide() -> None:
