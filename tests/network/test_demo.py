@@ -65,6 +65,8 @@ def test_story_is_short_and_ends_with_the_verdict(tmp_path: Path, warm_moot: Pre
     for event in ("overruled", "recalls her", "switches it off", "the reviewer", "proves nothing", "| Genuine:"):
         assert event in rest
         rest = rest.partition(event)[2]
+    assert "This is your Valley." in rest
+    assert "You agreed, and this was counted." in rest
 
 
 @pytest.mark.slow

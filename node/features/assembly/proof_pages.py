@@ -9,6 +9,7 @@ from markupsafe import Markup
 from node.errors import Refused
 from node.features.assembly import queries
 from node.views.queries.comparisons import compare_claims, list_own_councils
+from node.views.queries.federation.councils_above import is_debate_readable, list_paths
 from node.views.schemas.comparisons import ClaimsList, CouncilComparison
 from node.web import hooks
 from node.web.cookies import BrowserRequest
@@ -57,11 +58,16 @@ def show_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[
 
 @post("/c/{council:str}/comparisons", status_code=200, request_max_body_size=_MAX_CLAIMS_BYTES, sync_to_thread=False)
 def compare_with_own_councils(visit: VisitDependency, data: JSONBody[ClaimsList]) -> list[CouncilComparison]:
-    """Compare what a file claims with the councils in which the reader's device acts. All others count as unknown."""
+    """Compare what a file claims with the councils in which the reader's device acts.
+
+    Their federations are compared too, if members may read them. All other councils count as unknown.
+    """
     service = visit.service
     acting = {council.id for council, _ in visit.hall.list_device_memberships(visit.device)}
     copies = {id: council for id, council in service.councils.items() if id in acting}
     own = list_own_councils(service, [visit.person]) & acting
+    paths = [path for id in own for path in list_paths(service, copies[id])]
+    copies |= {path[-1].id: path[-1] for path in paths if is_debate_readable(path)}
     return [compare_claims(service, claims, copies, own) for claims in data]
 
 

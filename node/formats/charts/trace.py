@@ -95,7 +95,7 @@ def _draw_card(drawing: Drawing, y: float, step: TraceSummaryStep, below: str | 
     count = f"{step.voted} assented" if step.people is None else f"{step.voted} of {step.people} voted"
     max_width = _NAME_WIDTH - estimate_width(f" · {count}", 16)
     figure = count if step.figures is None else f"{shorten_to_width(step.figures, 16, max_width)} · {count}"
-    drawing.text(_WIDTH - _MARGIN, y + 30, figure, size=16, anchor="end", colour=HINT_COLOUR)
+    drawing.text(_WIDTH - _MARGIN, y + 30, step.approval or figure, size=16, anchor="end", colour=HINT_COLOUR)
     if step.voted > _MAX_DOTS:
         return _get_path_position(step, below)
     chosen = None if below is None else _find_dot(step, below)

@@ -25,6 +25,7 @@ Data = Mapping[str, Any]
 
 ONLY_BY_WEIGHTS: Final = "Without effect: the result is different with one vote per person."
 """The outcome of a ballot that only passed because of the weights that its opener chose."""
+TOO_FEW_COMMUNES: Final = "Rejected: too few communes agreed."
 _THRESHOLD_BASES: Final = {"decided": "yes and no", "cast": "all votes cast", "roll": "the whole roll"}
 _OUTCOMES: Final = {
     "adopted": "Adopted.",
@@ -88,6 +89,38 @@ def format_result(question: BallotQuestion, result: Data) -> str:
         return ", ".join(f"{total.counted_sum} of {total.need}" for total in totals)
     grades = [f"{name} {mark}" for name, mark in get_median_marks(question, result).items()]
     return ", ".join(grades or list_winners(question, result)) or "no one"
+
+
+def lacks_communes(record: Data) -> bool:
+    """Return whether an endorsement has enough people behind it, but too few communes. It needs both."""
+    by_people = record.get("result") or {}
+    by_communes = record.get("equal") or {}
+    return bool(by_people.get("elected")) and not by_communes.get("elected")
+
+
+def format_approval(record: Data) -> str | None:
+    """Return the count of an endorsement, such as `2 of 3 communes agreed, with 6 people`. None if it has none.
+
+    Its plain figures, such as `6-3`, would read like votes, but are the sizes of the communes.
+
+    record: the signed fields, which have passed `check_results` if they have a result.
+    """
+    communes = _find_yes_count(record.get("equal"))
+    people = _find_yes_count(record.get("result"))
+    if communes is None or people is None:
+        return None
+    asked = "1 commune" if record["people"] == 1 else f"{record['people']} communes"
+    size = "1 person" if people == 1 else f"{people} people"
+    agreed = f"{communes} of {asked} agreed"
+    return f"{agreed}, with {size}" if people else agreed
+
+
+def _find_yes_count(result: object) -> int | str | None:
+    match result:
+        case {"rounds": [{"answers": [["yes", int() | str() as count], *_]}]}:
+            return count
+        case _:
+            return None
 
 
 def describe_class_result(question: BallotQuestion, item: Sequence[Any]) -> str:

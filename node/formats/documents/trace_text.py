@@ -14,8 +14,11 @@ import msgspec
 from node.formats.documents.proof_limits import CANDIDATES_LIMIT
 from node.formats.documents.result_explanation import (
     ONLY_BY_WEIGHTS,
+    TOO_FEW_COMMUNES,
     describe_outcome,
+    format_approval,
     format_result,
+    lacks_communes,
     list_winners,
     note_unchosen,
 )
@@ -87,6 +90,8 @@ class TraceSummaryStep(msgspec.Struct, frozen=True):
     """True if the council's members once replaced its tellers without the tellers' signatures."""
     by_rejection: bool = False
     """True if the ballot did not propose `said`, which instead follows from its failure."""
+    approval: str | None = None
+    """If member councils were asked to approve something, how many did, and with how many people, in words."""
 
 
 class TraceSummary(msgspec.Struct, frozen=True):
@@ -138,7 +143,7 @@ def _summarize_step(
     step: TraceStep, parent_question: BallotQuestion | None, format_label: LabelFormat
 ) -> TraceSummaryStep:
     vote = step.word
-    title = words = figure = None
+    title = words = figure = approval = None
     answers: list[tuple[str, str]] = []
     if step.shown is not None and step.opening is not None:
         body = _read_opening(step)
@@ -158,6 +163,9 @@ def _summarize_step(
             )
             words = note_unchosen(words, list_winners(question, result), result)
             figure = format_result(question, result)
+            if body.endorses is not None:
+                approval = format_approval(record)
+                words = TOO_FEW_COMMUNES if lacks_communes(record) else words
             first = (result.get("rounds") or [{}])[0]
             answers = [(str(answer), str(weight)) for answer, weight in first.get("answers", [])]
         else:
@@ -179,6 +187,7 @@ def _summarize_step(
         sole=any(link.sole for link in step.history),
         replaced=any(link.by_members for link in step.history),
         by_rejection=_follows_from_rejection(step),
+        approval=approval,
     )
 
 
@@ -257,6 +266,8 @@ def _describe_step(step: TraceSummaryStep, above: Sequence[TraceSummaryStep]) ->
     title = "something" if step.title is None else f"“{step.title}”"
     if step.people is None:
         count = f"{step.voted} agreed to a motion"
+    elif step.approval is not None:
+        count = step.approval
     else:
         figures = "" if step.figures is None else f"{step.figures}, "
         count = f"{figures}{step.voted} of {step.people} voted"

@@ -4,6 +4,7 @@ Valid signatures do not show whose file it is: anyone can take a council's name,
 sole or former teller can sign a second history. So only digests that are in a copy confirm a claim.
 """
 
+import math
 from collections.abc import Collection, Iterator, Mapping, Set
 from typing import Final, Literal
 
@@ -16,6 +17,7 @@ from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.people import PeopleNames, normalize_appearance
 from node.views.messages.phrases import format_one_line
 from node.views.queries.changed_decisions import list_later_changes
+from node.views.queries.federation.councils_above import list_paths
 from node.views.schemas.comparisons import ClaimedResult, CouncilClaims, CouncilComparison, Verdict
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
@@ -40,6 +42,19 @@ def list_own_councils(service: CouncilSource, people: Collection[bytes]) -> set[
     return own
 
 
+def _measure_distances(service: CouncilSource, copies: Mapping[bytes, Council], own: Set[bytes]) -> dict[bytes, int]:
+    """Map the reader's councils to 0, and each federation above them to the number of tiers up to it.
+
+    Each step rests on the lower council's signed decision to join, which names an id. So no council can add itself.
+    """
+    distances = dict.fromkeys(own & copies.keys(), 0)
+    paths = [path for id in distances for path in list_paths(service, copies[id])]
+    for path in sorted(paths, key=len):
+        if all(council.id in copies for council in path):
+            distances.setdefault(path[-1].id, len(path))
+    return distances
+
+
 def compare_claims(
     service: CouncilSource, claims: CouncilClaims, copies: Mapping[bytes, Council], own: Set[bytes]
 ) -> CouncilComparison:
@@ -51,9 +66,11 @@ def compare_claims(
     language = audience_language(service)
     id = parse_operation_id(claims.council)
     namesakes = [other for other in copies.values() if other.id != id and _has_had_name(other, claims.name)]
-    namesakes.sort(key=lambda other: (other.id not in own, other.id))
-    # That this node follows a council does not make it the one that the reader means.
-    if namesakes and (id not in copies or (id not in own and namesakes[0].id in own)):
+    distances = _measure_distances(service, copies, own)
+    namesakes.sort(key=lambda other: (distances.get(other.id, math.inf), other.id))
+    # Of two councils with one name, the reader means the nearer one, even if this node follows both.
+    has_nearer = any(distances.get(other.id, math.inf) < distances.get(id, math.inf) for other in namesakes)
+    if has_nearer or (namesakes and id not in copies):
         sentences = [
             language.gettext(
                 "This is another council with that name. It is not the %(name)s that you have a copy of.",
@@ -65,8 +82,9 @@ def compare_claims(
     if id not in copies:
         name = format_one_line(claims.name[:_MAX_NAME_LENGTH])
         sentence = language.gettext("You have no copy of %(name)s, so nothing was compared for it.", name=name)
-        return CouncilComparison(claims.council, "unknown", [sentence])
-    comparison = _Comparison(service, copies[id], claims, is_own=id in own)
+        is_joined = any(id in copies[below].head.parents for below in distances)
+        return CouncilComparison(claims.council, "unknown", [sentence], joined=is_joined)
+    comparison = _Comparison(service, copies[id], claims, distances.get(id))
     verdict, sentences = comparison.judge()
     sentences += comparison.list_cautions()
     if namesakes:
@@ -76,7 +94,7 @@ def compare_claims(
                 id=format_operation_id(id),
             )
         )
-    return CouncilComparison(claims.council, verdict, sentences)
+    return CouncilComparison(claims.council, verdict, sentences, joined=verdict == "followed" and id in distances)
 
 
 def _has_had_name(council: Council, name: str) -> bool:
@@ -95,13 +113,17 @@ def _compute_tellers_digest(link: BranchEpoch) -> str:
 
 
 class _Comparison:
-    """A file's claims, and the copy of the council whose id it names."""
+    """A file's claims, and the copy of the council whose id it names.
 
-    def __init__(self, service: CouncilSource, council: Council, claims: CouncilClaims, *, is_own: bool) -> None:
+    distance: from `_measure_distances`, or None if the reader does not belong to that council.
+    """
+
+    def __init__(self, service: CouncilSource, council: Council, claims: CouncilClaims, distance: int | None) -> None:
         self._service = service
         self._council = council
         self._claims = claims
-        self._is_own = is_own
+        self._is_member = distance == 0
+        self._is_own = distance is not None
         self._language = audience_language(service)
         self._name = format_one_line(council.charter.name)
         self._links = council.branch.links
@@ -127,7 +149,7 @@ class _Comparison:
             return "unconfirmed", list(self._describe_missing(missing))
         if changes := list_later_changes(self._council, self._is_in_file):
             return "changed", list(self._describe_changes(changes))
-        return "yours" if self._is_own else "followed", list(self._describe_agreement())
+        return "yours" if self._is_member else "followed", list(self._describe_agreement())
 
     def _judge_result(self, result: ClaimedResult) -> Literal["here", "missing", "differs", "strangers"]:
         """Return whether the copy has a result, lacks it, has a different one, or knows that others counted then."""

@@ -72,3 +72,8 @@ class CouncilComparison(Answer, frozen=True):
     """
     sentences: list[str]
     """The verdict in words, and then the reasons and what to do."""
+    joined: bool = False
+    """Whether the file names, by its id, a federation that the reader's council has joined, directly or through others.
+
+    Only set with `followed` and `unknown`. With `unknown` it confirms nothing: a certificate can name any id.
+    """

@@ -329,7 +329,7 @@ def _check_signatures(certificate: Certificate, profile: TellerProfile) -> Refus
     if not all(verify(key, DECISION_DOMAIN, message, signature) for key, signature in certificate.signatures):
         return Refusal(
             "certificate-signature",
-            "a signature does not match the record: the file was changed, or has signatures from different rounds.",
+            "a signature does not match the record. The file was changed, or put together wrongly.",
         )
     if len(keys) < profile.q:
         return Refusal("certificate-quorum", f"{len(keys)} signatures are too few. {profile.q} are needed.")

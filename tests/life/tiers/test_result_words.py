@@ -2,8 +2,10 @@
 
 import re
 
+import msgspec
 import pytest
 
+from node.cli.actions.own_copy import list_claims
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import sign
 from tests.life.predictions.terminal import build_listing, read_commands
@@ -27,7 +29,7 @@ async def read_trace(region):
     await region.wait(9 * DAY)
     await region.sync()
     (output,) = await read_commands(region.hall, region.communes[1].people[1], FERRY, [("trace", FERRY)])
-    return output.words.partition("This computer has checked")[0]
+    return output.words
 
 
 async def test_the_lines_below_a_free_vote_are_about_the_delegate(region):
@@ -37,8 +39,8 @@ async def test_the_lines_below_a_free_vote_are_about_the_delegate(region):
         region.top, region.top.below[0].term.who, "ballot.cast", {"ballot": vote, "revision": 0, "choice": "yes"}, vote
     )
     words = await read_trace(region)
-    assert "Barn approved that delegate" in words
-    assert "You supported that answer about the delegate of North" in words
+    assert "“Barn” approved that delegate" in words
+    assert "You supported that answer about the delegate of “North”" in words
 
 
 async def test_a_trace_does_not_turn_a_no_into_a_yes(region):
@@ -46,7 +48,7 @@ async def test_a_trace_does_not_turn_a_no_into_a_yes(region):
     for who in region.top.below[0].list_acting():
         await answer_as_delegate(region, who, vote, "no")
     words = await read_trace(region)
-    assert "Barn supported that answer (no)" in words
+    assert "“Barn” supported that answer (no)" in words
     assert not re.search(r"\byes\b", words)
 
 
@@ -86,3 +88,14 @@ async def test_a_member_is_told_her_deadline_and_that_it_has_passed(region):
     await region.sync()
     (shown,) = await read_commands(region.hall, member, FERRY, [("show", FERRY)])
     assert "Your time to answer is over" in shown.words
+
+
+async def test_the_checking_page_knows_the_federations_above_a_member_and_no_others(region):
+    north, south = region.top.below
+    member = region.communes[1].people[1]
+    claims = [msgspec.to_builtins(list_claims(tier.council)[0]) for tier in (region.top, north, south)]
+    claims.append({**claims[2], "name": north.name})
+    await region.sync()
+    _, answers = await region.hall.press(member, f"//c/{region.communes[1].id}/comparisons", claims)
+    verdicts = [(answer["verdict"], answer["joined"]) for answer in answers]
+    assert verdicts == [("followed", True), ("followed", True), ("unknown", False), ("other", False)]

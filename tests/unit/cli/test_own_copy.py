@@ -8,9 +8,7 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from node.cli.actions.own_copy import Comparison, list_claims
-from node.cli.actions.proofs.report import Brief
-from node.cli.actions.proofs.verdict import _describe_verdict
+from node.cli.actions.own_copy import list_claims
 from node.engine.councils.council_service import CouncilService
 from node.engine.home.keystore import Keystore, NodeKeys
 from node.engine.storage.store import Store
@@ -163,6 +161,6 @@ def test_each_council_of_a_trace_is_compared(tmp_path: Path) -> None:
         own = list_own_councils(service, [mill.people[0].key])
         answers = [compare_claims(service, claims, service.councils, own) for claims in list_claims(trace)]
     assert [answer.verdict for answer in answers] == ["unknown", "followed", "yours"]
-    verdict, caution = _describe_verdict(Brief("The Valley", [], {}), Comparison(answers[1:], []), has_seal=False)
-    assert verdict.endswith("This is your The Mill.")
-    assert caution.startswith("This agrees with your copy of The Valley. You are not a member of it")
+    assert [answer.joined for answer in answers] == [True, True, False]
+    assert [len(answer.sentences) for answer in answers] == [1, 2, 2], "no caution"
+    assert answers[1].sentences[0] == "This is your The Valley."

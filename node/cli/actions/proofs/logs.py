@@ -48,12 +48,11 @@ _REPLACED: Final = (
     "That the council accepts its new counting computers: members replaced the old ones, which did not sign that."
 )
 _SEAL_UNUSED: Final = "That the counting computers with this seal accept this history: the file ends when they take over. Ask for a later copy."
-_NO_OTHER_HISTORY: Final = ShortCaveat("The council may have decided more, or signed another history.")
 _LEFT_OUT: Final = "One computer counted alone, at least for a time, and could have left votes out."
 _ROUTINE_CAVEATS: Final = {
     NO_SEAL: ShortCaveat(),
-    _NOTHING_LATER: _NO_OTHER_HISTORY,
-    _ONLY_HISTORY: _NO_OTHER_HISTORY,
+    _NOTHING_LATER: ShortCaveat(),
+    _ONLY_HISTORY: ShortCaveat(),
     _DATES: ShortCaveat(),
     _EVERY_VOTE: ShortCaveat(_LEFT_OUT, f"{_LEFT_OUT} To check yours: moot trace TITLE"),
 }

@@ -10,6 +10,7 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, one_line, print_json, print_lines, print_notes
 from node.errors import Refused
 from node.formats.documents.proof_limits import NO_SEAL, add_next_steps
+from node.views.schemas.comparisons import CouncilComparison
 from protocol.errors import Malformed
 
 FileKind = Literal["log", "certificate", "assembly", "trace"]
@@ -20,18 +21,23 @@ _MAX_WORDING_LINES: Final = 40
 _OTHER_KIND_RULES: Final = ("canonical", "certificate", "certificate-json", "size", "trace")
 WARNING_VERDICTS: Final = ("contradicts", "other", "unconfirmed", "changed")
 """The comparisons that take the place of the verdict, the gravest first."""
+FILE_ALONE: Final = "This list is about the file alone. For what this computer's copy adds, see above."
 _PLAIN_QUOTES: Final = str.maketrans(dict.fromkeys('“”„‟"＂〝〞❝❞″ʺ˝', "'"))
 _CLAIMED_NAME: Final = "A council that calls itself "
 
 
 class ShortCaveat(NamedTuple):
-    """A caveat that every file of a kind has, in few words. Empty if it is left to the full text.
+    """A common caveat in few words. Empty if every file of its kind has it, which leaves it to the full text.
 
     when_confirmed: what is left of it if a copy on this computer agrees with the file.
+    councils: the ids of those whose copies have to agree for that. Empty for all in the file.
+    place: a council's quoted name, if `when_confirmed` continues "Within …,". Such councils share one sentence.
     """
 
     alone: str = ""
     when_confirmed: str = ""
+    councils: frozenset[str] = frozenset()
+    place: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,6 +144,11 @@ def _list_section(heading: str, lines: Sequence[str], indent: str = "  ") -> lis
     return [heading, *(f"{indent}{line}" for line in lines)] if lines else []
 
 
+def is_confirmed_own(council: CouncilComparison) -> bool:
+    """Return whether the copy agrees with the file, and is of the reader's own council or of a federation above it."""
+    return council.verdict == "yours" or (council.verdict == "followed" and council.joined)
+
+
 def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
     """Return the report with what this computer's own copy says about the file, if anything."""
     if report.checked is None:
@@ -149,10 +160,10 @@ def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
     summary = [*report.summary, *warnings]
     if is_read_at_terminal():  # Programs keep every line, and the first in its place.
         summary = [*warnings, *report.summary]
-        verdicts = {one.verdict for one in councils}
-        if verdicts <= {"yours", "other"}:  # A seal would add nothing about whose file it is.
+        # A seal would add nothing about whose file it is.
+        if all(is_confirmed_own(one) or one.verdict == "other" for one in councils):
             report = replace(report, unproved=[line for line in report.unproved if line != NO_SEAL])
-        if verdicts == {"yours"}:
+        if all(map(is_confirmed_own, councils)):
             report = replace(report, whose=[line.removeprefix(_CLAIMED_NAME) for line in report.whose])
     return replace(
         report,
@@ -184,13 +195,13 @@ def print_report(caller: CommandContext, report: ProofReport, *, indent: str = "
 
 
 def _list_lines(report: ProofReport, indent: str) -> list[str]:
-    note = ["This list is about the file alone. For what this computer's copy adds, see above."]
+    note = [FILE_ALONE] if "own_copy" in report.fields else []
     sections = [
         list(report.summary),
         _list_section("Whose it is:", report.whose, indent),
         _list_section("What was decided:", report.decided, indent),
         list_findings(report.proved, ()),
-        list_findings((), [*(note if "own_copy" in report.fields else []), *report.unproved]),
+        list_findings((), [*note, *report.unproved]),
     ]
     lines = [line for section in sections if section for line in ("", *section)][1:]
     return [*lines, *([""] if report.footer and report.whose else []), *report.footer]

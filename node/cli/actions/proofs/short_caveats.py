@@ -1,4 +1,4 @@
-"""The short forms of the caveats that every certificate, assembly's proof or trace has."""
+"""The short forms of the common caveats of certificates, assemblies' proofs and traces."""
 
 from typing import Final
 
@@ -14,13 +14,8 @@ from node.formats.documents.trace_text import COMMON_TRACE_LIMITS
 from protocol.council.voting.certificate import ALL_VOTES_LISTED, NO_VOTES, VOTERS_ARE_MEMBERS, WHOSE_TELLERS
 
 _LEFT_OUT: Final = "One computer alone could have left votes out"
-_EFFECT: Final = ShortCaveat(
-    "Not shown: whether this took effect, or still stands.", "Not shown: whether this took effect."
-)
 _MADE_UP: Final = ShortCaveat("One computer alone could have made this up.", f"{_LEFT_OUT}.")
 _INVENTED_VOTERS: Final = ShortCaveat(f"{_LEFT_OUT}, or invented voters.", f"{_LEFT_OUT}.")
-_ONE_PATH: Final = "A trace omits other votes, and wordings."
-_OTHER_VOTES: Final = "The assembly may have held other votes."
 
 VOTE_CAVEATS: Final = {
     NO_SEAL: ShortCaveat(),
@@ -29,13 +24,9 @@ VOTE_CAVEATS: Final = {
     INVITATION_READ: ShortCaveat(),
     NO_VOTES: ShortCaveat("There are no votes to recount.", "There are no votes to recount."),
     ALL_VOTES_LISTED: ShortCaveat(),
-    ALL_VOTES_SHOWN: ShortCaveat(_OTHER_VOTES, _OTHER_VOTES),
+    ALL_VOTES_SHOWN: ShortCaveat(),
     **{format_sole_teller_limit(is_only=is_only, has_votes=False): _MADE_UP for is_only in (True, False)},
     **{format_sole_teller_limit(is_only=is_only, has_votes=True): _INVENTED_VOTERS for is_only in (True, False)},
-    EFFECT_LIMIT: _EFFECT,
+    EFFECT_LIMIT: ShortCaveat(),
 }
-TRACE_CAVEATS: Final = {
-    NO_SEAL: ShortCaveat(),
-    **dict.fromkeys(COMMON_TRACE_LIMITS, ShortCaveat(_ONE_PATH, _ONE_PATH)),
-    EFFECT_LIMIT: _EFFECT,
-}
+TRACE_CAVEATS: Final = dict.fromkeys((NO_SEAL, *COMMON_TRACE_LIMITS, EFFECT_LIMIT), ShortCaveat())

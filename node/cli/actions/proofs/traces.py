@@ -15,6 +15,7 @@ from node.cli.actions.proofs.report import (
     refuse_damaged_file,
 )
 from node.cli.actions.proofs.short_caveats import TRACE_CAVEATS
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import clean_text
 from node.errors import Refused
 from node.formats.documents.minutes import format_long_time
@@ -64,6 +65,14 @@ def _check_trace(data: bytes) -> CheckedTrace:
     return CheckedTrace(verified, summarize_trace(verified), list_trace_limits(verified), len(data))
 
 
+def keep_piped_figures(summary: TraceSummary) -> TraceSummary:
+    """Return the summary to describe. In a pipe, an approval has the same figures as any vote, which scripts read."""
+    if is_read_at_terminal():
+        return summary
+    steps = [msgspec.structs.replace(step, approval=None) for step in summary.steps]
+    return msgspec.structs.replace(summary, steps=steps)
+
+
 def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine: bool = False) -> ProofReport:
     """Return the report on a valid trace. Raise `Refused` if its first council has none of the `seals` that were typed.
 
@@ -76,7 +85,7 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
     seal = compute_seal(step.decided.council, step.decided.tellers)
     if seals and seal not in seals:
         raise Refused("trace-seal", f"This trace proves nothing about your council: {WRONG_SEAL.message}")
-    sentences = describe_trace(trace.summary, is_mine)
+    sentences = describe_trace(keep_piped_figures(trace.summary), is_mine)
     if trace.summary.choice is None:
         sentences[-1] = "The trace does not go down to a person's vote."
     signers = "Its counting computer" if top.tellers == 1 else f"{top.signed} of its {top.tellers} counting computers"
@@ -113,19 +122,27 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
     )
 
 
+def summarize_with_quotes(trace: VerifiedTrace) -> TraceSummary:
+    """Return a summary whose names, titles and options cannot pass for a sentence of the check."""
+    summary = summarize_trace(trace, quote_name)
+    return msgspec.structs.replace(summary, steps=[_quote_names(step) for step in summary.steps])
+
+
 def _build_brief(trace: CheckedTrace, *, has_seal: bool) -> Brief:
-    summary = summarize_trace(trace.verified, quote_name)
-    steps = [_quote_names(step) for step in summary.steps]
-    results = describe_trace(msgspec.structs.replace(summary, steps=steps), mine=False)
+    steps = trace.summary.steps
+    results = describe_trace(summarize_with_quotes(trace.verified), mine=False)
     if trace.summary.choice is None:
         results.pop()
-    routine = {**TRACE_CAVEATS, **{limit.explanation: _shorten_limit(limit) for limit in trace.limits}}
+    routine = dict(TRACE_CAVEATS)
+    for limit in trace.limits:
+        # Councils with the same name share a warning, so one cannot vouch for the other.
+        councils = frozenset(step.council for step in steps if step.name == limit.council)
+        routine[limit.explanation] = _shorten_limit(limit)._replace(councils=councils)
     warnings = ["The seal only covers the first of these councils."] if has_seal and steps[1:] else []
     return Brief(trace.summary.steps[0].name, results, routine, warnings)
 
 
 def _quote_names(step: TraceSummaryStep) -> TraceSummaryStep:
-    """Return a step whose council's name and title cannot pass for a sentence of the check."""
     title = None if step.title is None else quote_name(step.title).strip("“”")
     return msgspec.structs.replace(step, name=quote_name(step.name), title=title)
 
@@ -136,7 +153,8 @@ def _shorten_limit(limit: TraceLimit) -> ShortCaveat:
     if limit.kind == "sole":
         return ShortCaveat(
             f"One computer of {name} could have made this up alone.",
-            f"One computer of {name} alone could have left votes out.",
+            "one computer alone could have left votes out.",
+            place=name,
         )
     if limit.kind == "former sole":
         return ShortCaveat(f"Earlier, one computer of {name} alone could have handed over to false successors.")

@@ -1,4 +1,4 @@
-"""The short answer of `moot verify` at a terminal: the verdict, the result, and the warnings about this file.
+"""The short answer of `moot verify` and `moot trace` at a terminal: the verdict, the result, and this file's warnings.
 
 Only the caveats that `Brief.routine` names are shortened. Any other one is printed in full, so a new one is never lost.
 """
@@ -11,25 +11,40 @@ from node.cli.actions.proofs.report import (
     WARNING_VERDICTS,
     Brief,
     ProofReport,
+    ShortCaveat,
     describe_unproved,
+    is_confirmed_own,
     print_report,
     quote_name,
 )
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, print_lines
 from node.errors import Refused
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.schemas.comparisons import OLDER_THAN_COPY, CouncilComparison
+from protocol.light_client.trace import VerifiedTrace
 
 _MORE: Final = "For more, add --details."
+_LIMITS: Final = "For what this does not prove, add --details."
 _AGREEING: Final = ("yours", "followed")
+_DISPUTING: Final = ("contradicts", "other")
 _AGREEMENT_LENGTH: Final = 2
 """The number of sentences in which a comparison says that file and copy agree. Cautions follow them."""
 
 
-def print_verdict(caller: CommandContext, report: ProofReport, seals: Set[str]) -> None:
+def print_verdict(
+    caller: CommandContext,
+    report: ProofReport,
+    seals: Set[str],
+    *,
+    seal_step: str | None = "add --seal SEAL.",
+    was_searched: bool = False,
+) -> None:
     """Compare a checked file with this computer's copy, and print the short answer. Raise the refusal if there is one.
 
     seals: those that the reader typed.
+    seal_step: how she can compare a seal, as the end of a sentence. None if no one has sent her a file.
+    was_searched: whether this node has built a trace towards her vote.
     """
     if report.refusal is not None:
         if report.checked is not None:
@@ -39,15 +54,23 @@ def print_verdict(caller: CommandContext, report: ProofReport, seals: Set[str]) 
     if report.brief is None:
         print_report(caller, report)
         return
+    results = report.brief.results
     if report.checked is None:
         verdict = list(report.summary[:1])
-        is_confirmed = True
+        councils = None
     else:
         comparison = compare_with_own_copy(caller, report.checked)
-        verdict = _describe_verdict(report.brief, comparison, has_seal=bool(seals))
-        is_confirmed = bool(comparison.councils) and all(one.verdict in _AGREEING for one in comparison.councils)
-    caveats = _list_caveats(report.brief, report.unproved, is_confirmed=is_confirmed)
-    print_lines(map(clean_text, [*verdict, *report.brief.results, *caveats, _MORE]))
+        councils = comparison.councils
+        is_trace = report.kind == "trace"
+        verdict = _describe_verdict(report.brief, comparison, seal_step, has_seal=bool(seals), is_trace=is_trace)
+        # What this computer knows must not lend credit to a file that it disputes.
+        is_undisputed = bool(councils) and all(one.verdict not in _DISPUTING for one in councils)
+        if isinstance(report.checked, VerifiedTrace) and is_undisputed:
+            from node.cli.actions.proofs.own_trace import describe_briefly
+
+            results = describe_briefly(caller, report.checked, was_searched=was_searched)
+    caveats = _list_caveats(report.brief, report.unproved, councils)
+    print_lines(map(clean_text, [*verdict, *results, *caveats, _LIMITS]))
 
 
 def _mention_details(report: ProofReport, refusal: Refused) -> Refused:
@@ -57,19 +80,23 @@ def _mention_details(report: ProofReport, refusal: Refused) -> Refused:
     return Refused(refusal.rule, f"{refusal.message} {_MORE}")
 
 
-def _describe_verdict(brief: Brief, comparison: Comparison, *, has_seal: bool) -> list[str]:
+def _describe_verdict(
+    brief: Brief, comparison: Comparison, seal_step: str | None, *, has_seal: bool, is_trace: bool
+) -> list[str]:
     """Return the verdict's line, and then what else the comparison found."""
     councils = comparison.councils
     agreeing = [one for one in councils if one.verdict in _AGREEING]
     if warnings := _list_warnings(councils):
         return [*warnings, *_list_cautions(councils)]
-    if agreeing and len(agreeing) == len(councils) and any(one.verdict == "yours" for one in agreeing):
+    if agreeing and len(agreeing) == len(councils) and is_confirmed_own(councils[0]):
         return _describe_genuine(agreeing)
     if councils and councils[0].verdict in _AGREEING:
         lines = [f"Validly signed, and it agrees with your copy of {quote_name(brief.council)}."]
         unknown = [one.sentences[0] for one in councils if one.verdict == "unknown"]
         return [*lines, *unknown, *_list_cautions(councils)]
-    lines = _describe_unconfirmed(brief, has_seal=has_seal)
+    # A trace's signatures lead back to the founding, which gives the id. A certificate only states one.
+    is_joined = is_trace and bool(councils) and councils[0].joined
+    lines = _describe_unconfirmed(brief, seal_step, has_seal=has_seal, is_joined=is_joined)
     if comparison.has_failed:
         return [*lines, *comparison.sentences]
     confirmed = [f"Your copy confirms only a part. {one.sentences[0]}" for one in agreeing]
@@ -87,8 +114,8 @@ def _describe_warning(council: CouncilComparison) -> list[str]:
 
 
 def _describe_genuine(councils: Sequence[CouncilComparison]) -> list[str]:
-    """Word the verdict on a file whose every council has a copy here that agrees, one of them the reader's own."""
-    own = next(one for one in councils if one.verdict == "yours")
+    """Word the verdict on a file whose every council has a copy here that agrees, the first being the reader's own."""
+    own = councils[0]
     cautions = _list_cautions(councils)
     if OLDER_THAN_COPY in cautions:
         cautions.remove(OLDER_THAN_COPY)
@@ -96,15 +123,15 @@ def _describe_genuine(councils: Sequence[CouncilComparison]) -> list[str]:
     return [f"Genuine: your copy agrees, and shows no later change. {own.sentences[0]}", *cautions]
 
 
-def _describe_unconfirmed(brief: Brief, *, has_seal: bool) -> list[str]:
+def _describe_unconfirmed(brief: Brief, seal_step: str | None, *, has_seal: bool, is_joined: bool) -> list[str]:
     """Word the verdict on a file whose first council has no copy here."""
     name = quote_name(brief.council)
     if has_seal:
         return [f"Validly signed, with the seal that you typed for {name}."]
-    return [
-        f"Validly signed, but anyone can call a council {name}.",
-        "Get its seal from the council, not from the sender, and add --seal SEAL.",
-    ]
+    if is_joined:
+        return [f"Validly signed, and {name} has your federation's id. You have no copy of it to compare with."]
+    advice = [] if seal_step is None else [f"Get its seal from the council, not from the sender, and {seal_step}"]
+    return [f"Validly signed, but anyone can call a council {name}.", *advice]
 
 
 def _list_cautions(councils: Sequence[CouncilComparison]) -> list[str]:
@@ -119,19 +146,30 @@ def _list_cautions(councils: Sequence[CouncilComparison]) -> list[str]:
     return lines
 
 
-def _list_caveats(brief: Brief, unproved: Sequence[str], *, is_confirmed: bool) -> list[str]:
+def _is_confirmed(caveat: ShortCaveat, councils: Sequence[CouncilComparison]) -> bool:
+    """Return whether each council that a caveat is about has a copy here that agrees with the file."""
+    concerned = [one for one in councils if not caveat.councils or one.council in caveat.councils]
+    return bool(concerned) and all(one.verdict in _AGREEING for one in concerned)
+
+
+def _list_caveats(brief: Brief, unproved: Sequence[str], councils: Sequence[CouncilComparison] | None) -> list[str]:
     """Return the warnings about this file, and then the routine caveats in one line.
 
-    is_confirmed: whether a copy on this computer agrees with every council in the file.
+    councils: how the file compares with this computer's copies. None if it is such a copy.
     """
     warnings = list(brief.warnings)
     routine = []
+    places: dict[str, list[str]] = {}
     for claim in unproved:
-        if claim not in brief.routine:
+        caveat = brief.routine.get(claim)
+        if caveat is None:
             warnings.append(describe_unproved(claim))
-        elif is_confirmed:
-            routine.append(brief.routine[claim].when_confirmed)
+        elif councils is not None and not _is_confirmed(caveat, councils):
+            routine.append(caveat.alone)
+        elif caveat.place:
+            places.setdefault(caveat.when_confirmed, []).append(caveat.place)
         else:
-            routine.append(brief.routine[claim].alone)
+            routine.append(caveat.when_confirmed)
+    routine += [f"Within {TERMINAL_LANGUAGE.format_list(names)}, {rest}" for rest, names in places.items()]
     line = " ".join(dict.fromkeys(filter(None, routine)))
     return [*warnings, line] if line else warnings

@@ -18,6 +18,7 @@ from node.cli.actions.proofs.report import (
     refuse_unknown_rules,
 )
 from node.cli.actions.proofs.short_caveats import VOTE_CAVEATS
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import clean_text, one_line, pluralize
 from node.errors import Refused
 from node.formats.documents.assembly_proof import (
@@ -34,7 +35,8 @@ from node.formats.documents.certificate_file import (
 )
 from node.formats.documents.minutes import format_long_date, format_long_time
 from node.formats.documents.proof_limits import EFFECT_UNPROVED, complete_findings, list_unseated_winners
-from node.formats.documents.result_explanation import note_unchosen
+from node.formats.documents.result_explanation import TOO_FEW_COMMUNES, format_approval, lacks_communes, note_unchosen
+from node.formats.documents.signed_results import LabelFormat
 from node.support.library_check import check_libsodium
 from protocol.council.assembly.assembly_file import AssemblyVote, is_assembly_file, read_assembly_file, verify_assembly
 from protocol.council.charter import UnknownRules
@@ -42,6 +44,7 @@ from protocol.council.voting.certificate import NO_VOTES, Certificate, Certifica
 from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal
 from protocol.errors import Malformed
+from protocol.log.operation import decode_envelope
 
 _UNFINISHED: Final = "That there was no later vote on this item: the votes in the file do not finish it."
 _TEXT_AROUND: Final = "The text before and after the proof in this file: it was not checked."
@@ -93,7 +96,7 @@ def _check_certificate(
     certificate = findings.verified
     assert certificate is not None
     try:
-        summary = describe_certificate(certificate)
+        summary = _describe_valid(certificate)
     except UnknownRules as rules:
         return _refuse(refuse_unknown_rules(str(rules)), findings)
     if certificate.assembly is None:
@@ -101,7 +104,7 @@ def _check_certificate(
     else:
         conditions = list(describe_conditions(certificate))
     shown = _correct_words(certificate, summary)
-    quoted = _correct_words(certificate, describe_certificate(certificate, format_label=quote_name))
+    quoted = _correct_words(certificate, _describe_valid(certificate, quote_name))
     return ProofReport(
         "certificate",
         _to_json(findings, summary),
@@ -115,6 +118,21 @@ def _check_certificate(
         footer=[f"Record {summary['record']}", *_describe_tellers(summary, is_known=tellers is not None)],
         brief=Brief(certificate.charter["name"], _summarize_vote(certificate, quoted), VOTE_CAVEATS),
     )
+
+
+def _is_approval(certificate: Certificate) -> bool:
+    return decode_envelope(certificate.opening).operation.body.get("endorses") is not None
+
+
+def _describe_valid(certificate: Certificate, format_label: LabelFormat = str) -> dict[str, Any]:
+    """Return the summary of a valid certificate, in which an endorsement also needs enough communes.
+
+    `describe_certificate` cannot say so, since its words are saved in files, and every version compares them.
+    """
+    summary = describe_certificate(certificate, format_label=format_label)
+    if _is_approval(certificate) and lacks_communes(certificate.fields()):
+        return {**summary, "words": TOO_FEW_COMMUNES}
+    return summary
 
 
 def _summarize_vote(certificate: Certificate, summary: dict[str, Any]) -> list[str]:
@@ -292,16 +310,24 @@ def _apply_effect(vote: AssemblyVote, summary: dict[str, Any], unseated: Sequenc
 
 
 def _correct_words(certificate: Certificate, summary: dict[str, Any]) -> dict[str, Any]:
-    """Return the summary of a vote, which says so if no one chose a winner, or if an assembly withdrew it."""
+    """Return the summary of a vote, which says so if no one chose a winner, or if an assembly withdrew it.
+
+    At a terminal, that of an endorsement gets its count in words, as `approval`.
+    """
     if certificate.assembly is not None and is_withdrawn(certificate):
         return {**summary, "words": "This vote was withdrawn."}
     if summary["outcome"] != "decided":
         return summary
-    result = read_decision(certificate.record)["result"]
+    record = read_decision(certificate.record)
+    if _is_approval(certificate) and is_read_at_terminal() and (approval := format_approval(record)):
+        return {**summary, "approval": approval, "equal": None}
+    result = record["result"]
     return {**summary, "words": note_unchosen(summary["words"], summary["elected"], result)}
 
 
 def _describe_count(summary: dict[str, Any]) -> str:
+    if "approval" in summary:
+        return f"{summary['words']} {summary['approval']}."
     is_redundant = summary["outcome"] != "decided" or summary["figures"].casefold() in summary["words"].casefold()
     figures = "" if is_redundant else f" {summary['figures']};"
     is_uncounted = summary["drawn"] or summary["outcome"] == "lapsed"

@@ -4,7 +4,8 @@ import { decode } from "../base/codec.js";
 import { hex, operationText, unhex } from "../base/ids.js";
 import { hash } from "../base/operation.js";
 
-const STYLES = { yours: "title", followed: "plain", unknown: "plain" };
+const STYLES = { followed: "plain", unknown: "plain" };
+const isConfirmedOwn = ({ verdict, joined }) => verdict === "yours" || (verdict === "followed" && joined);
 const claimResult = (record, digest) => ({ ballot: operationText(record.ballot), record: digest, epoch: record.epoch, tellers: hex(record.tellers) });
 
 function claimVotes(council, name, votes, epochs) {
@@ -40,7 +41,13 @@ export function listCopyClaims({ council, epochs, results, operations }) {
   }];
 }
 
-// Return the `lines` of the comparison, and `isOwn`: whether the reader's councils have all that the file claims.
+function describeComparison(council) {
+  const [first, ...rest] = council.sentences;
+  const style = isConfirmedOwn(council) ? "title" : STYLES[council.verdict];
+  return [[style ?? "warning", first], ...rest.map((text) => ["plain", text])];
+}
+
+// Return the `lines` of the comparison, and `isOwn`: whether the reader's councils and their federations have all that the file claims.
 // texts: the page's sentences, with the address to ask as `comparisons` if a member is signed in.
 // listClaims: returns the file's claims.
 export async function compareClaims(texts, listClaims) {
@@ -49,8 +56,7 @@ export async function compareClaims(texts, listClaims) {
     const body = JSON.stringify(await listClaims());
     const response = await fetch(texts.comparisons, { method: "POST", headers: { "content-type": "application/json" }, body, redirect: "error" });
     const councils = await response.json();
-    const lines = councils.flatMap(({ verdict, sentences: [first, ...rest] }) => [[STYLES[verdict] ?? "warning", first], ...rest.map((text) => ["plain", text])]);
-    return { lines, isOwn: councils.every(({ verdict }) => verdict === "yours") };
+    return { lines: councils.flatMap(describeComparison), isOwn: councils.every(isConfirmedOwn) };
   } catch {
     return { lines: [["warning", texts.uncompared]], isOwn: false };
   }

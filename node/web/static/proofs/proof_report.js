@@ -1,6 +1,6 @@
 // Describe what a checked proof shows, and what it does not. The report is a list of lines, each [style, text].
 import { hex, operationText, personText } from "../base/ids.js";
-import { isAdopted } from "./proof_certificate.js";
+import { countApproval, isAdopted } from "./proof_certificate.js";
 import { ITEM_DECIDED, listTicks, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { isTickedElection } from "./ticked_elections.js";
 import { readText } from "./proof_signatures.js";
@@ -85,6 +85,8 @@ export class Report {
     const pledges = this.describePledges(vote);
     if (pledges.length) return yield* pledges;
     yield this.describeDecision(vote);
+    const approval = countApproval(vote);
+    if (approval) return yield this.say("approval", approval);
     if (isTickedElection(vote.opening.body)) yield* this.describeTicks(question, result);
     const { answers, sums, medians, threshold, whole } = result.rounds?.[0] ?? {}, figures = (tally) => this.describeFigures(question, tally);
     const [byWeight, byHeads] = (shares?.[1] ?? "heads") === "heads" ? ["weighted", "equal"] : ["shares", "heads"];

@@ -5,6 +5,7 @@ import { nameMember, shortenKey } from "../words/signed_names.js";
 import { hex } from "../base/ids.js";
 import { readTitle, withShownOptions } from "../words/operation_words.js";
 import { formatList, gettext } from "../base/phone_words.js";
+import { countApproval } from "../proofs/proof_certificate.js";
 import { checkSeals, computeSeal, formatEpochCode } from "../proofs/proof_seal.js";
 import { digestOf } from "../proofs/proof_signatures.js";
 import { describeResult } from "../words/result_words.js";
@@ -56,9 +57,11 @@ class CopyReport {
     const { record, verdict, uncounted, effect } = result;
     const outcome = await orNull(async () => {
       const totals = Object.fromEntries(record.result?.rounds?.[0]?.answers ?? []), values = { ...totals, rest: totals.abstain };
+      const approval = countApproval(result);
       return [
         describeResult({ ...result, opening: await withShownOptions(result.opening, this.copy) }),
-        "yes" in totals && gettext("Yes: {yes}. No: {no}. Abstentions: {rest}.", values),
+        approval && gettext("Communes that agreed: {agreed} of {asked}. People in them: {people}.", approval),
+        !approval && "yes" in totals && gettext("Yes: {yes}. No: {no}. Abstentions: {rest}.", values),
         "agree" in totals && gettext("Agree: {agree}. Disagree: {disagree}. Blocks: {block}. Abstentions: {rest}.", values),
         gettext("{voted} of {people} voted.", { voted: record.voted, people: record.people }),
       ].filter(Boolean).join(" ");
