@@ -46,7 +46,9 @@ def check_name(
     person: the new member's key, if it is known.
     """
     full_name = format_distinct_name(name, qualifier)
-    if not PeopleNames(service, council).is_taken(full_name, person):
+    # A member who asks again needs no other name. The answer to that request says that she is a member.
+    is_member = any(member.person == person for member in council.head.members.values())
+    if is_member or not PeopleNames(service, council).is_taken(full_name, person):
         return NameAnswer(full_name)
     question = language.gettext(
         "There is already %(somebody)s here. How can people tell you apart?", somebody=language.add_article(full_name)
