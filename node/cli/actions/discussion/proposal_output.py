@@ -15,6 +15,7 @@ from node.cli.actions.discussion.version_output import (
     format_title_change,
     format_version_changes,
 )
+from node.cli.actions.federation.question_progress import UpwardCourse, show_upward_course
 from node.cli.actions.federation.reviews import describe_review
 from node.cli.actions.output import describe_motion_details
 from node.cli.terminal.advice import is_read_at_terminal, print_advice
@@ -43,6 +44,7 @@ class ProposalView(NamedTuple):
     everything, details, numbered: the values of `--all`, `--details` and `--lines`.
     changes: the lines that precede the text.
     can_agree: whether someone at this computer can act in the council.
+    upward: what has become of the versions that were sent to a council above.
     """
 
     label: str
@@ -52,12 +54,13 @@ class ProposalView(NamedTuple):
     numbered: bool
     changes: Sequence[str] = ()
     can_agree: bool = False
+    upward: Sequence[UpwardCourse] = ()
 
 
 def show_proposal(answer: ProposalAnswer, reader: Reader, view: ProposalView) -> None:
     """Print a proposal: its state, text, alternatives, suggestions, motions and comments."""
     text = answer.get_text()
-    _show_state(answer, reader, view.details)
+    _show_state(answer, reader, view)
     print_lines(["", *view.changes] if view.changes else [])
     print_lines(["", _format_byline(answer, text, view.details), *_format_note(text.note)])
     print_lines(format_text(text, numbered=view.numbered), hang=4 if view.numbered else 0)
@@ -85,11 +88,21 @@ def show_proposal(answer: ProposalAnswer, reader: Reader, view: ProposalView) ->
     show_comments(answer.comments, subjects)
 
 
-def _show_state(answer: ProposalAnswer, reader: Reader, details: bool) -> None:
+def _is_draft(answer: ProposalAnswer) -> bool:
+    return answer.standing is not None and answer.standing.draft
+
+
+def _show_state(answer: ProposalAnswer, reader: Reader, view: ProposalView) -> None:
     print_lines(f"{one_line(answer.title or '(title missing)', 200)}")
-    if details:
+    if view.details:
         print_lines(f"  {answer.proposal}")
-    print_lines(f"  {use_page_terms(clean_text(str(status.describe_proposal_status(answer, reader))))}")
+    for course in view.upward:
+        show_upward_course(course)
+    state = use_page_terms(clean_text(str(status.describe_proposal_status(answer, reader))))
+    if not view.upward:
+        print_lines(f"  {state}")
+    elif not _is_draft(answer):
+        print_lines(["", f"  Only for {one_line(view.upward[0].text.council_name)}: {state}"])
     if answer.handover is not None:
         print_lines(f"  {_describe_handover(answer.handover)}")
         _suggest_committee_vote(answer, answer.handover)
@@ -97,7 +110,7 @@ def _show_state(answer: ProposalAnswer, reader: Reader, details: bool) -> None:
         return
     if answer.deed is not None:
         print_lines(f"  {clean_text(describe_assignment(answer.deed, reader))}")
-    if details:
+    if view.details:
         print_lines(f"  Adopted: version {answer.adopted.number}, in epoch {answer.adopted.epoch}.")
     if answer.adopted.matter is not None:
         bound = ", ".join(map(clean_text, answer.adopted.binds)) or "no one"
@@ -149,7 +162,10 @@ def _format_hint(answer: ProposalAnswer, version: VersionAnswer, reader: Reader,
         return ["  You agree to this."]
     if answer.standing is not None and answer.standing.committee is not None:
         return []
-    return [f"  To agree: {format_assent_command(answer, version, view.label)}"]
+    if _is_draft(answer):
+        return []
+    scope = f" only for {one_line(view.upward[0].text.council_name)}" if view.upward else ""
+    return [f"  To agree{scope}: {format_assent_command(answer, version, view.label)}"]
 
 
 def _show_other_versions(answer: ProposalAnswer, reader: Reader, view: ProposalView) -> None:

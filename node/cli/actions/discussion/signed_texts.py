@@ -4,11 +4,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from node.cli.actions.discussion.version_output import fetch_changes, format_for_signing
+from node.cli.actions.federation.question_progress import fetch_upward_texts
 from node.cli.actions.signing import Signer
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.consent import get_consent, is_in_script
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import clean_text, indent, print_notes
+from node.cli.terminal.formatting import clean_text, indent, one_line, print_notes
 from node.errors import Refused
 from node.views.messages.discussion.change_lines import NOT_ARRIVED
 from node.views.schemas import CouncilLine, MotionAnswer, ProposalAnswer
@@ -87,6 +88,17 @@ def confirm_overruling(signer: Signer, proposal: ProposalAnswer, version: str) -
     """Say in the question before signing if agreeing to a version would overrule a vote or a committee."""
     if version in proposal.vote_warnings and signer.asks:
         get_consent().set_question(choose_question(proposal, version))
+
+
+def describe_home_adoption(signer: Signer, proposal: ProposalAnswer) -> list[str]:
+    """Return the warning that adopting a text here is no answer to the council above to which it was proposed."""
+    texts = fetch_upward_texts(signer.client, proposal.council, proposal.proposal)
+    destinations = dict.fromkeys(one_line(text.destination_name) for text in texts if not text.has_left)
+    home = one_line(signer.council.name)
+    return [
+        f"This text was proposed to {name}. A yes here adopts it only for {home}, and is no answer to {name}."
+        for name in destinations
+    ]
 
 
 def choose_question(proposal: ProposalAnswer, version: str) -> str:

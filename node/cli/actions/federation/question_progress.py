@@ -1,7 +1,7 @@
 """Print where a federation's question stands: its stages, and each commune's answer. Pipes get none of this."""
 
 import sys
-from typing import Final
+from typing import Final, NamedTuple
 
 from node.cli.terminal.formatting import format_end, one_line, pluralize, print_lines, short_id
 from node.cli.terminal.reader_language import terminal_language
@@ -83,35 +83,56 @@ def show_stages(progress: QuestionProgress, home: str | None = None) -> None:
         print_lines(f"  Agreed so far: {agreed}. It takes {progress.needed}.", dim=True)
 
 
-def show_upward_course(client: Client, council: str, proposal: str) -> None:
-    """Print what has become of a proposal's versions that were sent to a council above."""
-    texts = (
-        client.get(f"/v1/councils/{council}/upward-proposals", list[UpwardProposalAnswer])
-        if sys.stdout.isatty()
-        else []
-    )
-    for text in (one for one in texts if one.proposal == proposal):
-        print_lines(["", f"Proposed to {one_line(text.destination_name)}. {describe_upward_course(text)}"])
-        if (copy := text.last_copy) is None:
-            continue
-        if text.withdrawn_at and not copy.withdrawn:
-            print_lines("It was withdrawn here, but its copy was not.")
-        if text.has_left:
-            print_lines("We no longer take part there.")
-            continue
-        if not (copy.is_passing or copy.withdrawn) and (
-            progress := fetch_progress(client, council, copy.version, exact=True)
-        ):
-            show_stages(progress)
-        if copy.same_title:
-            print_lines("The communes were later asked about a text with the same title.")
-            print_lines(
-                f"To see what came of it: moot show {short_id(copy.same_title)} -c {council_argument(client, council)}"
-            )
-        elif copy.amended_in:
-            print_lines(
-                f"To read the amended text: moot show {short_id(copy.version)} -c {council_argument(client, council)}"
-            )
+class UpwardCourse(NamedTuple):
+    """What has become of a version that was sent to a council above.
+
+    progress: where its copy stands, if that is known.
+    council_label: the name of its own council in suggested commands.
+    """
+
+    text: UpwardProposalAnswer
+    progress: QuestionProgress | None
+    council_label: str
+
+
+def fetch_upward_texts(client: Client, council: str, proposal: str) -> list[UpwardProposalAnswer]:
+    """Return the versions of a proposal that were sent to a council above."""
+    texts = client.get(f"/v1/councils/{council}/upward-proposals", list[UpwardProposalAnswer])
+    return [text for text in texts if text.proposal == proposal]
+
+
+def fetch_upward_courses(client: Client, council: str, proposal: str) -> list[UpwardCourse]:
+    """Return `fetch_upward_texts` with the stages of their copies. Empty in a pipe."""
+    if not sys.stdout.isatty():
+        return []
+    courses = []
+    for text in fetch_upward_texts(client, council, proposal):
+        copy = text.last_copy
+        progress = None
+        if copy is not None and not (text.has_left or copy.is_passing or copy.withdrawn):
+            progress = fetch_progress(client, council, copy.version, exact=True)
+        courses.append(UpwardCourse(text, progress, council_argument(client, council)))
+    return courses
+
+
+def show_upward_course(course: UpwardCourse) -> None:
+    """Print how far a text has come above, indented for the place below its title."""
+    text = course.text
+    print_lines(f"  Proposed to {one_line(text.destination_name)}. {describe_upward_course(text)}")
+    if (copy := text.last_copy) is None:
+        return
+    if text.withdrawn_at and not copy.withdrawn:
+        print_lines("  It was withdrawn here, but its copy was not.")
+    if text.has_left:
+        print_lines("  We no longer take part there.")
+        return
+    if course.progress is not None:
+        show_stages(course.progress)
+    if copy.same_title:
+        print_lines("  The communes were later asked about a text with the same title.")
+        print_lines(f"  To see what came of it: moot show {short_id(copy.same_title)} -c {course.council_label}")
+    elif copy.amended_in:
+        print_lines(f"  To read the amended text: moot show {short_id(copy.version)} -c {course.council_label}")
 
 
 def describe_upward_course(text: UpwardProposalAnswer) -> str:

@@ -8,6 +8,7 @@ from node.cli.actions.federation.matters import get_matters, pick_matter
 from node.cli.actions.federation.seats import pick_parent
 from node.cli.actions.motions.seen_terms import check_new_text, confirm_riders
 from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.terminal.advice import name_council
 from node.cli.terminal.consent import get_consent
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.effect_rows import format_title
@@ -93,10 +94,20 @@ def send_up(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> None:
     elif copy is not None:
         words = _describe_way(status, status.reached)
     else:
-        words = f"You proposed '{title}' to {destination}. Our delegate is asked to take it up."
+        words = f"You proposed '{title}' to {destination}. {_describe_request(signer, status)}"
     ask_delegate(signer, plan)
     answer = {"proposal": status.proposal, "title": status.title, "parent": status.parent, "copy": copy}
     signer.caller.print_answer(answer, [words])
+
+
+def _describe_request(signer: Signer, status: UpwardProposalAnswer) -> str:
+    from node.client.parent_motions import fetch_mandate
+
+    mandate = fetch_mandate(signer, status.parent)
+    if mandate.state == "running" and not mandate.void:
+        return "Our delegate is asked to take it up."
+    advice = name_council("To see how to choose one: moot mandate show")
+    return f"No one represents us in {one_line(status.parent_name)}, so it waits until we have a delegate. {advice}"
 
 
 def preview_taking_up(signer: Signer, destination: str, title: str, text: str, matter: str) -> bool:

@@ -11,7 +11,12 @@ import click
 
 from node.cli.actions.discussion.proposals import check_not_withdrawn, get_current, get_latest_version, pick_version
 from node.cli.actions.discussion.seen_versions import load_seen_versions
-from node.cli.actions.discussion.signed_texts import choose_question, confirm_missing, confirm_overruling
+from node.cli.actions.discussion.signed_texts import (
+    choose_question,
+    confirm_missing,
+    confirm_overruling,
+    describe_home_adoption,
+)
 from node.cli.actions.discussion.version_output import (
     describe_author,
     fetch_changes,
@@ -137,6 +142,8 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
     warnings = list(_list_warnings(proposal, chosen.version.version)) if signs else []
     if not chosen.shows:
         return print_notes(warnings) if warnings else None
+    if signs and is_at_terminal(signer.caller):
+        warnings += describe_home_adoption(signer, proposal)
     version = chosen.version
     text = proposal.get_text()
     me = signer.me.membership
