@@ -13,6 +13,7 @@ from node.cli.terminal.field_values import format_field
 from node.client.signer import MemberSigner
 from node.engine.serialization.effect_code import format_effect_code
 from node.formats.i18n.english import TERMINAL_LANGUAGE
+from node.formats.parsing.ballot_question import get_rule
 from node.views.messages.motions.effect_sentences import word_rows
 from node.views.schemas import MotionAnswer, OperationAnswer
 from node.views.schemas.news import EffectAsked, EffectWords
@@ -50,6 +51,12 @@ def summarize_decision(signer: MemberSigner, kind: str, body: Body, contents: Se
     if isinstance(body, OpenBallot):
         del fields["epoch"]
         fields = {"title": fields["title"], **fields.pop("question"), **fields}
+        fields["rule"] = get_rule(body.question).title
+        pins = fields.pop("pins", [])
+        # The effect has its own row for the version that it adopts.
+        effect_version = (body.effect or {}).get("version")
+        if pins and list(body.pins) != [effect_version]:
+            fields["version"] = "; ".join(pins)
         fields |= {"secret": "yes"} if body.secret else {}
         if body.effect:
             del fields["effect"]

@@ -30,7 +30,7 @@ from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import ElectDelegates, Mandated
 from protocol.council.voting.decision_record import is_decision_adopted, read_decision
-from protocol.ids import digest, format_node_key
+from protocol.ids import digest
 from protocol.light_client.reviews import compute_question_id
 from protocol.tellers.ballot_question import check_choice
 
@@ -154,9 +154,8 @@ class CouncilFormats(EffectFormats):
     # Tellers
 
     def _name_computers(self, nodes: Iterable[bytes]) -> str:
-        unlisted = word_sentence("unlisted computer", self.language)
-        names = ((self._names.computer(node), format_node_key(node)) for node in nodes)
-        return self.join(sorted(unlisted if key in name else self.guard(name) for name, key in names))
+        # A short id is enough here, since the effect's code covers the whole keys.
+        return self.join(sorted(self.guard(self._names.name_computer_briefly(node)) for node in nodes))
 
     def format_computers(self, tellers: Sequence[Mapping[str, bytes]]) -> str:
         """Name the new tellers by their owners."""
