@@ -10,7 +10,7 @@ from node.cli.actions.ballots.ballot_report import show_ballot_report
 from node.cli.actions.ballots.ballot_subject import filter_supports
 from node.cli.actions.ballots.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
 from node.cli.actions.ballots.ballots import pick_ballot, quoted_title, show_ballots, wait_for_ballot
-from node.cli.actions.discussion.proposals import describe_vote_start
+from node.cli.actions.discussion.proposals import check_not_withdrawn, describe_vote_start
 from node.cli.actions.federation.tier_listing import select_votes_above
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.wait_for_effect import is_counting_stopped, wait_until
@@ -195,6 +195,7 @@ def support(caller: CommandContext, proposal: str) -> None:
     signer = unlock_signer(caller, about=proposal)
     picked = pick_operation(signer.client, proposal, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
     answer = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
+    check_not_withdrawn(answer)
     path = f"{signer.path}/proposals/{answer.proposal}/supports"
     supports = signer.client.get(path, list[SupportAnswer])
     if all(entry.member.membership != signer.me.membership for entry in supports):

@@ -6,7 +6,13 @@ An effect is the change that a decision makes, such as a new rule or an adopted 
 from typing import Any
 
 from node.cli.actions.ballots.ballots import quoted_title
-from node.cli.actions.discussion.proposals import check_not_reserved, get_latest_version, get_named_version
+from node.cli.actions.discussion.proposals import (
+    check_not_reserved,
+    check_not_withdrawn,
+    get_latest_version,
+    get_named_version,
+)
+from node.cli.actions.discussion.signed_texts import describe_home_adoption
 from node.cli.actions.discussion.version_output import describe_author, fetch_changes, format_for_signing
 from node.cli.actions.duplicates import SECOND_VOTE_QUESTION, describe_same_vote
 from node.cli.actions.signing import Signer
@@ -27,19 +33,25 @@ def find_proposal(signer: Signer, query: str | None, *, adopts: bool) -> tuple[P
     """Return the proposal that `query` names, and the id of the version to vote on.
 
     That is the version that `query` names, or else the proposal's text. Once a text is adopted, a ballot that `adopts`
-    is about the latest change to it.
+    is about the latest change to it. Raise `Refused` if it would adopt a withdrawn proposal.
     """
     if query is None:
         return None, None
     picked = pick_operation(signer.client, query, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
     proposal = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
+    if adopts:
+        check_not_withdrawn(proposal)
     wants_change = adopts and picked.id == proposal.proposal and proposal.adopted is not None
     version = get_latest_version(proposal) if wants_change else get_named_version(proposal, picked.id)
     if is_at_terminal(signer.caller):
         print_notes(fetch_changes(signer.client, proposal.council, [version.version], signer.me.membership))
         print_notes(format_for_signing(proposal, version))
+        if adopts:
+            print_notes(describe_home_adoption(signer, proposal))
     elif len(proposal.versions) > 1:
         print_notes([f"The vote is on version {describe_author(version)}."])
+    if proposal.state == "withdrawn":
+        print_notes([f"Warning: {quoted_title(proposal.title)} was withdrawn by its author."])
     return proposal, version.version
 
 

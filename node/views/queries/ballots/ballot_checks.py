@@ -68,6 +68,10 @@ def find_obstacle(
     if now > body.deadline - ballot.notice * 1000:
         return "notice"
     proposal = council.talk.proposal_of.get(ballot.adopts or b"")
+    if proposal is not None and council.withdrawn(proposal):
+        return Refusal(
+            "withdrawn", "that proposal was withdrawn by its author. If you still want it, propose it again."
+        )
     if proposal is not None and is_reserved(council, proposal):
         return Refusal("assembly-text", "only an assembly can change this text.")
     if is_text_erased(council, ballot):

@@ -1,10 +1,11 @@
-"""Warn voters if a ballot would undo a decision or leave a seat without a voice, or has a candidate who cannot win."""
+"""Warn voters if a ballot would undo a decision or leave a seat without a voice, or a text or candidate cannot win."""
 
 from collections.abc import Iterator
 from typing import Any, Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
+from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.motions.skipped_delegates import predict_skipped
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.acceptance_time import find_acceptance_time
@@ -17,6 +18,7 @@ from protocol.council.council import Council
 from protocol.council.epoch.effect_subjects import EffectSubject, list_subjects
 from protocol.council.epoch.state import EpochState
 from protocol.council.federation.mandates import exceeds_term_limit
+from protocol.council.lapse_reasons import PROPOSAL_WITHDRAWN
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Elect, Office
 from protocol.council.operations.seats import ElectDelegates, Instruct, Mandated, Recall
@@ -34,6 +36,10 @@ def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballo
     warnings = [describe_reversal(council, ballot, language)]
     effect = read_effect(ballot.body.effect)
     warnings += list_handover_warnings(service, council, ballot.body, language)
+    proposal = council.talk.proposal_of.get(ballot.adopts or b"")
+    if proposal is not None and council.withdrawn(proposal):
+        why = describe_failure(PROPOSAL_WITHDRAWN, language)
+        warnings.append(language.gettext("This vote has no effect: %(why)s.", why=why))
     if isinstance(effect, Elect):
         warnings.append(_describe_departed(service, council, effect, language))
     if isinstance(effect, Mandated | ElectDelegates):
