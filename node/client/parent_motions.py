@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
+from node.client.connection import Client
 from node.client.delegation import round_mandate_start
 from node.client.motions import check_unattended, plan_motion, support
 from node.client.signer import MemberSigner
@@ -55,15 +56,15 @@ def fetch_mandate(signer: MemberSigner, parent: str) -> MandateAnswer:
     return mandate
 
 
-def list_offered_delegates(signer: MemberSigner, mandate: MandateAnswer) -> "list[tuple[MotionAnswer, list[Delegate]]]":
-    """List the open motions that propose delegates for a mandate, the best supported first, with their signed offers.
+def list_mandate_motions(client: Client, mandate: MandateAnswer) -> list[MotionAnswer]:
+    """List the open motions that propose delegates for a mandate, the best supported first.
 
     Motions are left out if no one agrees to them any more, if their term is over, or if the council has chosen
     delegates since.
     """
     motions = [
         motion
-        for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
+        for motion in client.get(f"/v1/councils/{mandate.council}/motions", list[MotionAnswer])
         if motion.kind == "mandate"
         and motion.state in ("open", "waiting")
         and motion.effect["parent"] == parse_operation_id(mandate.parent).hex()
@@ -71,6 +72,11 @@ def list_offered_delegates(signer: MemberSigner, mandate: MandateAnswer) -> "lis
         and int(motion.effect["until"]) > time.time_ns() // 1_000_000
         and int(motion.effect["since"]) >= (mandate.since or 0)
     ]
+    return sorted(motions, key=lambda motion: -motion.yes)
+
+
+def list_offered_delegates(signer: MemberSigner, mandate: MandateAnswer) -> "list[tuple[MotionAnswer, list[Delegate]]]":
+    """Return `list_mandate_motions`, each with its candidates' signed offers."""
     return [
         (
             motion,
@@ -79,7 +85,7 @@ def list_offered_delegates(signer: MemberSigner, mandate: MandateAnswer) -> "lis
                 for fields in motion.effect["delegates"]
             ],
         )
-        for motion in sorted(motions, key=lambda motion: -motion.yes)
+        for motion in list_mandate_motions(signer.client, mandate)
     ]
 
 

@@ -76,7 +76,9 @@ def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path
             home.sign(*ana, "Valley", option)
             assert Client(home.config).get("/v1/node/stays-on", StaysOnAnswer).stays_on is expected
         # A term in office is no offer to serve another one.
-        assert "No offer by ben" in run_refused(home, "--as", "ana", "mandate", "give", "ben", "-c", "Mill")
+        assert "ben is already the delegate in Valley" in run_refused(
+            home, "--as", "ana", "mandate", "give", "ben", "-c", "Mill"
+        )
 
         alone = home.sign("--as", "cleo", "seat", "join", way, "--delegate", "me", "--for", "9d", "-c", "Barn", *WAIT)
         assert "in force there will apply to your council" in alone.err

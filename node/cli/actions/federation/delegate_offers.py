@@ -108,6 +108,13 @@ def _find_offer(
         return offer
     if person == signer.caller.keystore().person(signer.name).person:
         return make_offer(signer, mandate)
+    chosen = [delegate.person for delegate in mandate.delegates]
+    if mandate.state == "running" and not mandate.void and person in chosen:
+        role = "the delegate" if person == chosen[0] else "a substitute"
+        raise Refused(
+            "delegate-unoffered",
+            f"{names[person]} is already {role} in {mandate.parent_name}. To be chosen again, they make a new offer, by typing this command with 'me' in place of their name.",
+        )
     raise Refused(
         "delegate-unoffered",
         f"No offer by {names[person]} to be the delegate has arrived here. They make one by typing this command with 'me' in place of their name.",

@@ -17,7 +17,7 @@ from node.cli.actions.federation.delegates import list_mandates
 from node.cli.actions.federation.tier_listing import describe_tier_vote
 from node.cli.actions.motions.charter import parse_mandate_duration
 from node.cli.actions.signing import Signer
-from node.cli.terminal.advice import make_pasteable, print_advice, quote_at_terminal
+from node.cli.terminal.advice import is_read_at_terminal, make_pasteable, print_advice, quote_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import (
     clean_text,
@@ -30,9 +30,10 @@ from node.cli.terminal.formatting import (
     print_json,
     print_lines,
     separate_groups,
+    short_id,
     start_group,
 )
-from node.cli.terminal.selection import list_represented, pick_council
+from node.cli.terminal.selection import council_argument, list_represented, pick_council
 from node.cli.terminal.typed_times import parse_typed_time
 from node.client import Client
 from node.errors import Refused
@@ -180,13 +181,23 @@ def describe_petition(signer: Signer, mandate: MandateAnswer, delegate_name: str
 # --- showing ------------------------------------------------------------------------------------------
 
 
-def show_mandate(mandate: MandateAnswer) -> None:
-    """Print who represents a council in another one, until when, and the substitutes."""
+def show_mandate(client: Client, mandate: MandateAnswer) -> None:
+    """Print who represents a council in another one, and until when. A terminal also gets who is proposed."""
+    from node.client.parent_motions import list_mandate_motions
+
+    motions = list_mandate_motions(client, mandate) if is_read_at_terminal() else []
+    _show_delegates(mandate, invites_offer=not motions and is_action_offered(mandate.council))
+    for motion in motions:
+        command = f"moot show {short_id(motion.motion)} -c {council_argument(client, mandate.council)}"
+        print_lines(f"  It is proposed to {clean_text(motion.words)}. To see it: {command}")
+
+
+def _show_delegates(mandate: MandateAnswer, *, invites_offer: bool) -> None:
     child = clean_text(mandate.council_name)
     parent = clean_text(mandate.parent_name)
     if mandate.state == "none" or mandate.since is None or mandate.until is None:
         print_lines(f"No one represents {child} in {parent}.")
-        if is_action_offered(mandate.council):
+        if invites_offer:
             print_advice(
                 "  To offer to be the delegate: moot mandate give me. The council then decides with 'moot mandate give NAME' or 'moot mandate elect'."
             )
@@ -196,12 +207,15 @@ def show_mandate(mandate: MandateAnswer) -> None:
         print_lines(
             f"No one represents {child} in {parent}: {first}'s mandate ended on {format_deadline(mandate.until)}."
         )
+        if invites_offer and is_read_at_terminal():
+            print_advice("  To offer to be the delegate: moot mandate give me")
         return
     if mandate.void:
         print_lines(
             f"No one represents {child} in {parent}: {first} was chosen with a key that had been used there before."
         )
-        print_advice(f"  To be chosen again, {first} has to make a new offer: moot mandate give me")
+        if invites_offer:
+            print_advice(f"  To be chosen again, {first} has to make a new offer: moot mandate give me")
         return
     print_lines(
         f"{first} represents {child} in {parent}, from {format_time(mandate.since)} until {format_deadline(mandate.until)}."
