@@ -27,6 +27,7 @@ from node.engine.federation.epoch_delivery import EpochCarrier
 from node.engine.home.config import Config, load_config
 from node.engine.home.keystore import NodeKeys
 from node.engine.home.log_file import logging_to
+from node.engine.home.phone_access import find_phone_access
 from node.engine.home.replace_home import has_incoming_home, install_incoming_home
 from node.engine.home.start_progress import StartProgress, remove_start_progress, write_start_progress
 from node.engine.p2p import hooks as peer_hooks
@@ -296,11 +297,12 @@ async def serve(
             ports = Ports(config.settings, node.store)
             sign_in_links = SignInLinks()
             home_arrived = trio.Event()
-            # A certificate is for a name. Without one, the pages stay on this computer.
-            tls = load_certificate(config.hall_path) if config.settings.hall else None
+            tls = load_certificate(config.hall_path) if find_phone_access(config) == "direct" else None
             listener = stack.enter_context(contextlib.closing(ports.open_api_socket()))
             port: int = listener.getsockname()[1]
-            hall_socket = None if tls is None else stack.enter_context(contextlib.closing(ports.open_hall_socket()))
+            hall_socket = None
+            if tls is not None:
+                hall_socket = stack.enter_context(contextlib.closing(ports.open_hall_socket(config.demo_ip)))
             gate_client = GatewayClient(
                 node.host,
                 node.peer_connections,
@@ -350,7 +352,9 @@ async def serve(
                     # If there is a council, browsers may keep its members' keys for this port. The menu and the guide
                     # name the port, too.
                     is_used = bool(node.service.councils) or is_system_service()
-                    open_local_sockets = partial(ports.open_local_sockets, secure=tls is not None, used=is_used)
+                    # A demo must not take the usual local port, for which the browser keeps a real council's keys.
+                    is_secure = tls is not None and not config.demo_ip
+                    open_local_sockets = partial(ports.open_local_sockets, secure=is_secure, used=is_used)
                     opens()
                     await nursery.start(
                         partial(

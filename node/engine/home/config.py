@@ -166,6 +166,8 @@ class Config:
 
     home: Path
     settings: Settings = field(default_factory=Settings)
+    demo_ip: str = ""
+    """The IP address at which phones open the pages in `moot demo --wifi`. Empty for every other node."""
 
     @property
     def keys_dir(self) -> Path:

@@ -5,24 +5,17 @@ import json
 import shutil
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from datetime import UTC, datetime, timedelta
-from pathlib import Path
 from typing import Final
-
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509.oid import NameOID
 
 from node.errors import Refused
 from node.runtime.demo import hooks
 from node.runtime.demo.browser_proxy import BrowserProxy
+from node.runtime.demo.certificates import write_domain_certificate
 from node.runtime.demo.hosted_phone import HostedPhone
 from node.runtime.demo.narration import Narrator
 from node.runtime.demo.people import Neighbour
 from node.runtime.demo.phone_copy import PhoneCopy
 from node.runtime.demo.village import DemoNetwork, Home, free_ports
-from node.support import private_files
 from node.views.schemas.gate import GateAnswer
 
 _DOMAIN: Final = "valley.localhost"
@@ -144,7 +137,7 @@ class HostedGroup:
                 f'gate = "{self._domain}"\ngate_listen = ["/ip4/{_HOST_IP}/tcp/{self.port}"]\n'
                 f'rooms = 20\nhost_name = "{name}"\n'
             )
-        _write_certificate(home.folder / "gate" / "wildcard", self._domain)
+        write_domain_certificate(home.folder / "gate" / "wildcard", self._domain)
         BrowserProxy("localhost", self.port, _HOST_IP).start()
         self.village.homes[home.name] = home
         home.start()
@@ -156,27 +149,3 @@ class HostedGroup:
         phone = HostedPhone(founder, room, _HOST_IP)
         phone.found("Larch House")
         return phone
-
-
-def _write_certificate(folder: Path, domain: str) -> None:
-    """Create a certificate for a domain and all names below it. Only phones of this story accept it."""
-    key = ec.generate_private_key(ec.SECP256R1())
-    now = datetime.now(UTC)
-    name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, domain)])
-    names = x509.SubjectAlternativeName([x509.DNSName(domain), x509.DNSName(f"*.{domain}")])
-    certificate = (
-        x509.CertificateBuilder()
-        .subject_name(name)
-        .issuer_name(name)
-        .public_key(key.public_key())
-        .serial_number(x509.random_serial_number())
-        .not_valid_before(now - timedelta(days=1))
-        .not_valid_after(now + timedelta(days=60))
-        .add_extension(names, critical=False)
-        .sign(key, hashes.SHA256())
-    )
-    private = key.private_bytes(
-        serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
-    )
-    private_files.write(folder / "certificate.key", private)
-    private_files.write(folder / "certificate.pem", certificate.public_bytes(serialization.Encoding.PEM))

@@ -54,16 +54,18 @@ class MillStreet:
         """The data folder and the node of the computer in the street's meeting hall."""
         return self.village["Hall"]
 
-    def play(self) -> str:
+    def play(self, wifi_ip: str = "") -> str:
         """Play the demonstration: start the nodes, found the council, and fill it with decisions and open questions.
 
         Return the URL of the council's pages.
+
+        wifi_ip: the IP address at which phones open them. Empty if they are only for this computer.
         """
         narrator = Narrator(self.tell)
         narrator.say(
             "Four nodes start: the computer in the hall, Ana's at home, which stores a copy, and those of two other communes."
         )
-        self.village.build([*_NODES, *OTHER_COMMUNES])
+        self.village.build([*_NODES, *OTHER_COMMUNES], {"Hall": wifi_ip})
         (keys,) = self.village["Ana"].create_keys("Ana")
         self.people["Ana"] = Neighbour("Ana", keys.person_seed, keys.device_seed)
         self._found_council()

@@ -99,12 +99,16 @@ def _reserve_ports() -> Iterator[int]:
 
 @dataclass(slots=True)
 class Home:
-    """A node in a demonstration: its data folder, and its process while that is running."""
+    """A node in a demonstration: its data folder, and its process while that is running.
+
+    wifi_ip: the IP address at which it serves its pages to phones. Empty if they are only for this computer.
+    """
 
     name: str
     folder: Path
     peer: str = ""
     process: "subprocess.Popen[str] | None" = None
+    wifi_ip: str = ""
 
     def prepare(self, port: int) -> None:
         """Create the data folder, with settings that let only this computer connect to the node.
@@ -114,6 +118,10 @@ class Home:
         self.folder.mkdir(parents=True, mode=0o700)
         lines = [f'listen = ["/ip4/127.0.0.1/tcp/{port}"]', "mdns = false", "api_port = 0", "hall_port = 0"]
         (self.folder / "settings.toml").write_text("\n".join(lines) + "\n")
+        if self.wifi_ip:
+            from node.runtime.demo.certificates import write_ip_certificate  # Slow to import, and rarely needed.
+
+            write_ip_certificate(Config(self.folder).hall_path, self.wifi_ip)
 
     def create_keys(self, *people: str) -> list[Secrets]:
         """Create a key with `PASSPHRASE` for each of these people, and return their secrets."""
@@ -132,11 +140,16 @@ class Home:
     def _build_command(self, *args: str) -> list[str]:
         return [sys.executable, "-P", "-m", "cli", *args]  # -P ignores a `cli` module in the current folder.
 
+    def _build_node_command(self) -> list[str]:
+        if self.wifi_ip:
+            return [sys.executable, "-P", "-m", "node.cli.commands._wifi_demo_node", self.wifi_ip]
+        return self._build_command("node", "run")
+
     def start(self) -> None:
         """Start the node's process; `wait_until_ready` waits until it answers."""
         with (self.folder / "stderr.txt").open("a") as stderr_file:
             self.process = subprocess.Popen(
-                self._build_command("node", "run"),
+                self._build_node_command(),
                 env=self._build_environment(),
                 stdout=subprocess.PIPE,
                 stderr=stderr_file,
@@ -260,10 +273,14 @@ class DemoNetwork:
         for name in people:
             self.homes[name].create_keys(name.lower())
 
-    def build(self, names: Sequence[str]) -> None:
-        """Create a data folder for each name, and start its node."""
+    def build(self, names: Sequence[str], wifi_ips: Mapping[str, str] | None = None) -> None:
+        """Create a data folder for each name, and start its node.
+
+        wifi_ips: the `Home.wifi_ip` of the nodes that have one, by name.
+        """
+        wifi_ips = wifi_ips or {}
         for name, port in zip(names, free_ports(len(names)), strict=True):
-            self.homes[name] = Home(name, self.folder / name.lower())
+            self.homes[name] = Home(name, self.folder / name.lower(), wifi_ip=wifi_ips.get(name, ""))
             self.homes[name].prepare(port)
         for home in self.homes.values():
             home.start()

@@ -7,8 +7,9 @@ from typing import Final
 
 import trio
 
+from node.engine.home.phone_access import find_certificate_times
 from node.errors import Refused
-from node.web.server.address import apply_certificate, find_certificate_times, load_certificate
+from node.web.server.address import apply_certificate, load_certificate
 
 log: Final = logging.getLogger("folkmoot.hosting")
 _FIRST_CHECK_SECONDS: Final = 5.0

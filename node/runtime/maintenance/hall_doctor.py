@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 from ipaddress import ip_address
 
 from node.engine.home.config import Config
+from node.engine.home.phone_access import CERTIFICATE_FILE, find_phone_access
 from node.runtime.hosting.health import RENEWAL_DIVISOR
 from node.runtime.maintenance.doctor_findings import build_note_finding, build_ok_finding, build_problem_finding
 from node.support.peer_addresses import is_own_ip, resolve_name
@@ -41,17 +42,17 @@ def examine_hall_address(
 def _examine_certificate(config: Config, name: str, now: datetime) -> Finding:
     from cryptography import x509
 
-    path = config.hall_path / "certificate.pem"
+    path = config.hall_path / CERTIFICATE_FILE
     try:
+        if find_phone_access(config) == "proxy":
+            return build_note_finding(
+                "hall",
+                f"Folkmoot has no certificate and key for {name}, so phones need a reverse proxy that has them.",
+                f"If you run one, try https://{config.settings.hall} on a phone. Only if you do not, type as root: moot service hall {name} --mail ADDRESS",
+            )
         certificate = x509.load_pem_x509_certificate(path.read_bytes())
         names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
         dns_names = names.get_values_for_type(x509.DNSName)
-    except FileNotFoundError:
-        return build_note_finding(
-            "hall",
-            f"{name} has no certificate here, so the pages only open on this computer.",
-            f"As root: moot service hall {name} --mail ADDRESS",
-        )
     except (OSError, ValueError, x509.ExtensionNotFound) as error:
         return build_problem_finding(
             "hall", f"{path} cannot be read as a certificate ({error}).", "Save the certificate there again."
@@ -96,6 +97,6 @@ def _examine_name(name: str, resolve: Callable[[str], list[str]], is_local: Call
         return build_note_finding(
             "hall",
             f"{name} leads to {ip_list}, which is not this computer.",
-            "That is fine if a router there forwards port 443 to this computer. Otherwise, correct the name's DNS record.",
+            "That is fine if a router or proxy there forwards port 443 to this computer. Otherwise, correct the name's DNS record.",
         )
     return build_ok_finding("hall", f"{name} leads to this computer ({ip_list}).")

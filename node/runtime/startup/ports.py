@@ -66,12 +66,15 @@ class Ports:
         self._save_port(_API_FACT, API_PORT, listener.getsockname()[1], "the local API answers")
         return listener
 
-    def open_hall_socket(self) -> socket.socket:
-        """Open the public socket on which phones reach the group's pages. Raise `Refused` if its port is taken."""
+    def open_hall_socket(self, ip: str = "") -> socket.socket:
+        """Open the public socket on which phones reach the group's pages. Raise `Refused` if its port is taken.
+
+        ip: the only address at which to listen. Empty for all of this computer's.
+        """
         from node.api.server import open_listener as listen
 
         port = _HTTPS if self._settings.hall_port is UNSET else self._settings.hall_port
-        return listen(port, "hall_port", "0.0.0.0")  # Phones connect from other computers.
+        return listen(port, "hall_port", ip or "0.0.0.0")  # Phones connect from other computers.
 
     @property
     def local_port(self) -> int:

@@ -9,13 +9,20 @@ class HallAnswer(Answer, frozen=True):
     """The URLs of this node's web pages for members, and any problems with sending mail or posting to chats."""
 
     url: str
-    """The address at which phones open the pages. It only works on this computer while there is no certificate."""
+    """The address at which phones open the pages. The same as `here` while this node has no web address."""
     here: str
     """The address at which this computer's own browser opens the pages."""
     mail: str = ""
     """Why the mail server rejects mail, in its own words; empty if it does not, or if there is none."""
     chats: list[str] = msgspec.field(default_factory=list)
     """The councils whose chats reject messages or have been unreachable for a week, each with the reason."""
+    needs_proxy: bool = False
+    """True if `url` works only through a reverse proxy, because this node has no certificate for it."""
+
+    @property
+    def phone_url(self) -> str | None:
+        """The address for phones, or None if the pages only open on this computer."""
+        return self.url if self.url.startswith("https:") else None
 
 
 class DoorAsked(Answer, frozen=True):

@@ -57,7 +57,9 @@ class SignInLinks:
         self.origin = ""
         """The address of the pages for this computer's own browser. Empty if there are no pages."""
         self.outside = ""
-        """The address for phones. The same as `origin` while no phone can open the pages."""
+        """The address for phones. The same as `origin` while the pages have no web address."""
+        self.needs_proxy = False
+        """True if `outside` works only through a reverse proxy, because this node has no certificate for it."""
         self.former_url = ""
         """The address where phones found the pages before, and may have left their keys. Usually empty."""
         self.indoors = 0

@@ -84,5 +84,5 @@ class AlertChoices(NamedTuple):
 
     @property
     def can_subscribe(self) -> bool:
-        """True unless other people use this browser too."""
-        return self.visit.hall.can_store_pages(self.visit.browser)
+        """True if this browser is offered push notifications."""
+        return self.visit.hall.can_offer_push(self.visit.browser)

@@ -190,7 +190,7 @@ def _find_channels(visit: Visit) -> _Channels:
     can_mail = hall.mail_server is not None
     is_dead = box is not None and hall.mailboxes.is_given_up(visit.me)
     return _Channels(
-        keeps=hall.can_store_pages(visit.browser),
+        keeps=hall.can_offer_push(visit.browser),
         rings=hall.push_subscriptions.find_subscription(visit.device) is not None,
         mail=can_mail,
         mails=bool(can_mail and box and box.address and not box.digits and not is_dead),

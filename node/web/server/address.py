@@ -1,20 +1,18 @@
 """The address at which browsers open a council's pages, and its certificate.
 
-`localhost` always works, but only on this computer. Other devices use the web server's host name as soon as there is a
-certificate. A page that is sent over a network without encryption could be changed on its way, and would then sign for
-an attacker.
+`localhost` always works, but only on this computer. Other devices use the web server's host name with a certificate,
+which the node or a reverse proxy holds. A page that is sent over a network without encryption could be changed on its
+way, and would then sign for an attacker.
 """
 
+import socket
 import ssl
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Final
 
 from node.engine.home.config import Config
+from node.engine.home.phone_access import CERTIFICATE_FILE, KEY_FILE, find_certificate_times
 from node.errors import Refused
-
-_CERTIFICATE_FILE: Final = "certificate.pem"
-_KEY_FILE: Final = "certificate.key"
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,11 +32,15 @@ class HallAddress:
         return f"{'https' if self.secure else 'http'}://{self.host}"
 
     @classmethod
-    def from_config(cls, config: Config, local_address: "HallAddress") -> "HallAddress":
+    def from_config(cls, config: Config, local_address: "HallAddress", listener: socket.socket | None) -> "HallAddress":
         """Return the address at which phones find the pages.
 
         This is the host name in the settings or, without one, `local_address`, which only works on this computer.
+
+        listener: the socket for phones, if there is one. The demo for phones has no name, and uses its address.
         """
+        if config.demo_ip and listener is not None:
+            return cls(f"{config.demo_ip}:{listener.getsockname()[1]}")
         return cls(config.settings.hall.lower()) if config.settings.hall else local_address
 
     @classmethod
@@ -59,8 +61,8 @@ def load_certificate(folder: Path) -> ssl.SSLContext | None:
 
 def apply_certificate(context: ssl.SSLContext, folder: Path) -> None:
     """Load the certificate in the folder into a TLS context. Raises `Refused` if it is invalid."""
-    chain = folder / _CERTIFICATE_FILE
-    key = folder / _KEY_FILE
+    chain = folder / CERTIFICATE_FILE
+    key = folder / KEY_FILE
     try:
         context.load_cert_chain(chain, key)
     except (OSError, ssl.SSLError) as error:
@@ -68,14 +70,3 @@ def apply_certificate(context: ssl.SSLContext, folder: Path) -> None:
             "certificate",
             f"{chain} and {key} could not be loaded as a certificate and its key ({error}). Install them again.",
         ) from error
-
-
-def find_certificate_times(folder: Path) -> tuple[int, int] | None:
-    """Return when the certificate and its key were written, in ns. None if one of the files is missing.
-
-    The times show whether the certificate was renewed.
-    """
-    try:
-        return (folder / _CERTIFICATE_FILE).stat().st_mtime_ns, (folder / _KEY_FILE).stat().st_mtime_ns
-    except FileNotFoundError:
-        return None

@@ -96,13 +96,20 @@ def warn_if_unreachable(client: Client, nodes: Mapping[str, Sequence[str]]) -> N
 
 
 def warn_if_no_web_address(client: Client) -> None:
-    """Print to stderr how to get a web address, if this node serves pages that phones cannot open."""
+    """Print to stderr what phones need to open this node's pages: a web address, or a reverse proxy for it."""
     try:
         hall = client.get("/v1/hall", HallAnswer)
     except Refused:
         return  # The node serves no pages, so an address would not help.
-    if not hall.url.startswith("https:"):
+    if hall.phone_url is None:
         print_notes("Phones need a web address, and this computer has none. To get one: moot help gate use")
+    mention_proxy(hall)
+
+
+def mention_proxy(hall: HallAnswer) -> None:
+    """Print to stderr that the address for phones depends on a reverse proxy, if it does."""
+    if hall.needs_proxy:
+        print_notes(f"Phones can open {hall.url} if a reverse proxy forwards it to {hall.here}.")
 
 
 def show_peer_command(client: Client, *, err: bool) -> None:

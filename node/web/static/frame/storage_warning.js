@@ -4,11 +4,13 @@
 // data-keeps for all others.
 import { inApp } from "./app_browser.js";
 
+// Only `moot demo --wifi` is served at an IP address. It is thrown away, so there is nothing to keep for a week.
+const isDemo = /^[\d.]+$/.test(location.hostname);
 const isStandalone = navigator.standalone || matchMedia("(display-mode: standalone)").matches;
 const onPhone = navigator.standalone === false && !isStandalone && !inApp;  // apps cannot add a page to the home screen
 export const forgets = onPhone || (navigator.vendor.startsWith("Apple") && !isStandalone);
 
 export function tellForgetful(page = document) {
-  for (const element of page.querySelectorAll("[data-forgets]")) element.hidden = !(element.dataset.forgets === "phone" ? onPhone : forgets);
+  for (const element of page.querySelectorAll("[data-forgets]")) element.hidden = isDemo || !(element.dataset.forgets === "phone" ? onPhone : forgets);
   for (const element of page.querySelectorAll("[data-keeps]")) element.hidden = forgets;
 }

@@ -258,7 +258,7 @@ def test_the_doctor_checks_the_age_of_the_certificate(named: Path) -> None:
     assert run_doctor(named)[0][0] == "bad"
     (named / "hall/certificate.pem").unlink()
     assert run_doctor(named)[0] == (
-        "note", "hall.test has no certificate here, so the pages only open on this computer.",
+        "note", "Folkmoot has no certificate and key for hall.test, so phones need a reverse proxy that has them.",
     )  # fmt: skip
 
 
