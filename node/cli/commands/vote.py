@@ -7,7 +7,9 @@ from typing import Any, Final
 import click
 
 from node.cli.actions.answer_hints import format_vote_command
+from node.cli.actions.federation.question_progress import fetch_progress
 from node.cli.actions.federation.reading_passes import is_missing
+from node.cli.actions.item_search import ItemAbove, LoggedItem, pick_item
 from node.cli.actions.open_questions import OpenQuestion, QuestionFinder, QuestionKind
 from node.cli.actions.signing import check_can_sign, connect_to_node, unlock_signer
 from node.cli.commands.subcommands._ballot_cast import cast
@@ -128,13 +130,14 @@ def _pick_ballot_or_refuse(caller: CommandContext, finder: QuestionFinder, query
 
     Otherwise print where it stands, and raise `Refused`.
     """
-    from node.cli.actions.item_search import ItemAbove, pick_item
     from node.cli.commands.show import command as show
 
     item = pick_item(finder.client, caller.council, query)
     line = item.line
     if isinstance(item, ItemAbove):
         id = item.asked.id
+        if item.asked.open and item.asked.asks:
+            return id
     else:
         id = item.operation.id
         if item.operation.kind in BALLOT_KINDS and (item.operation.open or finder.can_sign(line.council)):
@@ -142,10 +145,21 @@ def _pick_ballot_or_refuse(caller: CommandContext, finder: QuestionFinder, query
     ctx = click.get_current_context()
     ctx.obj = replace(caller, council=line.council)
     ctx.invoke(show, what=id)
+    raise Refused("not-answerable", f"Nothing was signed. {_explain_refusal(finder, item, id)}")
+
+
+def _explain_refusal(finder: QuestionFinder, item: LoggedItem | ItemAbove, id: str) -> str:
+    """Return the sentence that follows an item which was printed instead of answered."""
+    council = item.line.council
     # An applicant chooses her own name, so it must not turn an answer to something else into her admission.
-    if not isinstance(item, ItemAbove) and item.operation.kind == "council.request" and finder.can_sign(line.council):
-        raise Refused("not-answerable", "Nothing was signed: this command takes a request to join only by its id.")
-    raise Refused("not-answerable", "You cannot answer this now, so nothing was signed. See above for where it stands.")
+    if isinstance(item, LoggedItem) and item.operation.kind == "council.request" and finder.can_sign(council):
+        return "This command takes a request to join only by its id."
+    homes = [line.council for line in finder.councils if finder.can_sign(line.council) and not line.reads]
+    for home in homes:
+        progress = fetch_progress(finder.client, home, id)
+        if progress is not None and progress.stage == "delegates":
+            return "The delegates have not yet decided this, and your commune is not asked about it now."
+    return "You cannot answer this now. See above for where it stands."
 
 
 def _pick_question(caller: CommandContext, finder: QuestionFinder, query: str) -> OpenQuestion | None:

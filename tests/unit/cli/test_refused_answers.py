@@ -23,7 +23,7 @@ def test_a_late_yes_shows_the_decision(mill):
     late = type_line(mill.home, "ben", "moot vote bench yes")
     assert late.end == "refused"
     assert late.screen.startswith(type_line(mill.home, "ben", "moot show bench").screen)
-    assert "nothing was signed" in late.screen
+    assert "Nothing was signed" in late.screen
     assert "no longer open" in mill.moot("ben", "vote", "bench", "yes").err
 
 
