@@ -34,11 +34,11 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     # If a list does not say what its prices refer to, the page asks, and shows the first packs in both ways.
     bea.get_by_label("Paste them here").fill("What\tUnit\tPrice\tUnits per case\nTea\t100 g\t2.50\t4")
     press_button(bea, "Add to the form")
-    bea.get_by_label("Tea: 1 pack = 4 x 100 g, €10.00").check()
+    bea.get_by_label("Tea: 1 pack = 4 × 100 g, €10.00").check()
     assert find_barriers(bea) == []
     press_button(bea, "Add to the form")
     expect(bea.get_by_text("Items now in the form: 41")).to_be_visible()
-    expect(bea.get_by_text("Tea: 1 pack = 4 x 100 g, 10.00")).to_be_visible()
+    expect(bea.get_by_text("Tea: 1 pack = 4 × 100 g, 10.00")).to_be_visible()
     press_button(bea, "Tell the others")
     expect(bea.get_by_role("heading", name="Flour for the winter")).to_be_visible()
     assert find_barriers(bea) == []
@@ -47,6 +47,7 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     tim.get_by_role("textbox", name="Search").fill("flour")
     expect(tim.locator("fieldset:visible")).to_have_count(1)
     amount_field = tim.get_by_label("I want").first
+    expect(amount_field).to_have_accessible_description("kg")
     amount_field.fill("2,5")
     assert amount_field.evaluate("(field) => field.validity.patternMismatch"), "nobody gets 25 of it"
     amount_field.fill("10")
@@ -57,13 +58,13 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     order = bea.url.rpartition("/")[2]
     wants = {"order": parse_operation_id(order), "wants": [[0, 8, 12]]}
     hall.node.say(YAN, hall.others["Birch Lane"].council.id, "order.say", wants, needs=[order])
-    expect(bea.get_by_text("18 wanted, 25 ordered")).to_be_visible()
+    expect(bea.get_by_text("18 kg wanted, 25 kg ordered")).to_be_visible()
     bea.get_by_label("What does the delivery cost?").fill("4.90")
     expect(bea.locator("#goods")).to_contain_text("1 pack: Flour, 25 kg")
     press_button(bea, "Yes, I’ve ordered")
     expect(bea.locator("#table")).to_contain_text("Total: €32.39")
     expect(bea.get_by_text("You have placed the order.")).to_be_visible()
-    bea.get_by_text("Something is missing, or a price has changed").click()
+    bea.get_by_text("Is something missing, or has a price changed?").click()
     bea.get_by_label("What do they cost in total?").fill("28,00")
     press_button(bea, "Split the bill")
     expect(bea.get_by_text("Press “Save the changes” first")).to_be_visible()

@@ -3,6 +3,7 @@
 Names, prices and pack sizes that a member types or copies from a spreadsheet become the protocol's `Article` tuples.
 """
 
+import re
 from collections.abc import Iterable
 from typing import Final, Literal, NamedTuple
 
@@ -15,6 +16,8 @@ MAX_ARTICLES: Final = 100
 MAX_PIECES: Final = 2000
 """The maximum number of pieces in a pack, and also the maximum that one person can want."""
 _MAX_NAME: Final = 100
+_FRACTION: Final = re.compile(r"[0-9]+[.,٫](?:[1-9]0?|[0-9][1-9])|0[.,٫](?!000)[0-9]{3}")
+"""A number that is clearly not whole. `1,500` could also be fifteen hundred."""
 _MAX_UNIT: Final = 20
 _MAX_PRICE: Final = 10**9
 
@@ -70,8 +73,8 @@ def parse_articles(typed: Iterable[ArticleInput], money: str | None) -> tuple[st
         if price.unit != (unit or price.unit):
             return ArticleProblem("money", row.name)
         unit = price.unit
-        pack, least = (_parse_count(text, default) for text, default in ((row.pack, 1), (row.least, 0)))
-        piece_unit = " ".join(row.unit.split())
+        pack, piece_unit = _parse_pack(row)
+        least = _parse_count(row.least, 0)
         checks: tuple[tuple[Literal["name", "twice", "price", "pack", "unit", "least"], bool], ...] = (
             ("name", len(row.name) > _MAX_NAME),
             ("twice", row.name.casefold() in names),
@@ -98,6 +101,19 @@ def format_article(name: str, unit: str, price: int, pack: int, least: int, mone
     """
     numbers = ("" if number == default else str(number) for number, default in ((pack, 1), (least, 0)))
     return ArticleInput(name, format_amount(price, money), next(numbers), unit, next(numbers))
+
+
+def _parse_pack(row: ArticleInput) -> tuple[int | None, str]:
+    """Return the number of pieces in a pack, or None if it is unclear, and their unit.
+
+    Only whole pieces are shared out, so a pack of 2.5 kg is one piece, as in an imported list.
+    """
+    size = row.pack.strip()
+    unit = " ".join(row.unit.split())
+    is_measure = bool(unit) and not any(map(str.isnumeric, unit))
+    if is_measure and _FRACTION.fullmatch(normalize_digits(size)):
+        return 1, f"{size} {unit}"
+    return _parse_count(size, 1), unit
 
 
 def _parse_count(text: str, default: int) -> int | None:

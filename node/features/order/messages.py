@@ -8,6 +8,7 @@ from node.features.accounts.silent_entries_messages import describe_objection_ti
 from node.features.money.messages import describe_missing_confirmations
 from node.features.order.articles import MAX_ARTICLES, MAX_PIECES, ArticleInput, ArticleProblem, parse_articles
 from node.features.order.schemas import ArticleAnswer, OrderAnswer, PartAnswer
+from node.features.order.units import add_unit
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages import hooks
 from node.views.messages.hooks import OperationTexts
@@ -19,31 +20,35 @@ TOO_LATE: Final = gettext_noop("Your last change came too late. Ask %(name)s if 
 _MAX_LINES: Final = 10
 
 
+def format_count(number: int, article: ArticleAnswer, language: Language) -> str:
+    """Format a number of pieces in the article's unit, such as `7 kg`."""
+    return add_unit(language.number(number), article.unit)
+
+
 def format_quantity(number: int, article: ArticleAnswer, language: Language) -> str:
     """Format a quantity, such as `7 kg Flour`, or `2 Jam` for an article without a unit."""
-    return " ".join(filter(None, (language.number(number), article.unit, article.name)))
+    return f"{format_count(number, article, language)} {article.name}"
 
 
 def describe_offer(article: ArticleAnswer, money: str, language: Language) -> str:
-    """Describe an article's price and pack size, and the supplier's minimum quantity: `€7.74 for 6 kg, at least 12`.
+    """Describe an article's price and pack size, and the supplier's minimum quantity: `€7.74 for 6 kg, at least 12 kg`.
 
     money: the currency of the order.
     """
-    values = {
-        "price": language.money(article.price, money),
-        "pack": f"{language.number(article.pack)} {article.unit}".rstrip(),
-    }
+    values = {"price": language.money(article.price, money), "pack": format_count(article.pack, article, language)}
     price = (
         language.gettext("%(price)s for %(pack)s", **values) if article.pack > 1 or article.unit else values["price"]
     )
-    least = language.gettext("at least %(number)s", number=language.number(article.least)) if article.least else ""
-    return language.join_parts(filter(None, (price, least)))
+    if not article.least:
+        return price
+    least = language.gettext("at least %(number)s", number=format_count(article.least, article, language))
+    return language.join_parts([price, least])
 
 
 def describe_packs(rows: Iterable[ArticleInput], currency: str | None, language: Language) -> list[str]:
     """Describe what one pack of each article contains and costs.
 
-    An example is `Oats: 1 pack = 6 x 500 g, €7.74`. Unclear rows are returned as they were typed.
+    An example is `Oats: 1 pack = 3 kg, €7.74`. Unclear rows are returned as they were typed.
     """
     descriptions = list[str]()
     for row in rows:
@@ -52,7 +57,7 @@ def describe_packs(rows: Iterable[ArticleInput], currency: str | None, language:
             descriptions.append(language.join_parts([row.name, row.price]))
             continue
         unit, ((name, counted_in, price, pack, _),) = parsed
-        pack_size = f"{language.number(pack)} {counted_in}".rstrip()
+        pack_size = add_unit(language.number(pack), counted_in)
         descriptions.append(
             language.gettext(
                 "%(name)s: 1 pack = %(pack)s, %(price)s", name=name, pack=pack_size, price=language.money(price, unit)
@@ -95,7 +100,7 @@ def describe_article_problem(problem: ArticleProblem, language: Language) -> str
             reason = language.gettext("An order uses one currency. Enter all prices in the same one.")
         case "pack":
             reason = language.gettext(
-                "A pack has 1 to %(most)s whole pieces. Count in something else, such as kilos or bags.",
+                "A pack has 1 to %(most)s whole pieces. For any other size, enter 1, with a unit such as “2.5 kg”.",
                 most=max_pieces,
             )
         case "least":
@@ -118,18 +123,20 @@ def describe_full_order(order: OrderAnswer, reader: Reader) -> str:
 
 
 def describe_demand(article: ArticleAnswer, language: Language) -> str:
-    """Describe the demand for an article in a group order, such as `7 wanted, 6 ordered`.
+    """Describe the demand for an article in a group order, such as `7 kg wanted, 6 kg ordered`.
 
     The text adds how many pieces arrived if that differs, or how many more must be wanted so that everyone gets theirs.
     """
-    wanted = language.number(article.wanted)
-    ordered = language.number(article.packs * article.pack)
+    wanted = format_count(article.wanted, article, language)
+    ordered = format_count(article.packs * article.pack, article, language)
     summary = language.gettext("%(wanted)s wanted, %(ordered)s ordered", wanted=wanted, ordered=ordered)
     if article.pieces != article.packs * article.pack:
-        return f"{summary}. " + language.gettext("%(number)s arrived.", number=language.number(article.pieces))
+        return f"{summary}. " + language.gettext(
+            "%(number)s arrived.", number=format_count(article.pieces, article, language)
+        )
     if not article.missing:
         return summary
-    number = language.number(article.missing)
+    number = format_count(article.missing, article, language)
     return f"{summary}. " + language.gettext(
         "If someone takes %(number)s more, there is enough for everyone.", number=number
     )

@@ -7,10 +7,14 @@ const field = (row, name) => row.querySelector(`[data-of="${name}"]`);
 
 export const typed = (form) => rowsOf(form).map((row) => FIELDS.map((name) => field(row, name).value.trim()));
 
+// As in units.py: six pieces of "500 g" are "6 × 500 g".
+const formatUnit = (unit) => unit.replace(/^(?:[xX*×]\s*)?(?=[\p{Nd}¼½¾])/u, "× ");
+
 // Set the summary of a closed row: "Flour: 1 pack = 25 kg, 27.49". An empty row gets the page's default text.
 function updateSummary(row) {
   const [name, price, pack, unit] = FIELDS.map((one) => field(row, one).value.trim());
-  const summary = row.querySelector("summary"), packSize = [pack || 1, unit].filter(Boolean).join(" ");
+  const summary = row.querySelector("summary");
+  const packSize = [pack || 1, formatUnit(unit)].filter(Boolean).join(" ");
   const costs = pack || unit ? summary.dataset.pack.replace("{pack}", packSize).replace("{price}", price) : price;
   summary.textContent = name ? [name, costs].filter(Boolean).join(": ") : summary.dataset.new;
 }

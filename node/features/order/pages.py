@@ -19,6 +19,7 @@ from node.features.order.delivery import OrderedArticle, compute_cost, list_deli
 from node.features.order.price_list import parse_price_list
 from node.features.order.purchase_messages import FILE_TYPES, build_purchase_file, describe_ordered_packs
 from node.features.order.schemas import ArticleAnswer, OrderAnswer
+from node.features.order.units import add_unit, format_unit
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.i18n.languages import Language
 from node.formats.parsing.dates import today
@@ -109,6 +110,7 @@ def _show_new_order(visit: Visit, like: str) -> Response[str]:
         ends=deadlines,
         usually=default_deadline,
         unit=unit,
+        add_unit=add_unit,
         currencies=[] if unit else list_currencies(reader.language.code),
         usual=guess_currency(visit.browser.headers.get("accept-language", "")),
     )
@@ -172,6 +174,7 @@ def order(visit: VisitDependency, order: FromPath[str]) -> Response[str]:
         packs=describe_ordered_packs(details, reader.language),
         no=[part for part in details.parts if part.state in ("no", "gone")],
         lead=told.describe_order(details, reader),
+        format_unit=format_unit,
         offered=partial(told.describe_offer, money=details.money, language=reader.language),
         standing=partial(told.describe_demand, language=reader.language),
         goods=lambda part: told.format_goods(details, part, reader.language),
@@ -221,7 +224,7 @@ def _build_delivery_rows(order: OrderAnswer, language: Language) -> list[_Delive
                     article,
                     language.join_parts(
                         [
-                            f"{language.number(ordered)} {article.unit}".rstrip(),
+                            told.format_count(ordered, article, language),
                             language.money(article.price * article.packs, order.money),
                         ]
                     ),

@@ -6,6 +6,7 @@ from decimal import Decimal
 from typing import Final
 
 from node.features.order.schemas import OrderAnswer
+from node.features.order.units import add_unit
 from node.formats.file_formats.spreadsheets.writing import Cell, write_csv, write_xlsx
 from node.formats.i18n.languages import Language
 from protocol.council.units import get_decimal_places
@@ -25,16 +26,14 @@ def split_article_number(name: str) -> tuple[str, str]:
 
 
 def describe_ordered_packs(order: OrderAnswer, language: Language) -> list[str]:
-    """Describe each article that is ordered, such as `2 packs: Oats #1001, 6 x 500 g`."""
+    """Describe each article that is ordered, such as `2 packs: Oats #1001, 3 kg`."""
     lines = []
     for article in order.articles:
         if article.packs:
             packs = language.ngettext(
                 "%(number)s pack", "%(number)s packs", article.packs, number=language.number(article.packs)
             )
-            size = (
-                f"{language.number(article.pack)} {article.unit}".rstrip() if article.pack > 1 or article.unit else ""
-            )
+            size = add_unit(language.number(article.pack), article.unit) if article.pack > 1 or article.unit else ""
             lines.append(
                 language.gettext(
                     "%(packs)s: %(goods)s", packs=packs, goods=language.join_parts(filter(None, (article.name, size)))
@@ -68,5 +67,5 @@ def _build_rows(order: OrderAnswer, language: Language) -> Iterator[list[Cell]]:
     for article in order.articles:
         if article.packs:
             name, number = split_article_number(article.name)
-            size = f"{article.pack} {article.unit}".rstrip()
+            size = add_unit(str(article.pack), article.unit, times="x")  # as in wholesalers' own lists
             yield [number, name, article.packs, size, article.price * cent, article.packs * article.price * cent]

@@ -10,6 +10,15 @@ from tests.support.nodes.shared_computer import found_mill
 pytestmark = pytest.mark.slow
 
 
+def test_sizes_stay_apart_from_counts_and_a_pack_can_weigh_a_fraction(tmp_path: Path) -> None:
+    with found_mill(tmp_path) as hall:
+        offer = ("--article", "Cheese=30 for 2.5 kg", "--article", "Pasta=7.20 for 6 500 g")
+        hall.sign("ana", "order", "open", "Supper", *offer)
+        shown = hall.sign("ana", "order", "say", "Supper", "Cheese=1", "Pasta=6").out
+        assert "Pasta, €7.20 for 6 × 500 g: 6 × 500 g wanted" in shown
+        assert "1 × 2.5 kg Cheese, 6 × 500 g Pasta, €37.20" in shown
+
+
 def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:
     with found_mill(tmp_path) as hall:
         offer = ("--article", "Flour=27.49 for 25 kg", "--article", "Jam=4, at least 4")
@@ -19,7 +28,7 @@ def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:
         assert hall.sign("cleo", "order", "say", order, "Flour=0", "--json").json["parts"][-1]["wants"] == []
         hall.sign("cleo", "order", "say", order, "flour=8–12")  # a phone makes such a dash
         shown = hall.sign("ana", "order", "say", order, "Flour=0-1").out
-        assert "18 wanted, 25 ordered" in shown
+        assert "18 kg wanted, 25 kg ordered" in shown
         assert (
             "Jam, €4.00, at least 4: 2 wanted, 0 ordered. If someone takes 2 more, there is enough for everyone."
             in shown
@@ -95,20 +104,20 @@ def test_a_price_list_is_previewed_and_an_order_includes_present_members(tmp_pat
         file.write_text("Name;Order number;Unit;Price;Unit quantity\nOats;1001;500 g;1.29;6\nTotal;;;1.29;\n")
         asked = hall.moot("ana", "order", "open", "Oats", "--list", str(file))
         assert asked.code == 1
-        assert "2  Oats #1001: 1 pack = 6 x 500 g, €1.29" in asked.err
+        assert "2  Oats #1001: 1 pack = 6 × 500 g, €1.29" in asked.err
         assert "Line 3 was left out." in asked.err
         wrong = hall.sign("ana", "order", "open", "Oats", "--list", str(file), "--read-as", "2", "--json").json["order"]
         assert "You cancelled the order" in hall.sign("ana", "order", "back", wrong).out
         assert hall.look("order", "show", wrong, "--json").json["back"]
         assert "You have already cancelled this order" in hall.moot("ana", "order", "back", wrong).err
         opened = hall.sign("ana", "order", "open", "Oats again", "--list", str(file), "--read-as", "1")
-        assert "Oats #1001: 1 pack = 6 x 500 g, €7.74" in opened.err
+        assert "Oats #1001: 1 pack = 6 × 500 g, €7.74" in opened.err
         for who in ("ana", "ben", "cleo"):
             hall.sign(who, "order", "say", "Oats again", "Oats=2-6")
         hall.sign("cleo", "leave", "--wait", "--seconds", PATIENCE)
         shown = hall.look("order", "show", "Oats again").out
         assert "cleo left. What they wanted will not be ordered." in shown
-        assert "4 wanted, 6 ordered" in shown
+        assert "4 × 500 g wanted, 6 × 500 g ordered" in shown
         saved = tmp_path / "order.csv"
         hall.sign("ana", "order", "sent", "Oats again")
         hall.look("order", "show", "Oats again", "--save", str(saved))

@@ -30,7 +30,7 @@ async def test_all_members_see_the_shares_and_only_the_opener_places_the_order(t
         page = await hall.page(BEN, path)
         assert 'data-act="sent"' not in page
         assert 'value="10"' in page
-        assert "18 wanted, 25 ordered" in plain_page_text(page)
+        assert "18 kg wanted, 25 kg ordered" in plain_page_text(page)
         assert "2 wanted, 0 ordered. If someone takes 2 more, there is enough for everyone." in plain_page_text(page)
         # The seven extra kilos cannot be split evenly, so the ids decide whether Ben or Cyd gets the odd one.
         assert "13 kg Flour" in plain_page_text(page) or "14 kg Flour" in plain_page_text(page)
