@@ -10,9 +10,10 @@ from playwright.sync_api import Browser, expect
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import membership
+from tests.pages.counted_ballots import hold_vote
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, run_hall
-from tests.support.councils.small_councils import Person
+from tests.support.councils.small_councils import Person, World
 
 pytestmark = pytest.mark.long
 
@@ -38,6 +39,28 @@ def record_work(hall: RunningHall, who: Person, task: str) -> None:
     body = {"day": datetime.now().astimezone().date().isoformat(), "unit": "min", "lines": lines, "text": 0}
     entry = hall.node.say(who, council, "book.entry", body, [task])
     hall.node.say(CLEO, council, "book.sign", {"entries": [entry]}, needs=[format_operation_id(entry)])
+
+
+def test_shares_come_first_and_a_changed_text_is_not_folded_away(browser: Browser, tmp_path: Path) -> None:
+    def rate_tasks(world: World) -> None:
+        marks = [(who, [3, 1]) for who in (ADA, BEN, CLEO)]
+        hold_vote(world, "How hard?", "majority-judgement/1", ("stove", "roof"), marks, best=5)
+
+    with run_hall(tmp_path / "home", past=rate_tasks) as hall, Phones(browser, hall.url, copies=0) as phones:
+        record_work(hall, ADA, "stove")
+        record_work(hall, BEN, "roof")
+        ben = phones.of(BEN)
+        ben.goto(f"{hall.path}/effort")
+        ben.get_by_label("How much?").fill("160 EUR")
+        ben.get_by_role("button", name="Work out the shares").click()
+        expect(ben.locator("#shares .value")).to_have_text(["€120.00", "€40.00"])
+        text = ben.get_by_label("The text we agree on")
+        expect(text).to_be_hidden()
+        ben.get_by_text("Read or change the text").click()
+        text.fill("Ben gets it all.")
+        ben.reload()
+        expect(text).to_have_value("Ben gets it all.")
+        expect(text).to_be_visible()
 
 
 def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall: RunningHall) -> None:

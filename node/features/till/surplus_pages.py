@@ -65,6 +65,7 @@ def show_surplus(
         agreed=[_build_agreed_view(visit, agreed, is_treasurer=is_treasurer) for agreed in effort.agreed],
         tasks=[(work.task, format_duration(work.minutes, reader.language)) for work in effort.done[:_MAX_TASKS]],
         draft=_build_draft(visit, vote, amount, unit, days, effort) if vote else None,
+        format_duration=format_duration,
         asked={"vote": vote, "amount": amount, "since": days[0].isoformat(), "until": days[1].isoformat()},
         unit=unit or find_usual_currency(council),
         currencies=[] if find_usual_currency(council) else list_currencies(reader.language.code),

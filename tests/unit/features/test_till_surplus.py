@@ -95,6 +95,9 @@ async def test_shares_follow_from_the_hours_and_the_rating_of_each_task(tmp_path
     ballot = rate_tasks(world)
     async with open_pages(tmp_path, world) as hall:
         text = await load_proposed_text(hall, ballot)
+        page = await read_effort_page(hall, ADA, **build_form_fields(ballot))
+    rows = page[: page.index("Read or change the text")]
+    assert re.search(r"Ada 3 hours €60.00 .*Ben .*€25.00 .*Cleo .*€15.00 Total: €100.00", rows)
     assert dict(re.findall(r"(?m)^- (\w+): ([\d.]+) EUR", text)) == {"Ada": "60.00", "Ben": "25.00", "Cleo": "15.00"}
 
 

@@ -122,11 +122,13 @@ function fill(form, key, draft) {
   for (const { field, value, original } of texts) Object.assign(field, draft.base && { defaultValue: original }, { value });
   for (const { field } of texts) field.dispatchEvent(new Event("input", { bubbles: true }));
   unfold(form);
+  // The page sums up the original text of such a field, so a changed one must not be sent unseen.
+  for (const { field } of texts) if ("summarized" in field.dataset) unfold(field);
   form.dispatchEvent(new Event("restored", { bubbles: true }));
 }
 
-function unfold(form) {
-  for (let fold = form.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
+function unfold(element) {
+  for (let fold = element.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
 }
 
 // Show a draft above a form's fields, where its author can take it up or discard it.
