@@ -23,12 +23,17 @@ def test_form_and_result_show_few_words(phones: Phones, hall: RunningHall) -> No
         assert len(phone.inner_text("main").split()) - len(deadlines.split()) < 110
 
 
-def test_check_of_a_result_is_folded_only_if_all_is_well(phones: Phones) -> None:
+def test_check_of_a_result_is_folded_but_no_doubt_is(phones: Phones) -> None:
     phone = phones.of(BEN)
     assert phone.evaluate(SHOW_RESULT, {"own": "counted"}) == "What this phone checked"
-    for found, warning in (
-        ({"isChecked": False}, "has not been able to check"),
-        ({"own": "other"}, "was not cast on this phone"),
-        ({"own": "uncounted"}, "is not in this result"),
+    assert "has not been able to check" in phone.evaluate(SHOW_RESULT, {"isChecked": False})
+    notice = phone.locator("body > .copy-notice")
+    for own, warning in (
+        ("other", "The result includes a vote in your name that was not cast on this phone."),
+        ("uncounted", "The last vote that you cast on this phone is not in this result."),
     ):
-        assert warning in phone.evaluate(SHOW_RESULT, found)
+        assert phone.evaluate(SHOW_RESULT, {"own": own}) == "What this phone checked"
+        expect(notice).to_have_text(warning)
+        expect(notice).to_be_in_viewport()
+    phone.evaluate(SHOW_RESULT, {"own": "counted"})
+    expect(notice).to_have_count(0)

@@ -45,17 +45,20 @@ function create(tag, attributes, ...children) {
 const createButton = (action, label) => create("button", { type: "button", class: "do quiet", "data-copy-button": action }, label);
 const createTitle = (title) => create("b", {}, create("bdi", {}, title ?? gettext("(the title is missing)")));
 
-// Show a notice above the page's content, or remove it if `element` is falsy.
+// Show a notice in a panel above the page's content, or remove it if `element` is falsy.
 const notices = new Map();
 function showNotice(id, element) {
   const old = notices.get(id);
-  if (element) element.id = id;
+  if (element) {
+    element.id = id;
+    element.classList.add("panel", "copy-notice", "screen");
+  }
   if (element && old?.isConnected && old.isEqualNode(element)) return;
   old?.remove();
   notices.set(id, element || null);
   if (element) document.body.insertBefore(element, document.querySelector("body > main") ?? document.body.firstChild);
 }
-const showLine = (id, text) => showNotice(id, text && create("p", { class: "hours wrong small screen", role: "status" }, text));
+const showLine = (id, text) => showNotice(id, text && create("p", { class: "wrong", role: "status" }, text));
 
 export const showComparison = (comparison) => showLine("copy-seen", COMPARISONS[comparison]);
 export const showProblem = (problem) => showLine("copy-problem", problem && `${PROBLEMS[problem]} ${gettext("Without an updated copy, this phone cannot check new results.")}`);
@@ -64,14 +67,14 @@ export function showLacking(number) {
   const text = number === 1
     ? gettext("The server lacks a decision that this phone has. It may have been restored from a backup.")
     : gettext("The server lacks {number} decisions that this phone has. It may have been restored from a backup.", { number: number.toLocaleString(language) });
-  showNotice("copy-conflict", number && create("div", { class: "hours small screen near" },
+  showNotice("copy-conflict", number && create("div", {},
     create("p", { role: "status" }, text),
     create("p", {}, createButton("restart", gettext("Save this phone’s copy, and start a new one")))));
 }
 
 // Show a warning, or none. address: of its result, if that is on another page.
 export function showFinding({ finding, title, address, canDismiss } = {}) {
-  showNotice("copy-alarm", finding && create("div", { class: "hours screen near" },
+  showNotice("copy-alarm", finding && create("section", { "aria-labelledby": "copy-finding" },
     create("p", { id: "copy-finding", class: MILD_FINDINGS.includes(finding) ? "" : "wrong", role: "alert" }, createTitle(title), create("br", {}), FINDINGS[finding]),
     create("p", { class: "both" },
       address && create("a", { href: address }, gettext("Open that result")),
@@ -86,24 +89,34 @@ function describeExtent({ isChecked, isAddedUp, totals }) {
   return yes && no ? gettext("This phone has counted the votes again: {yes} for, {no} against.", { yes, no }) : gettext("This phone has counted the votes again, with the same totals.");
 }
 
-// Say what the phone has checked. If all is well, that is folded in the page's place for it. Without such a place, or
-// with a doubt about the owner's vote, it stands above the page.
+function describeOwnVote({ alarm, isChecked, own, answer }) {
+  if (alarm || (!isChecked && own !== "uncounted")) return null;
+  return own === "counted" && answer ? gettext("Your answer, %(answer)s, is included.", { answer }) : OWN_VOTES[own];
+}
+
+// Say what the phone has checked: folded in the page's place for it, or above a page that has no such place. A doubt
+// about the owner's vote always gets a line above the page, which could hide that place.
 // found: as `checkResult` returns it.
 export function showResult(found) {
-  const { alarm, isChecked, own, answer, title, outcome } = found, isSigned = outcome && !alarm;
-  const vote = own === "counted" && answer ? gettext("Your answer, %(answer)s, is included.", { answer }) : OWN_VOTES[own];
+  const { alarm, isChecked, own, title, outcome } = found;
+  const isSigned = outcome && !alarm;
+  const vote = describeOwnVote(found);
+  showNotice("own-vote", own !== "counted" && vote && create("p", { role: "status" }, vote));
   const words = create("p", {},
     ...(isSigned ? [gettext("The signed result:"), createTitle(title), create("br", {}), outcome, create("br", {})] : []),
-    ...(alarm ? [] : [describeExtent(found), (isChecked || own === "uncounted") && vote]));
+    !alarm && describeExtent(found),
+    own === "counted" && vote);
   showNotice("result-check", null);
-  if (own && own !== "counted") document.getElementById("result-check")?.remove();
-  const place = document.getElementById("result-check"), isFolded = place && isSigned && isChecked;
-  const line = isFolded ? create("details", place.open ? { open: "" } : {}, create("summary", {}, gettext("What this phone checked")), words) : words;
+  const place = document.getElementById("result-check");
+  if (!place) {
+    showNotice("result-check", words.textContent && words);
+    return;
+  }
+  const isFolded = isSigned && isChecked;
+  const line = isFolded ? create("details", {}, create("summary", {}, gettext("What this phone checked")), words) : words;
+  line.toggleAttribute("open", Boolean(isFolded && place.open));
   Object.assign(line, { id: "result-check", className: "screen" });
-  if (!line.isEqualNode(place)) place?.replaceWith(line);
-  if (place || !line.textContent) return;
-  line.classList.add("hours");
-  showNotice(line.id, line);
+  if (!line.isEqualNode(place)) place.replaceWith(line);
 }
 
 // isConfirmed: null if this phone has not voted.
