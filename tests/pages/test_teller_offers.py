@@ -18,7 +18,7 @@ def test_members_sign_and_follow_an_overtaken_offer(browser, tmp_path):
         ada.goto(f"{own.path}/computers")
         expect(ada.get_by_text("It is on.")).to_be_visible()
         ada.reload()
-        ada.get_by_text("It is on, but our decisions do not take effect").click()
+        ada.get_by_text("Is it on, but nothing takes effect?").click()
         ada.get_by_role("button", name="Sign to use this computer").click()
         expect(ada.get_by_text("Signatures: 1 of the 2 needed.")).to_be_visible()
 
