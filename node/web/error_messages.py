@@ -174,6 +174,7 @@ REFUSAL_MESSAGES: Final = {
         "Your council has used all of its space here. Delete files that no one needs, and try again."
     ),
     "bring": gettext_noop("This computer already has another council. Use one that has none."),
+    "bring-done": gettext_noop("This council is already on this computer, which counts its votes."),
     "invite-known": gettext_noop("Everyone on this list is a member already, or has a valid invitation."),
     "invite-many": gettext_noop(
         "These are more people than can join under your rules. Shorten the list, or change the rules first."
@@ -270,6 +271,18 @@ REFUSAL_MESSAGES: Final = {
     "withdrawn": gettext_noop("This was withdrawn. Propose it again if you want it."),
 }
 """The name of a rule that a request broke -> the message for members. Features define their own."""
+
+_CANNOT_MOVE: Final = gettext_noop("The move cannot go ahead.")
+REFUSAL_HEADINGS: Final = {
+    "bring": _CANNOT_MOVE,
+    "bring-done": gettext_noop("There is nothing to move."),
+    "move-text": _CANNOT_MOVE,
+    "unknown-content": gettext_noop("This file cannot be opened."),
+}
+"""A rule that someone can break by following a link -> the heading of the page that shows its message.
+
+The other messages answer a button, and would mislead someone who has only opened an address.
+"""
 
 
 @cache

@@ -1,4 +1,4 @@
-"""Tests that a link to "Move to this computer" cannot change the gate of an established server."""
+"""Tests that a link to "Move to this computer" cannot change the gate of an established server, and says why."""
 
 import pytest
 
@@ -23,5 +23,15 @@ def test_no_council_moves_to_the_computer_that_counts_its_votes(tmp_path, monkey
         assert owner.begins(Person("Ana")).status == 200
         (council,) = map(format_operation_id, node.node.service.councils)
         text = format_move_text(MovingCouncil(council, "Mill", council, [], "Eve's gate", "https://mill.valley.test"))
-        assert (owner.ask("POST", "/begin/bring", {"text": text}).status, used) == (403, [])
-        assert owner.ask("GET", f"/bring?council={text}").status == 403
+        assert (owner.ask("POST", "/begin/bring", {"text": text}).status, used) == (400, [])
+        other = format_operation_id(bytes(32))
+        other_text = format_move_text(MovingCouncil(other, "Barn", other, [], "A gate", "https://barn.valley.test"))
+        for link, reason in (
+            (text, "This council is already on this computer"),
+            (other_text, "This computer already has another council."),
+            (text[:20], "Part of the address is missing."),
+        ):
+            page = owner.ask("GET", f"/bring?council={link}")
+            assert page.status == 404
+            assert reason in page.said
+            assert ("/keeper#anew" in page.said) == (link == other_text)
