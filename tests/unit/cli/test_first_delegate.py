@@ -45,3 +45,8 @@ def test_each_screen_fits_the_stage(tmp_path, monkeypatch):
         assert "draft" not in shown
         assert "moot vote" not in shown
         assert "To agree only for Mill: " in read("cleo", "show 'A ferry'")
+
+        valley.asks("A bridge?", runs="20d")
+        for line in ("mandate elect me --for 30d --in 3d", "mandate instruct bridge yes --in 2d"):
+            assert "Open a second vote?" not in read("ana", line)
+            assert "Open a second vote?" in read("ana", line, "signs")
