@@ -26,6 +26,7 @@ def list_doubts(typed):
         "moot propose Noise --talk -c Mill",
         "moot ballot open Stove -c Mill",
         "moot survey ask Paths --statement Wide --statement Lit -c Mill",
+        "moot order open Supper --article Jam=3 -c Mill",
         "moot ideas ask Garden -c Mill",
         "moot council found --name Orchard ana ben",
         "moot federation found Coast --endorsement-notice 7d",
