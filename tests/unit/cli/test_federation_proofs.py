@@ -103,6 +103,8 @@ def test_trace_and_verify_agree_and_leave_general_caveats_to_the_details(tmp_pat
     for caveat in ("wording", "took effect"):
         assert caveat not in shown
         assert caveat in details
+    assert "really decided" not in details
+    assert "really decided" in check(Home(tmp_path / "stranger"), trace, "trace", "--details", "--file")
 
 
 def test_a_look_alike_gets_a_warning_even_if_this_computer_follows_it(tmp_path, terminal):

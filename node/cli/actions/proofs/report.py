@@ -1,6 +1,6 @@
 """The answer about any checked file: whose it is, what was decided, what is proved, and what is not."""
 
-from collections.abc import Iterable, Mapping, Sequence, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 from typing import Any, Final, Literal, NamedTuple
 
@@ -19,6 +19,7 @@ MAX_TITLE: Final = 200
 NO_TITLE: Final = "(the title is not in the file)"
 _MAX_WORDING_LINES: Final = 40
 _OTHER_KIND_RULES: Final = ("canonical", "certificate", "certificate-json", "size", "trace")
+AGREEING_VERDICTS: Final = ("yours", "followed")
 WARNING_VERDICTS: Final = ("contradicts", "other", "unconfirmed", "changed")
 """The comparisons that take the place of the verdict, the gravest first."""
 FILE_ALONE: Final = "This list is about the file alone. For what this computer's copy adds, see above."
@@ -38,6 +39,11 @@ class ShortCaveat(NamedTuple):
     when_confirmed: str = ""
     councils: frozenset[str] = frozenset()
     place: str = ""
+
+    def is_confirmed(self, councils: Sequence[CouncilComparison]) -> bool:
+        """Return whether each council that this is about has a copy here that agrees with the file."""
+        concerned = [one for one in councils if not self.councils or one.council in self.councils]
+        return bool(concerned) and all(one.verdict in AGREEING_VERDICTS for one in concerned)
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,6 +166,7 @@ def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
     summary = [*report.summary, *warnings]
     if is_read_at_terminal():  # Programs keep every line, and the first in its place.
         summary = [*warnings, *report.summary]
+        report = replace(report, unproved=list(_list_remaining_doubts(report, councils)))
         # A seal would add nothing about whose file it is.
         if all(is_confirmed_own(one) or one.verdict == "other" for one in councils):
             report = replace(report, unproved=[line for line in report.unproved if line != NO_SEAL])
@@ -171,6 +178,18 @@ def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
         fields={**report.fields, "own_copy": councils},
         whose=["Compared with this computer's copy:", *(f"  {one}" for one in sentences), *report.whose],
     )
+
+
+def _list_remaining_doubts(report: ProofReport, councils: Sequence[CouncilComparison]) -> Iterator[str]:
+    """Yield what is not proved, less the doubts about single councils of a trace that their copies have settled."""
+    for claim in report.unproved:
+        caveat = None if report.brief is None else report.brief.routine.get(claim)
+        if caveat is None or not caveat.councils or not caveat.is_confirmed(councils):
+            yield claim
+        elif caveat.place:
+            yield f"That every vote was counted. Within {caveat.place}, {caveat.when_confirmed}"
+        elif caveat.when_confirmed:
+            yield claim
 
 
 def report_to_json(report: ProofReport) -> dict[str, Any]:

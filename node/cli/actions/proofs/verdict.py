@@ -8,10 +8,10 @@ from typing import Final
 
 from node.cli.actions.own_copy import Comparison, compare_with_own_copy
 from node.cli.actions.proofs.report import (
+    AGREEING_VERDICTS,
     WARNING_VERDICTS,
     Brief,
     ProofReport,
-    ShortCaveat,
     describe_unproved,
     is_confirmed_own,
     print_report,
@@ -26,7 +26,6 @@ from protocol.light_client.trace import VerifiedTrace
 
 _MORE: Final = "For more, add --details."
 _LIMITS: Final = "For what this does not prove, add --details."
-_AGREEING: Final = ("yours", "followed")
 _DISPUTING: Final = ("contradicts", "other")
 _AGREEMENT_LENGTH: Final = 2
 """The number of sentences in which a comparison says that file and copy agree. Cautions follow them."""
@@ -85,12 +84,12 @@ def _describe_verdict(
 ) -> list[str]:
     """Return the verdict's line, and then what else the comparison found."""
     councils = comparison.councils
-    agreeing = [one for one in councils if one.verdict in _AGREEING]
+    agreeing = [one for one in councils if one.verdict in AGREEING_VERDICTS]
     if warnings := _list_warnings(councils):
         return [*warnings, *_list_cautions(councils)]
     if agreeing and len(agreeing) == len(councils) and is_confirmed_own(councils[0]):
         return _describe_genuine(agreeing)
-    if councils and councils[0].verdict in _AGREEING:
+    if councils and councils[0].verdict in AGREEING_VERDICTS:
         lines = [f"Validly signed, and it agrees with your copy of {quote_name(brief.council)}."]
         unknown = [one.sentences[0] for one in councils if one.verdict == "unknown"]
         return [*lines, *unknown, *_list_cautions(councils)]
@@ -138,18 +137,12 @@ def _list_cautions(councils: Sequence[CouncilComparison]) -> list[str]:
     """Return the cautions about those of a file's councils that agree with their copies."""
     lines: list[str] = []
     for council in councils:
-        cautions = council.sentences[_AGREEMENT_LENGTH:] if council.verdict in _AGREEING else []
+        cautions = council.sentences[_AGREEMENT_LENGTH:] if council.verdict in AGREEING_VERDICTS else []
         if cautions and len(councils) > 1:
             # A caution says "it", and only the first sentence names the council.
             cautions = [" ".join([council.sentences[0], *cautions])]
         lines += cautions
     return lines
-
-
-def _is_confirmed(caveat: ShortCaveat, councils: Sequence[CouncilComparison]) -> bool:
-    """Return whether each council that a caveat is about has a copy here that agrees with the file."""
-    concerned = [one for one in councils if not caveat.councils or one.council in caveat.councils]
-    return bool(concerned) and all(one.verdict in _AGREEING for one in concerned)
 
 
 def _list_caveats(brief: Brief, unproved: Sequence[str], councils: Sequence[CouncilComparison] | None) -> list[str]:
@@ -164,7 +157,7 @@ def _list_caveats(brief: Brief, unproved: Sequence[str], councils: Sequence[Coun
         caveat = brief.routine.get(claim)
         if caveat is None:
             warnings.append(describe_unproved(claim))
-        elif councils is not None and not _is_confirmed(caveat, councils):
+        elif councils is not None and not caveat.is_confirmed(councils):
             routine.append(caveat.alone)
         elif caveat.place:
             places.setdefault(caveat.when_confirmed, []).append(caveat.place)
