@@ -107,9 +107,11 @@ def test_a_script_appoints_four_tellers_with_assent_but_not_with_vote(tmp_path):
         succeed(first, move)
 
         before = succeed(first, "moot motion list --all --json").json["motions"]
-        for line in agree, appoint:
-            assert first.moot(*shlex.split(line)[1:]).code == 1
+        refusals = [first.moot(*shlex.split(line)[1:]) for line in (agree, appoint)]
+        assert [refused.code for refused in refusals] == [1, 1]
         assert succeed(first, "moot motion list --all --json").json["motions"] == before
 
-        succeed(first, f"moot assent counting --as ben --wait --seconds {PATIENCE}")
+        for refused in refusals:
+            advice = re.search(r"moot assent .*", refused.err)[0]
+            succeed(first, f"{advice} --seconds {PATIENCE}")
         assert len(succeed(first, "moot council tellers --json").json["tellers"]) == 4
