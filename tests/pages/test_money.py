@@ -66,3 +66,10 @@ def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: RunningHall, pho
     ada.get_by_role("button", name="I paid it back: Ben bought something for us: €12.34.").click()
     ben.get_by_role("button", name="Yes: The common fund paid you €12.34.").click()
     expect(ben.get_by_role("heading", name="Is this correct?")).to_have_count(0)
+
+    flour.get_by_label("How much?").fill("2 EUR")
+    flour.get_by_label("What was it?").fill("salt")
+    flour.get_by_role("button", name="Record it").click()
+    add_receipt = ben.get_by_text("Add the receipt").first
+    add_receipt.click()
+    expect(add_receipt).to_be_in_viewport(ratio=1)

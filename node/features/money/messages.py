@@ -1,5 +1,6 @@
 """Build translated sentences about members' shared costs: bills, shares, debts, repayments and confirmations."""
 
+from collections import Counter
 from collections.abc import Sequence
 from typing import Final
 
@@ -20,6 +21,8 @@ from node.views.messages import hooks
 from node.views.messages.hooks import OperationTexts
 from node.views.messages.reader_context import Reader, join_names
 from node.views.schemas.people import PersonAnswer
+
+_MIN_EQUAL_SHARES: Final = 3
 
 NOT_A_BANK: Final = gettext_noop("This shows who paid for whom. It is not a bank or a contract.")
 
@@ -86,8 +89,11 @@ def describe_bill(answer: BillAnswer, reader: Reader) -> str:
     return language.gettext("%(name)s paid %(paid)s.", name=answer.by.name, paid=paid)
 
 
-def describe_shares(answer: BillAnswer, reader: Reader) -> str:
-    """Describe everyone's share of a bill, including the payer's: `10.01 for yourself, 10.00 for Ben`."""
+def describe_shares(answer: BillAnswer, reader: Reader, *, is_brief: bool = False) -> str:
+    """Describe everyone's share of a bill, including the payer's: `10.01 for yourself, 10.00 for Ben`.
+
+    is_brief: whether to write an amount only once if three or more people besides the reader have that share.
+    """
     language = reader.language
     payer = answer.by.membership
     shares = [(part.had, part.amount) for part in answer.parts if part.state not in ("back", "no")]
@@ -101,7 +107,20 @@ def describe_shares(answer: BillAnswer, reader: Reader) -> str:
             return language.gettext("%(amount)s for you", amount=amount)
         return language.gettext("%(amount)s for %(name)s", amount=amount, name=person.name)
 
-    return language.join_parts(describe_share(person, language.money(amount, answer.unit)) for person, amount in shares)
+    counts = Counter(amount for person, amount in shares if person.membership != reader.me)
+    parts = []
+    groups: dict[str, list[str]] = {}
+    for person, amount in shares:
+        money = language.money(amount, answer.unit)
+        if is_brief and person.membership != reader.me and counts[amount] >= _MIN_EQUAL_SHARES:
+            groups.setdefault(money, []).append(person.name)
+        else:
+            parts.append(describe_share(person, money))
+    for money, names in groups.items():
+        parts.append(
+            language.gettext("%(amount)s each for %(people)s", amount=money, people=language.format_list(names))
+        )
+    return language.join_parts(parts)
 
 
 def describe_shared_bill(answer: BillAnswer, reader: Reader) -> str:

@@ -151,7 +151,7 @@ def show_money(visit: VisitDependency, what: FromQuery[str] = "") -> Response[st
 
 
 def _build_bill_view(visit: Visit, bill: BillAnswer, reader: Reader) -> _EntryView:
-    shares = messages.describe_shares(bill, reader)
+    shares = messages.describe_shares(bill, reader, is_brief=True)
     state = messages.describe_bill_state(bill, reader)
     undoable = _join_undoable_entries(bill.parts, reader)
     refutable = _join_refutable_entries(visit, bill.parts, reader)

@@ -10,6 +10,7 @@ from litestar.params import FromPath, FromQuery
 from node.errors import Refused
 from node.features.accounts.amounts import Money, format_amount, guess_currency, parse_amount
 from node.features.accounts.amounts_messages import describe_amount_error
+from node.features.accounts.currency_queries import find_usual_currency
 from node.features.services.assessment_queries import MAX_POOL, MAX_SECONDS, map_versions
 from node.features.services.draft_queries import draft_text, draft_vote, find_title, get_base
 from node.features.services.queries import build_service, list_service_ids, read_terms
@@ -123,6 +124,7 @@ async def _render_form(visit: Visit, proposal: str | None, fields: dict[str, str
     warning = ""
     sizes = range(1, len(head.members) + 1) if len(head.members) <= MAX_POOL else ()
     lots = {str(size): size for size in sizes if size in (2, 3, 5, 7) or str(size) == fields.get("assessors")}
+    currency = find_usual_currency(visit.council) or guess_currency(visit.browser.headers.get("accept-language", ""))
     if "provider" in typed:
         fields = typed
         chosen = typed.get("assessors", "")
@@ -136,7 +138,6 @@ async def _render_form(visit: Visit, proposal: str | None, fields: dict[str, str
             lot=lots.get(chosen),
             language=get_reader(visit).language.code,
         )
-        currency = guess_currency(visit.browser.headers.get("accept-language", ""))
         try:
             draft = draft_text(visit.service, visit.council, visit.names, asked, currency, typed.get("title", ""))
         except Refused as refused:
@@ -151,6 +152,7 @@ async def _render_form(visit: Visit, proposal: str | None, fields: dict[str, str
         "proposals",
         proposal=proposal,
         fields=fields,
+        currency=currency,
         error=error,
         warning=warning,
         committees=sorted(head.committees),

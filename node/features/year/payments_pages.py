@@ -8,9 +8,9 @@ from litestar.params import FromQuery
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.schemas import SampledAnswer
 from node.features.till.decision_queries import format_decision_title, list_decision_choices
-from node.features.till.messages import describe_payment
+from node.features.till.messages import describe_movement, describe_payment
 from node.features.till.payments_queries import get_payment
-from node.features.till.queries import list_receipts
+from node.features.till.queries import find_fund_entry, list_receipts
 from node.features.till.spending_queries import find_decision
 from node.features.year.drafts_queries import can_assign
 from node.features.year.queries import draw_sample, list_months
@@ -20,7 +20,7 @@ from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.units import is_money
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 _SAMPLE_SIZES: Final = (10, 20, 40)
 """The sample sizes to choose from, so that no one has to type a number."""
@@ -109,6 +109,11 @@ def show_sample(
 
 
 def _describe_payment(visit: Visit, payment: SampledAnswer) -> str:
+    """Name the accounts, or use the common fund's own sentence for cash that concerns no single member."""
+    # By its accounts, an expense goes "to all of us", which reads as if the members had received the money.
+    listed = find_fund_entry(visit.service, visit.council, visit.names, parse_operation_id(payment.entry))
+    if listed is not None and listed.who is None and not listed.gave:
+        return describe_movement(listed, get_reader(visit))
     return describe_payment(payment, get_reader(visit).language)
 
 

@@ -351,3 +351,10 @@ async def test_a_household_settles_as_one_for_the_member_who_created_it(house: P
     assert "Your household owes Ada €3.00." in page
     page = await house.page(ADA, "/money", **{name: f"{ada}.{ben}.{cyd}.{dov}"})
     assert "Your household owes no one anything, and no one owes it." in page
+
+
+async def test_a_bill_names_an_equal_share_once(house: PageClient) -> None:
+    record_bill(house, ADA, 4001, ADA, BEN, CYD, DOV)
+    await house.hears()
+    assert "€10.01 for yourself, €10.00 each for Ben, Cyd and Dov" in plain_page_text(await house.page(ADA, "/money"))
+    assert "€10.01 for Ada, €10.00 for you, €10.00 for Cyd" in plain_page_text(await house.page(BEN, "/money"))

@@ -458,3 +458,13 @@ def test_program_takes_each_step():
         ana.wait_for(ana.assent(ana.renew_service(id)))
         ana.wait_for(ana.assent(ana.end_service(id)))
         assert [(one["step"], one["terms"]["amount"]) for one in ana.get("/services")] == [("ended", 200_000)]
+
+
+@pytest.mark.trio
+async def test_pages_name_the_currency_of_a_new_service_and_call_an_expense_paid(tmp_path):
+    care = Care()
+    ada = care.c.people["Ada"].person
+    expense = _entry(care.c, "Ada", "CHF", ["place", b"till"], ["ours", b""], 700, care.id)
+    async with open_pages(tmp_path, care.c.world) as pages:
+        assert 'Total amount <span class="hint">CHF</span>' in await pages.page(ada, "/services/new")
+        assert "Paid from the common fund: " in await pages.page(ada, f"/w/{format_operation_id(expense)}")
