@@ -24,6 +24,8 @@ async def survey_ways(local: NodeContext, council: Council, names: PeopleNames, 
     quorum = asked.quorum or TELLER_PROFILES[council.head.profile].q
     homes = _group_nodes(council, tellers, None if asked.leaving is None else parse_operation_id(asked.leaving))
     labels = {home: _name_home(council, names, home, node) for node, home in homes.items()}
+    if homes.get(own) == own and format_node_key(own) in names.computer(own):
+        labels[own] = names.language.gettext("this server")  # It has no name, and no one would recognise its id.
     is_alone = homes.keys() == {own} and not asked.newcomer
     nodes = sorted(homes, key=lambda node: (node not in tellers, node))
     check_tellers(local, council)

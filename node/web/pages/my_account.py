@@ -74,7 +74,9 @@ def show_account(visit: VisitDependency, show: FromQuery[str] = "", id: FromQuer
         return _render_delegate_account(visit)
     screens: dict[str, Callable[[], Response[str]]] = {
         "activity": lambda: _render_activity(visit),
-        "add": lambda: render_page(visit, "settings_add.html", export=find_export_command(visit)),
+        "add": lambda: render_page(
+            visit, "settings_add.html", export=find_export_command(visit), outside=visit.hall.public_address.secure
+        ),
         "computer": lambda: _render_computer(visit, id),
         "device": lambda: _render_device(visit, id),
         "language": lambda: render_page(visit, "language.html"),

@@ -131,7 +131,10 @@ class EffectFormats:
 
     def format_time(self, at: int) -> str:
         """Write a time (ms) to the minute, with its year."""
-        return word_sentence("moment", self.language, date=self.language.date(at, 0), hour=self.language.hour(at))
+        hour = self.language.hour(at)
+        if hour == "midnight":
+            hour = "00:00"  # In deadlines, "midnight" ends the named day. Here it would begin it.
+        return word_sentence("moment", self.language, date=self.language.date(at, 0), hour=hour)
 
     def format_end(self, until: int) -> str:
         """Write the end of a term. Empty if that lasts a hundred years or more."""

@@ -89,7 +89,7 @@ async def test_one_question_covers_joining_a_parent_council_and_the_delegate(tmp
     above = found_parent(name="Long Valley")
     invitation = CouncilAddress(above.council.id, "Long Valley", ((bytes(32), ()),)).text()
     async with open_pages(tmp_path / "hall", world) as hall:
-        assert "Someone has invited us" in await hall.page(people[0], "/together")
+        assert "Has someone invited us?" in await hall.page(people[0], "/together")
         assert "That is not an invitation" in await hall.page(people[0], "/together?text=Hello")
         ours = CouncilAddress(world.council.id, "Hill", ((bytes(32), ()),)).text()
         assert "That is our own invitation" in await hall.page(people[0], f"/together?text={ours}")

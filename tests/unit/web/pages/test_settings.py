@@ -62,3 +62,8 @@ async def test_us_has_two_lines_of_faces_with_the_readers_among_them(tmp_path, s
         assert len(screens) == 4
         for address in screens:
             assert list_rows(await pages.page(ADA, address)), address
+
+
+async def test_adding_a_device_warns_if_no_phone_can_open_the_pages(tmp_path):
+    async with open_pages(tmp_path, found_council(BEN)) as pages:
+        assert "not on any phone" in await pages.page(BEN, "/me?show=add")
