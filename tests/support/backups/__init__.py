@@ -1,0 +1,1 @@
+"""Data folders with their backups, and the mishaps that happen to them."""
