@@ -8,7 +8,7 @@ import os
 import re
 import tarfile
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from hashlib import sha256
 from pathlib import Path
 from typing import BinaryIO, Final
@@ -209,3 +209,21 @@ def choose_format_version(files: object) -> int:
 
 def _make_not_backup_refusal(file: Path) -> Refused:
     return Refused("backup", f"{file} is not a backup. Backups are made with 'moot backup'.")
+
+
+def make_unwritable_refusal(file: Path, error: OSError) -> Refused:
+    if isinstance(error, FileNotFoundError):
+        message = f"There is no folder {file.absolute().parent}, so nothing was written. If it is on a USB stick, check that the stick is plugged in, and what its folder is called."
+        return Refused("file", message)
+    return Refused("file", f"{file} cannot be written ({error.strerror}). Nothing was changed.")
+
+
+@contextmanager
+def open_folder_beside(file: Path) -> Iterator[Path]:
+    """Create a private folder on the same disk as `file`, and delete it when the context ends."""
+    with ExitStack() as stack:
+        try:
+            folder = stack.enter_context(private_files.open_temporary_folder(file.absolute().parent))
+        except OSError as error:
+            raise make_unwritable_refusal(file, error) from error
+        yield folder

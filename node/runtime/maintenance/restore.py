@@ -1,0 +1,240 @@
+"""Restore a node's data folder from a backup (see `node.runtime.maintenance.backup`).
+
+A restored node records that it was restored: its teller asks the others what it signed since the backup was made.
+"""
+
+import contextlib
+import errno
+import tarfile
+from collections.abc import Callable, Sequence
+from functools import partial
+from pathlib import Path
+
+import msgspec
+
+from node.engine.councils.orphaned_operations import move_bundles
+from node.engine.home.config import Config
+from node.engine.home.keystore import Keystore
+from node.engine.home.replace_home import serves_other_groups
+from node.engine.home.start_record import FILE_FACT, RESTORE_FACT, check_database_present, find_node_key, read_node_key
+from node.engine.storage.database import is_unused
+from node.engine.storage.salvage import is_unsalvageable
+from node.engine.storage.store import Store
+from node.errors import Refused
+from node.runtime.maintenance.backup_archive import (
+    DATABASE_FILE,
+    GATE_FILES,
+    NODE_KEY_FILE,
+    Manifest,
+    is_receipt,
+    open_folder_beside,
+    unpack_archive,
+)
+from node.runtime.maintenance.backup_encryption import make_damaged_refusal
+from node.runtime.maintenance.backup_summary import Backup, list_people
+from node.runtime.maintenance.merge_databases import merge_databases
+from node.runtime.maintenance.repair import REPAIR_FACT, set_aside_database
+from node.runtime.startup.home_lock import lock_home
+from node.support import private_files
+from node.support.system import read_wall_clock
+
+
+def restore_backup(config: Config, file: Path, passphrase: bytes | None = None) -> Backup:
+    """Restore a node's data folder from the backup `file`.
+
+    Raise `Refused`, and change nothing, if that is not possible.
+
+    The data folder must have no council and no person's keys yet, or be the one from which the backup was made. If that
+    one has lost its database, or nothing in it can be read, everything that is missing is restored. Otherwise only what
+    the database lacks is restored, and missing or damaged keys.
+
+    passphrase: needed if the file is encrypted.
+    """
+    config.prepare()
+    with lock_home(config):
+        unused = is_unused_home(config)
+        has_lost_database = not unused and (
+            check_database_present(config) is not None or is_unsalvageable(config.database_path)
+        )
+        existing_files = (
+            []
+            if unused
+            else [
+                path
+                for path in (config.database_path, config.node_key_path, *Keystore(config.keys_dir).files())
+                if path.exists()
+            ]
+        )
+        with open_folder_beside(config.home / "restore") as folder:
+            check = partial(_check_backup, config, file, existing_files, has_lost_database)
+            size, manifest = _unpack_backup(config, file, folder, check, passphrase)
+            if unused:
+                _check_server_keeps_keys(config, file, folder)
+            if existing_files and not has_lost_database:
+                merged = merge_databases(folder / DATABASE_FILE, config.database_path, folder)
+                move_bundles(folder, config.home)
+                keys = [
+                    name
+                    for name in manifest.files
+                    if name.endswith((".key", *GATE_FILES)) and _needs_restoring(config, name)
+                ]
+                receipt_names = [name for name in manifest.files if is_receipt(name) and _needs_restoring(config, name)]
+                _restore_files(config, folder, [*keys, *receipt_names])
+                people = list_people(manifest.files)
+                return Backup(manifest.made, size, True, people, *merged, keys=tuple(keys), receipts=len(receipt_names))
+            councils = operations = 0
+            if DATABASE_FILE in manifest.files:
+                store = Store(folder / DATABASE_FILE)
+                try:
+                    councils, operations = store.count()
+                    store.save_facts(
+                        {FILE_FACT: b"restored", RESTORE_FACT: b"%d %d" % (manifest.made, read_wall_clock())}
+                    )
+                finally:
+                    store.close()
+            if unused:
+                _set_aside_unused_files(config)
+            # Restore the database last. If the restore is interrupted before that, the data folder does not yet count
+            # as having a node of its own.
+            missing = [name for name in manifest.files if name == DATABASE_FILE or _needs_restoring(config, name)]
+            _restore_files(config, folder, sorted(missing, key=lambda name: name == DATABASE_FILE))
+    receipts = sum(map(is_receipt, manifest.files))
+    people = list_people(manifest.files)
+    return Backup(manifest.made, size, NODE_KEY_FILE in manifest.files, people, councils, operations, receipts=receipts)
+
+
+def verify_backup(config: Config, file: Path, passphrase: bytes | None = None) -> None:
+    """Raise `Refused` if the backup `file` could not be restored into an unused data folder. The node may be running.
+
+    passphrase: needed if the file is encrypted.
+    """
+    with open_folder_beside(config.home / "restore") as folder:
+        _, manifest = _unpack_backup(config, file, folder, lambda folder, manifest: None, passphrase)
+        _check_server_keeps_keys(config, file, folder)
+        if DATABASE_FILE in manifest.files:
+            Store(folder / DATABASE_FILE).close()  # This refuses the database of a newer version.
+
+
+def _unpack_backup(
+    config: Config, file: Path, folder: Path, check: Callable[[Path, Manifest], None], passphrase: bytes | None
+) -> tuple[int, Manifest]:
+    """Call `unpack_archive`, and raise `Refused` with the cause if a file cannot be read or written."""
+    try:
+        return unpack_archive(file, folder, check, passphrase)
+    except OSError as error:
+        if error.errno in (errno.ENOSPC, errno.EDQUOT):
+            message = f"There is not enough space in {config.home} for what is in {file}, so nothing was changed. Free some space, and try again."
+            raise Refused("restore-room", message) from error
+        if isinstance(error, FileNotFoundError):
+            message = f"There is no file {file}. Check its name, and whether the USB stick is plugged in."
+            raise Refused("file", message) from error
+        raise Refused("file", f"{file} cannot be read ({error.strerror}).") from error
+    except tarfile.TarError as error:
+        raise make_damaged_refusal(file) from error
+
+
+def is_unused_home(config: Config) -> bool:
+    """Return whether a node has run in this data folder, but no one has ever used it, as after installing Folkmoot.
+
+    If its database was repaired, it counts as used.
+    """
+    return is_unused(config.database_path, REPAIR_FACT) and not Keystore(config.keys_dir).files()
+
+
+def _check_server_keeps_keys(config: Config, file: Path, unpacked: Path) -> None:
+    """Raise `Refused` if another node's backup would replace a gateway or a host, which has no council of its own.
+
+    unpacked: the folder with the files of the backup `file`.
+    """
+    if not serves_other_groups(config):
+        return
+    key = read_node_key(unpacked / NODE_KEY_FILE)
+    if key is None or key != (read_node_key(config.node_key_path) or find_node_key(config)):
+        raise Refused(
+            "restore-home",
+            f"Other groups use the server in {config.home}, and {file} is not its backup, so nothing was changed. Set MOOT_HOME to the folder that you want to restore.",
+        )
+
+
+def _set_aside_unused_files(config: Config) -> None:
+    """Move the files of a node that no one has used to a folder of their own, so that a backup can be restored."""
+    folder = private_files.find_unused_path(config.home, "unused-*")
+    private_files.create_folder(folder)
+    database = config.database_path
+    # Move the key first, since a data folder with a key but no database counts as having lost its database.
+    for path in (
+        config.node_key_path,
+        *(database.with_name(database.name + ending) for ending in ("-wal", "-shm", "")),
+    ):
+        with contextlib.suppress(FileNotFoundError):
+            path.rename(folder / path.name)
+    private_files.sync_folder(config.home)
+
+
+def _needs_restoring(config: Config, name: str) -> bool:
+    """Return whether to restore a file from the backup: it is missing, or is a damaged file of keys or host names.
+
+    Other damaged files are not replaced, since they may be newer than the backup's.
+
+    name: the file's path in the data folder.
+    """
+    path = config.home / name
+    if not path.exists():
+        return True
+    if name in GATE_FILES:
+        try:
+            msgspec.json.decode(path.read_bytes())
+        except (OSError, msgspec.MsgspecError):
+            return True
+    if name == NODE_KEY_FILE:
+        return read_node_key(path) is None or read_node_key(path) != find_node_key(config)
+    if name.endswith(".key"):
+        try:
+            Keystore(config.keys_dir).person(path.stem)
+        except Refused as refused:
+            return refused.rule == "key-damaged"
+    return False
+
+
+def _restore_files(config: Config, folder: Path, names: Sequence[str]) -> None:
+    """Move files of a backup from `folder` to the data folder. Existing files there are kept under other names."""
+    for name in names:
+        if name == DATABASE_FILE:
+            set_aside_database(config.database_path)
+        else:
+            private_files.set_aside(config.home / name)
+        private_files.create_folder((config.home / name).parent)
+        (folder / name).replace(config.home / name)
+        private_files.sync_folder((config.home / name).parent)
+    private_files.sync_folder(config.home)
+
+
+def _check_backup(
+    config: Config,
+    file: Path,
+    existing_files: Sequence[Path],
+    has_lost_database: bool,
+    unpacked: Path,
+    manifest: Manifest,
+) -> None:
+    """Raise `Refused` if the backup `file` is not from this node, and the data folder already has a node's data.
+
+    existing_files: the files with a node's data that are already in the data folder.
+    has_lost_database: whether the data folder has a node's keys but has lost its database.
+    unpacked: the folder with the backup's small files, such as the node's key.
+    manifest: the backup's list of files.
+    """
+    node_key = find_node_key(config)
+    is_own_backup = DATABASE_FILE in manifest.files and (
+        has_lost_database if node_key is None else node_key == read_node_key(unpacked / NODE_KEY_FILE)
+    )
+    if has_lost_database and not is_own_backup:
+        raise Refused(
+            "restore-other",
+            f"{file} is not a backup of the node whose keys are in {config.home}. Use a backup of that node, or set MOOT_HOME to an empty folder.",
+        )
+    if existing_files and not has_lost_database and not is_own_backup:
+        raise Refused(
+            "restore-home",
+            f"{config.home} already contains Folkmoot's data ({existing_files[0].name}), so nothing was changed. Move that folder away, or set MOOT_HOME to an empty one.",
+        )
