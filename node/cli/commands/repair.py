@@ -4,6 +4,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from node.cli.terminal.advice import print_advice
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, short_id
 
@@ -15,7 +16,7 @@ if TYPE_CHECKING:
 @click.option(
     "--anew",
     is_flag=True,
-    help="Start with an empty database if nothing in the old one can be read. If the node's keys are lost, this option also creates new keys.",
+    help="Start with an empty database if nothing in the old one can be read. If the node's keys are lost, this option also creates new keys. If you have a backup, restore it first: afterwards it cannot bring everything back.",
 )
 @json_option
 @pass_command_context
@@ -46,10 +47,13 @@ def command(caller: CommandContext, anew: bool) -> None:
         lost: How many records were lost.
         unplaced: How many records are intact, but depend on lost ones.
     """
+    from node.cli.commands._shared_home import choose_home
     from node.runtime.maintenance.repair import describe_repair, repair_database
     from protocol.ids import format_operation_id
 
-    report = repair_database(caller.config(), anew=anew)
+    choose_home(caller, "repair", *(["--anew"] if anew else []))
+    config = caller.config()
+    report = repair_database(config, anew=anew)
     councils = [council for _, council in sorted(report.councils.items())]
     if caller.as_json:
         return print_json(
@@ -74,9 +78,10 @@ def command(caller: CommandContext, anew: bool) -> None:
             }
         )
     print_lines(describe_repair(report))
+    print_lines(f"Data folder: {config.home}")
     for council in councils:
         if council.name is None:
-            print_lines(
+            print_advice(
                 f"{short_id(format_operation_id(council.id))}: the beginning of this council's log is lost, so the rest cannot be checked. {_describe_recovery(council)}"
             )
         else:
@@ -90,17 +95,17 @@ def command(caller: CommandContext, anew: bool) -> None:
                 "before them have been fetched again."
             )
     if report.renewed:
-        print_lines("The node has new keys now. Start it, and add it to each of your councils again: moot node enrol")
+        print_advice("The node has new keys now. Start it, and add it to each of your councils again: moot node enrol")
     if report.damage and not councils:
-        print_lines(
+        print_advice(
             "Start the node, and fetch each council from another member's node: moot node follow COUNCIL --from ADDRESS"
         )
     elif report.damage:
         if report.contents_missing:
             print_lines(f"{pluralize(report.contents_missing, 'text or file is', 'texts or files are')} missing.")
         if any(council.lost or council.unplaced for council in councils):
-            print_lines("If you have a backup, you can restore the lost parts from it: moot restore FILE")
-        print_lines(
+            print_advice("If you have a backup, you can restore the lost parts from it: moot restore FILE")
+        print_advice(
             "Now start the node: moot node start. It fetches the missing parts from other members' nodes. To check a council's log afterwards: moot verify"
         )
     return None

@@ -1,4 +1,4 @@
-"""Print advice whose commands can be pasted, and name the council that was chosen among several."""
+"""Print advice whose commands can be pasted, and name the council or data folder that was chosen among several."""
 
 import re
 import sys
@@ -12,6 +12,11 @@ from node.support.advised_commands import add_council_option
 from node.support.system.shell import quote_argument
 
 _CHOSEN: Final = "folkmoot.chosen"
+_CHOSEN_HOME: Final = "folkmoot.chosen-home"
+_HOME_COMMAND: Final = re.compile(
+    r"(?:(?<=: )|(?<= '))moot (restore|repair|verify|doctor|node \w+|gate restored|backup FILE|gate backup FOLDER)\b"
+)
+"""Matches the start of a command that a backup, a restore or a repair advises."""
 _BETWEEN_COUNCILS: Final = ("federation", "seat", "mandate", "review", "endorse")
 _CHOICES: Final = re.compile(
     r"""(moot\ (?:[\w-]+\ |'[^']*'\ )+?)
@@ -76,6 +81,23 @@ def name_council(text: str, *, is_refusal: bool = False) -> str:
     return add_council_option(text, ctx.meta[_CHOSEN], needs_council)
 
 
+def remember_home(moot: str, start: str) -> None:
+    """Record how to reach the data folder that the running command has chosen among several.
+
+    moot, start: what to type in place of `moot`, and of `moot node start`.
+    """
+    click.get_current_context().meta[_CHOSEN_HOME] = (moot, start)
+
+
+def name_home(text: str) -> str:
+    """Make the commands in a message act on the data folder that was chosen among several, if one was."""
+    ctx = click.get_current_context(silent=True)
+    if ctx is None or _CHOSEN_HOME not in ctx.meta:
+        return text
+    moot, start = ctx.meta[_CHOSEN_HOME]
+    return _HOME_COMMAND.sub(lambda match: start if match[1] == "node start" else f"{moot} {match[1]}", text)
+
+
 def print_advice(line: str) -> None:
-    """Print a line with commands for the chosen council. Longer texts by members do not belong in it."""
-    print_lines(name_council(line))
+    """Print a line with commands for the chosen council or folder. Longer texts by members do not belong in it."""
+    print_lines(name_home(name_council(line)))

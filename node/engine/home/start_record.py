@@ -122,7 +122,7 @@ def check_database_present(config: Config) -> Refused | None:
         return None
     return Refused(
         "store-lost",
-        f"{path} {'is empty' if path.exists() else 'is missing'}, although Folkmoot has run here before. To save what is left of it: moot repair. To restore a backup: moot restore FILE. To create an empty one, and copy your councils from other members' computers: moot repair --anew",
+        f"{path} {'is empty' if path.exists() else 'is missing'}, although Folkmoot has run here before. To save what is left of it: moot repair. To restore a backup: moot restore FILE. Only if you have no backup, create an empty one, and copy your councils from other members' computers: moot repair --anew",
     )
 
 

@@ -22,6 +22,22 @@ _APPLICATION_ID: Final = 0x464D_4F54  # "FMOT" in the header identifies our file
 _WAL_HEADER_BYTES: Final = 32
 _BUSY_TIMEOUT: Final = 2000
 """The longest time to wait for another program that locks the file, in ms."""
+_WRITE_ERRORS: Final = (
+    sqlite3.SQLITE_IOERR_WRITE,
+    sqlite3.SQLITE_IOERR_FSYNC,
+    sqlite3.SQLITE_IOERR_DIR_FSYNC,
+    sqlite3.SQLITE_IOERR_TRUNCATE,
+)
+_ACCESS_ERRORS: Final = (
+    sqlite3.SQLITE_FULL,
+    sqlite3.SQLITE_IOERR,
+    sqlite3.SQLITE_BUSY,
+    sqlite3.SQLITE_LOCKED,
+    sqlite3.SQLITE_READONLY,
+    sqlite3.SQLITE_PERM,
+    sqlite3.SQLITE_CANTOPEN,
+)
+"""The errors that say nothing about a file's content."""
 _SCHEMA: Final = (
     """
     create table facts (name text primary key, value blob not null) without rowid;
@@ -162,10 +178,7 @@ class Database:
         is_empty = not self._fetch_number("select count(*) from sqlite_master")
         if application != _APPLICATION_ID and not is_empty:
             raise Refused("store", f"{self.path} belongs to another program. Move it to another folder.")
-        if version > len(_SCHEMA):
-            raise Refused(
-                "store", f"{self.path} was written by a newer version of Folkmoot. Install that version again."
-            )
+        _check_version(self.path, version)
         if self.read_only:
             if version < len(_SCHEMA):
                 raise NeedsWriting(
@@ -216,6 +229,14 @@ class Database:
     def close(self) -> None:
         """Close the file. Saved data is safe even if this is not called."""
         self._db.close()
+
+    def prepare_move(self) -> None:
+        """Put all data into the file itself, so that it can be moved or copied without its write-ahead log.
+
+        Closing tries that too, but reports no error, and leaves a half-written file if the disk is full.
+        """
+        if not self._checkpoint():
+            raise StoreFailed(f"{self.path}: another program is using it; stop that program first.")
 
     def _checkpoint(self) -> bool:
         """Move the content of the write-ahead log into the database, and empty the log.
@@ -328,6 +349,29 @@ def build_open_error(path: Path, error: sqlite3.Error) -> Refused:
     return Refused("store", f"{path} cannot be opened ({error}). Check the folder and its permissions.")
 
 
+def check_examinable(db: sqlite3.Connection, path: Path) -> None:
+    """Raise `Refused` if a database could seem damaged although it is intact.
+
+    That is so if a newer version wrote it, or if SQLite cannot begin to read it, as on a full disk.
+
+    db: a connection to the file `path`.
+    """
+    try:
+        (application,) = db.execute("pragma application_id").fetchone()
+        (version,) = db.execute("pragma user_version").fetchone()
+    except sqlite3.DatabaseError as error:
+        if _get_error_code(error) in _ACCESS_ERRORS:
+            raise Refused("store", f"{path} cannot be checked: {_describe_error(error)}.") from error
+        return  # It really is damaged.
+    if application == _APPLICATION_ID:  # Otherwise the header is damaged, and its version means nothing.
+        _check_version(path, version)
+
+
+def _check_version(path: Path, version: int) -> None:
+    if version > len(_SCHEMA):
+        raise Refused("store", f"{path} was written by a newer version of Folkmoot. Install that version again.")
+
+
 def is_blank(path: Path) -> bool:
     """Return whether there is no file at `path`, or a database without any tables. Changes nothing."""
     if not path.exists() or not path.stat().st_size:
@@ -378,16 +422,17 @@ def copy_database(path: Path, target: Path) -> tuple[int, int]:
             target.unlink(missing_ok=True)
             _vacuum_unwritable(path, target)
     except sqlite3.Error as error:
-        # Only the copy grows, so a full disk is the target's.
-        is_full = _get_error_code(error) == sqlite3.SQLITE_FULL
-        reason = (
-            "there is not enough space for the copy; free some space there, or choose another place"
-            if is_full
-            else _describe_error(error)
-        )
+        # Only the copy is written, so these errors are about the target's disk.
+        if _get_error_code(error) == sqlite3.SQLITE_FULL:
+            reason = "there is not enough space for the copy; free some space there, or choose another place"
+        elif _get_extended_code(error) in _WRITE_ERRORS:
+            reason = "the disk for the copy is full or failing; choose another place"
+        else:
+            reason = _describe_error(error)
         raise Refused("store", f"{path} cannot be copied: {reason}.") from error
     copy = Database(target)
     try:
+        copy.prepare_move()  # Opening it may have migrated its schema.
         return copy.count()
     finally:
         copy.close()
@@ -471,7 +516,11 @@ def as_int(value: object) -> int:
 
 
 def _get_error_code(error: sqlite3.Error) -> int:
-    return int(getattr(error, "sqlite_errorcode", 0)) & 0xFF
+    return _get_extended_code(error) & 0xFF
+
+
+def _get_extended_code(error: sqlite3.Error) -> int:
+    return int(getattr(error, "sqlite_errorcode", 0))
 
 
 def _describe_error(error: sqlite3.Error) -> str:
@@ -480,6 +529,8 @@ def _describe_error(error: sqlite3.Error) -> str:
         return "the disk is full; free some space, and start again"
     if code in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB):
         return "the file is damaged; repair it with 'moot repair'"
+    if _get_extended_code(error) == sqlite3.SQLITE_IOERR_SHMSIZE:  # The index of the write-ahead log cannot grow.
+        return "the disk seems to be full; free some space, and start again"
     if code == sqlite3.SQLITE_IOERR:
         return "its disk is failing; save the data to another one with 'moot backup FILE'"
     if code in (sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED):

@@ -14,11 +14,13 @@ from typing import Any, Final
 
 from node.engine.storage.database import (
     build_open_error,
+    check_examinable,
     connect_read_only,
     is_blank,
     read_previous_digest,
     translate_errors,
 )
+from node.errors import Refused
 
 UNCHECKED_TABLES: Final = (
     "facts", "signed_epochs", "receipts", "peers", "kept_away", "petnames", "pending", "councils",
@@ -71,7 +73,7 @@ def is_unsalvageable(path: Path) -> bool:
 class SalvageReader:
     """Reads a damaged database without changing it. `damage` describes in sentences what could not be read.
 
-    Raises `Refused` if access is denied.
+    Raises `Refused` if access is denied, the disk is too full to open the file, or a newer version wrote it.
 
     running: whether a node may be using the file, or may end while it is read.
     """
@@ -88,6 +90,11 @@ class SalvageReader:
         self._db.execute("pragma cell_size_check=on")
         # Without this, SQLite refuses a file that is shorter than its header says.
         self._db.execute("pragma writable_schema=on")
+        try:
+            check_examinable(self._db, path)
+        except Refused:
+            self._db.close()
+            raise
         try:
             report = [str(message) for (message,) in self._db.execute("pragma integrity_check(5)")]
         except sqlite3.DatabaseError as error:

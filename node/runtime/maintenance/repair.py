@@ -97,7 +97,8 @@ def repair_database(config: Config, *, anew: bool = False) -> RepairResult:
     """Check a node's database, and repair it if anything is wrong. The node must not be running.
 
     Raise `Refused` if `anew` is necessary but not set, if there never was a database, if a node is using it, if a
-    council has rules that this program does not know, or if there is no disk space for a second database.
+    newer version wrote it, if a council has rules that this program does not know, or if there is no disk space for a
+    second database.
 
     anew: whether to start with an empty database if nothing can be read, and to create new keys for a node that lost
         its own.
@@ -240,6 +241,8 @@ class _DatabaseRepair:
                 self._result.councils.setdefault(council, RepairedCouncil(council))
             self._request_lost_councils()
             self._record_outcome()
+            if self._result.damage:
+                self._store.prepare_move()
         finally:
             self._store.close()
             self._reader.close()

@@ -200,11 +200,11 @@ class Unit:
         """
         if self.user is None:
             return shlex.join(["moot", *args])
-        command = [f"MOOT_HOME={self.home}", _get_program_name(self.command[0]), *args]
+        command = f"MOOT_HOME={shlex.quote(str(self.home))} {shlex.join([_get_program_name(self.command[0]), *args])}"
         if shutil.which("sudo"):
-            return shlex.join(["sudo", *([] if root else ["-u", self.user]), *command])
+            return f"sudo {command}" if root else f"sudo -u {shlex.quote(self.user)} {command}"
         # Debian does not install sudo if root has a password. Root can do it without becoming another user.
-        return shlex.join(command) if get_user() == 0 else shlex.join(["su", "-c", shlex.join(command)])
+        return command if get_user() == 0 else shlex.join(["su", "-c", command])
 
     def systemctl(self, *args: str) -> tuple[str, ...]:
         """Return a `systemctl` command with these arguments, for the system's units or for those of the user."""
