@@ -61,7 +61,7 @@ function onSubmit(id, step) {
 }
 
 async function show(state) {
-  if (state.stage === "restored" || state.stage === "here") return finish();
+  if (state.stage === "restored" || state.stage === "here") return finish(state.stage);
   if (state.stage === "moved") return prepareMove();
   if (state.stage === "outdated" && !state.hasSigned) {
     say("late", { host: getHost(rescue.server.origin) });
@@ -94,9 +94,9 @@ const poll = () => rescue.refresh().then(show, (error) => {
   timer = setTimeout(() => run(poll), POLL_MS);
 });
 
-async function finish() {
+async function finish(stage) {
   showOnly();
-  say("texts");
+  if (stage === "restored") say("texts");
   await rescue.supplyAttachments();
   await signIn(device);
   await leaveFor(`/c/${council}`);
