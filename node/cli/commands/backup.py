@@ -3,8 +3,13 @@
 import click
 
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option
-from node.cli.terminal.formatting import clean_text, now_ms, print_json, print_lines, print_notes
+from node.cli.terminal.formatting import clean_text, format_time, now_ms, print_json, print_lines, print_notes
 from node.support.system.shell import quote_argument
+
+_DELETION_ADVICE = (
+    "Delete that file once everything is back and you have made another backup, or if you need nothing from it. "
+    "It also keeps texts that members delete later."
+)
 
 
 @click.command("backup", short_help="Save all your data, including your secret keys, in a backup file.")
@@ -25,9 +30,9 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
     If this computer serves a council's web pages, the backup leaves out some of the data for these pages: unused
     invitation codes, members' email addresses, and members' links to the council's calendar.
 
-    If you use the same file each time, the new backup normally replaces the old one. But if you have used `moot repair`
-    since the last backup, the old backup may hold the only copy of some data. In that case, the old file is renamed
-    instead of being replaced.
+    If you use the same file each time, the new backup normally replaces the old one. But if the old one has records,
+    texts, keys or receipts that this computer has lost, it is kept under another name. Each later backup reminds you of
+    that file until you delete it.
 
     Arguments:
         FILE: The file in which to save the backup.
@@ -48,6 +53,7 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
     from node.cli.terminal.passphrase import choose_passphrase
     from node.engine.home.backup_reminder import record_backup, record_copy
     from node.runtime.maintenance.backup import create_backup
+    from node.runtime.maintenance.kept_backups import list_kept_backups
 
     if caller.passphrase_fd is not None and not encrypt:
         raise click.UsageError("Add --encrypt to use --passphrase-fd.")
@@ -63,6 +69,11 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
     is_on_other_disk = Path(file).stat().st_dev != caller.config().home.stat().st_dev
     if is_on_other_disk:
         record_copy(caller.config(), backup.made)
+    for kept in list_kept_backups(Path(file)):
+        if kept.path != backup.earlier:
+            print_notes(
+                f"{kept.path} was kept on {format_time(kept.set_aside)}, and may have something that this computer has lost. {_DELETION_ADVICE}"
+            )
     if caller.as_json:
         return print_json(
             {
@@ -79,8 +90,9 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
     print_lines(f"Backed up to {file}: {clean_text(backup.describe())} ({backup.bytes / 1_000_000:.1f} MB).")
     if backup.earlier is not None:
         print_lines(
-            f"The earlier backup is from before the database was repaired, so it is kept as {backup.earlier}. To restore what was lost, type 'moot node stop', then: moot restore {quote_argument(str(backup.earlier))}"
+            f"The earlier backup has something that this one lacks ({clean_text(', '.join(backup.losses))}), so it is kept as {backup.earlier}. To restore what was lost, type 'moot node stop', then: moot restore {quote_argument(str(backup.earlier))}"
         )
+        print_lines(_DELETION_ADVICE)
     if not is_on_other_disk:
         print_lines(
             "The backup is on the same disk as the data, and would be lost with it. Copy it to a USB stick or another computer."

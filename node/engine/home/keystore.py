@@ -356,8 +356,19 @@ def find_key_owner(data: bytes) -> str | None:
     """Return the `did:key` of the person whose key file has these bytes. None if it is damaged or of a newer format."""
     try:
         return msgspec.json.decode(data, type=_PersonFile).person
-    except msgspec.MsgspecError:
+    except (msgspec.MsgspecError, UnicodeDecodeError):
         return None
+
+
+def has_same_keys(first: bytes, second: bytes) -> bool:
+    """Return whether two of a person's key files are equal, or differ only as a new passphrase makes them differ."""
+    try:
+        one = msgspec.json.decode(first, type=_PersonFile)
+        other = msgspec.json.decode(second, type=_PersonFile)
+    except (msgspec.MsgspecError, UnicodeDecodeError):
+        return False
+    is_sealed_again = one.kdf.salt != other.kdf.salt and one.box != other.box
+    return one == other or (is_sealed_again and (one.person, one.device) == (other.person, other.device))
 
 
 def _derive_key(passphrase: bytes, kdf: _Argon2id) -> bytes:

@@ -272,6 +272,16 @@ class Store(NodeMetadata):
             while rows := list(islice(cursor, at_once)):
                 yield list(map(SavedOperation._make, rows))
 
+    def load_rows(self, council: int) -> dict[bytes, int]:
+        """Return the row numbers of a council's operations, by their ids."""
+        rows = self._fetch_all("select id, row from operations where council = ?", (council,))
+        return {as_bytes(id): as_int(row) for id, row in rows}
+
+    def list_attachment_ids(self, council: int) -> set[tuple[bytes, int]]:
+        """Return a council's attachments on this node, as `(id of the operation, index)`."""
+        query = f"select id, key from contents join operations on row = key / {KEYS_PER_OPERATION} where council = ?"
+        return {(as_bytes(id), as_int(key) % KEYS_PER_OPERATION) for id, key in self._fetch_all(query, (council,))}
+
     def compute_digests(self, until: Mapping[int, int]) -> dict[int, bytes]:
         """Return a hash of each council's operations and their row numbers, by the council's number.
 
@@ -457,6 +467,11 @@ class Store(NodeMetadata):
         query = "select raw from signed_epochs where council = ? and number = ? and previous = ?"
         rows = self._fetch_all(query, (council, number, previous))
         return as_bytes(rows[0][0]) if rows else None
+
+    def list_signed_epochs(self) -> set[tuple[bytes, int, bytes]]:
+        """Return the epochs that this node's teller has signed, each as the arguments of `load_signed_epoch`."""
+        rows = self._fetch_all("select council, number, previous from signed_epochs")
+        return {(as_bytes(council), as_int(number), as_bytes(previous)) for council, number, previous in rows}
 
     def save_signed_epoch(self, council: bytes, number: int, raw: bytes) -> bytes:
         """Save a state of a council (epoch) that the teller has signed, and return the envelope to publish.

@@ -10,18 +10,17 @@ from hashlib import sha256
 from typing import Final
 
 from node.engine.home.config import Config
+from node.engine.home.payers_file import MAX_PAYERS, PAYERS_FILE
 from node.support import private_files
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
 _LAYOUTS_FILE: Final = "banks.json"
-_PAYERS_FILE: Final = "payers.json"
 _MAX_LAYOUTS: Final = 200
 """The maximum number of banks' file formats to remember, for all councils together.
 
 Beyond that, the oldest ones are forgotten, and users are asked about them again.
 """
-_MAX_PAYERS: Final = 2000
 
 
 def load_file_meaning(config: Config, council: Council, signature: str) -> str | None:
@@ -47,7 +46,7 @@ def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mappi
     This covers only payers whose names are kept out of the council's accounts, and so are stored on this computer
     alone. Other names are left out of the result.
     """
-    saved = _load_answers(config, _PAYERS_FILE)
+    saved = _load_answers(config, PAYERS_FILE)
     return {name: saved[key] for name in names if (key := _build_key(council, name)) in saved}
 
 
@@ -60,10 +59,7 @@ def save_payers(config: Config, council: Council, accounts: Mapping[str, str]) -
     """
     if accounts:
         _save_answers(
-            config,
-            _PAYERS_FILE,
-            {_build_key(council, name): account for name, account in accounts.items()},
-            _MAX_PAYERS,
+            config, PAYERS_FILE, {_build_key(council, name): account for name, account in accounts.items()}, MAX_PAYERS
         )
 
 

@@ -3,7 +3,7 @@
 The file is a plain tar archive that any computer can open:
 
     backup.json     {"format": "folkmoot backup", "version": 1, "made": ms, "files": {name: SHA-256 in hex}}
-    folkmoot.db     a copy of the database as it was at one moment
+    folkmoot.db     a copy of the database as it was at one moment, with payers.json (`backup_payers`)
     node.key, settings.toml, people/NAME.key
     gate/names.json, hall/gate.json     which names this gate lends, and the gate through which phones come;
                                         then it is version 2
@@ -20,22 +20,20 @@ import errno
 import os
 import tarfile
 from collections.abc import Callable, Iterator
-from datetime import UTC, datetime
 from hashlib import sha256
-from math import inf
 from pathlib import Path
 
 from node.engine.home.config import Config
 from node.engine.home.keystore import Keystore, find_key_owner
 from node.engine.home.start_record import check_database_present, check_node_keys
 from node.engine.storage.database import copy_database
-from node.engine.storage.store import Store
 from node.errors import Refused, StoreFailed
 from node.runtime.maintenance.backup_archive import (
     ALLOWED_NAME,
     DATABASE_FILE,
     GATE_FILES,
     NODE_KEY_FILE,
+    SETTINGS_FILE,
     Manifest,
     choose_format_version,
     hash_file,
@@ -46,9 +44,12 @@ from node.runtime.maintenance.backup_archive import (
     read_small_file,
     write_archive,
 )
+from node.runtime.maintenance.backup_comparison import list_losses
 from node.runtime.maintenance.backup_encryption import is_encrypted
+from node.runtime.maintenance.backup_payers import pack_payers
 from node.runtime.maintenance.backup_summary import Backup, list_people
-from node.runtime.maintenance.repair import REPAIR_FACT, has_changed_records
+from node.runtime.maintenance.kept_backups import choose_kept_path
+from node.runtime.maintenance.repair import has_changed_records
 from node.runtime.maintenance.restore import is_unused_home, restore_backup, verify_backup
 from node.support import private_files
 
@@ -60,7 +61,7 @@ def create_backup(
 ) -> Backup:
     """Write a backup of a node's data folder to `file`, completely or not at all. The node may be running.
 
-    If the existing backup was made before the database was repaired, it is kept beside the new one, since it may be
+    If the existing backup has something that the data folder lacks, it is kept beside the new one, since it may be
     all that is left of the lost data. Backups to the same folder run one at a time. Otherwise the older state could
     replace the newer one.
 
@@ -98,14 +99,14 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
         if path != config.settings_path
     }
     if config.settings_path.exists():
-        small_files["settings.toml"] = config.settings_path.read_bytes()
+        small_files[SETTINGS_FILE] = config.settings_path.read_bytes()
     receipts = _list_receipts(config)
     for name in GATE_FILES:
         with contextlib.suppress(FileNotFoundError, Refused):  # The database has a copy of these files' data.
             small_files[name] = private_files.read(config.home / name)
     digests = {name: sha256(data).hexdigest() for name, data in small_files.items()}
     digests |= {name: hash_file(config.home / name) for name in receipts}
-    previous_made = _check_destination(config, file, digests, passphrase)
+    is_replacing = _check_destination(config, file, digests, passphrase)
     with (
         open_folder_beside(file) as folder,
         _detect_removed_disk(folder, file),
@@ -114,19 +115,23 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
         contextlib.nullcontext(folder) if passphrase is None else open_folder_beside(config.database_path) as staging,
     ):
         copy = staging / DATABASE_FILE
-        councils = operations = repaired_at = 0
+        councils = operations = 0
         if config.database_path.exists():
             councils, operations = copy_database(config.database_path, copy)
-            if previous_made != inf and has_changed_records(copy):
+            if is_replacing and has_changed_records(copy):
                 raise Refused(
                     "store",
                     f"{config.database_path} is damaged, so {file} was not replaced. Repair it with 'moot repair', or choose another name for this backup.",
                 )
-            with contextlib.closing(Store(copy)) as store:
-                repaired_at = int(store.load_fact(REPAIR_FACT) or b"0")
+            pack_payers(config.home, copy)
             digests[DATABASE_FILE] = hash_file(copy)
         manifest = Manifest("folkmoot backup", choose_format_version(digests), now, digests)
-        earlier = _find_repair_backup_path(file, repaired_at) if previous_made < repaired_at else None
+        try:
+            losses = list_losses(file, passphrase, manifest, small_files, copy) if is_replacing else ()
+        except OSError as error:
+            message = f"{file} was not replaced, since it could not be unpacked in {staging.parent} for a comparison ({error.strerror}). Check the disks and their free space, or choose another name for this backup."
+            raise Refused("file", message) from error
+        earlier = choose_kept_path(file, now) if losses else None
         try:
             large_files = {DATABASE_FILE: copy} if copy.exists() else {}
             large_files |= {name: config.home / name for name in receipts}
@@ -135,7 +140,15 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
             raise make_unwritable_refusal(file, error) from error
     people = list_people(digests)
     return Backup(
-        now, size, NODE_KEY_FILE in digests, people, councils, operations, earlier=earlier, receipts=len(receipts)
+        now,
+        size,
+        NODE_KEY_FILE in digests,
+        people,
+        councils,
+        operations,
+        earlier=earlier,
+        losses=losses,
+        receipts=len(receipts),
     )
 
 
@@ -149,23 +162,10 @@ def _list_receipts(config: Config) -> list[str]:
     ]
 
 
-def _find_repair_backup_path(file: Path, repaired_at: int) -> Path | None:
-    """Return where to keep a backup from before a repair of the database, or None if one is kept there already.
-
-    Only one is kept: if the clock was ahead at the repair, every later backup would seem to be from before it.
-
-    file: the path of the usual backup.
-    repaired_at: in ms since 1970.
-    """
-    path = file.with_name(f"{file.name}.before-repair-{datetime.fromtimestamp(repaired_at / 1000, UTC):%Y-%m-%d}")
-    return None if path.exists() else path
-
-
-def _check_destination(config: Config, file: Path, digests: dict[str, str], passphrase: bytes | None) -> float:
+def _check_destination(config: Config, file: Path, digests: dict[str, str], passphrase: bytes | None) -> bool:
     """Raise `Refused` if `file` is inside the data folder, or would replace anything but a backup of this node.
 
-    Return when the existing backup at `file` was made, in ms since 1970, or infinity if there is none or it is
-    incomplete.
+    Return whether there is a backup at `file` whose manifest can be read.
 
     digests: those of the files in the new backup, by name.
     """
@@ -176,19 +176,19 @@ def _check_destination(config: Config, file: Path, digests: dict[str, str], pass
         )
     try:
         if not file.stat().st_size:
-            return inf
+            return False
     except (FileNotFoundError, NotADirectoryError):
-        return inf
+        return False
     except OSError as error:  # The folder is not accessible.
         raise make_unwritable_refusal(file, error) from error
     if passphrase is None and is_encrypted(file):
         raise Refused("backup-other", f"{file} is encrypted. To replace it, add --encrypt. Or choose another name.")
-    made = inf
+    has_manifest = False
     try:
         with open_archive(file, passphrase) as tar:
             manifest = read_manifest(tar.next(), tar, file)
             is_own_backup = _is_own_backup(config, digests, tar, manifest)
-        made = manifest.made
+        has_manifest = True
     except Refused as refused:
         if refused.rule == "backup-passphrase":
             message = f"{file} is encrypted with another passphrase, so it was not replaced. Enter that one, or choose another name."
@@ -202,7 +202,7 @@ def _check_destination(config: Config, file: Path, digests: dict[str, str], pass
         raise Refused(
             "backup-other", f"{file} already exists, and is not a backup of this computer's data. Choose another name."
         )
-    return made
+    return has_manifest
 
 
 def _is_own_backup(config: Config, digests: dict[str, str], tar: tarfile.TarFile, manifest: Manifest) -> bool:

@@ -30,6 +30,7 @@ _MAX_MANIFEST_BYTES: Final = 1 << 24  # Enough for 60,000 receipts.
 _MAX_SMALL_FILE_BYTES: Final = 1 << 20  # Applies to every file except the database and receipts.
 DATABASE_FILE: Final = "folkmoot.db"
 NODE_KEY_FILE: Final = "node.key"
+SETTINGS_FILE: Final = "settings.toml"
 ALLOWED_NAME: Final = re.compile(
     r"folkmoot\.db|node\.key|settings\.toml|people/[^/\x00]{1,200}\.key|gate/names\.json|hall/gate\.json"
     r"|receipts/[a-z2-7]{50,70}/\d{4}-\d\d-\d\d [a-z2-7]{50,70}-\d{1,9}(?:\.[a-z]{3,4})?",
@@ -78,7 +79,10 @@ def write_archive(
         sync_file(out.fileno())
     size = temporary.stat().st_size
     if earlier is not None:
-        file.rename(earlier)
+        try:
+            earlier.hardlink_to(file)  # An interruption then leaves a backup under the usual name.
+        except OSError:  # Most USB sticks have no hard links.
+            file.rename(earlier)
     move_into_place(temporary, file)
     private_files.sync_folder(file.absolute().parent)
     return size

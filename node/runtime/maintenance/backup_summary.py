@@ -16,8 +16,10 @@ class Backup:
     restored_operations: how many missing operations were added to the database, or None if everything was restored.
     restored_notes: how many other missing records were added: names, addresses, and the teller's signatures.
     keys: the key files that were restored.
-    earlier: where the previous backup is kept, if it was made before the database was repaired and this one replaced
-        it.
+    earlier: where the previous backup is kept from now on, if it has something that this one lacks.
+    losses: what that is, in phrases such as `2 operations`.
+    other_files: the files that were restored to an existing node, apart from keys and receipts.
+    differing: the files that were not restored, since the data folder has another version of them.
     """
 
     made: int
@@ -31,6 +33,9 @@ class Backup:
     keys: tuple[str, ...] = ()
     earlier: Path | None = None
     receipts: int = 0
+    losses: tuple[str, ...] = ()
+    other_files: tuple[str, ...] = ()
+    differing: tuple[str, ...] = ()
 
     def describe(self) -> str:
         """Describe the backup's contents in a phrase such as `1 council with 40 operations and this node's keys`."""

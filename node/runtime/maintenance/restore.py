@@ -7,6 +7,7 @@ import contextlib
 import errno
 import tarfile
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -15,23 +16,27 @@ import msgspec
 from node.engine.councils.orphaned_operations import move_bundles
 from node.engine.home.config import Config
 from node.engine.home.keystore import Keystore
+from node.engine.home.payers_file import PAYERS_FILE
 from node.engine.home.replace_home import serves_other_groups
 from node.engine.home.start_record import FILE_FACT, RESTORE_FACT, check_database_present, find_node_key, read_node_key
 from node.engine.storage.database import is_unused
-from node.engine.storage.salvage import is_unsalvageable
-from node.engine.storage.store import Store
+from node.engine.storage.salvage import SalvageReader, is_unsalvageable
+from node.engine.storage.store import Store, StoreBatch
 from node.errors import Refused
 from node.runtime.maintenance.backup_archive import (
     DATABASE_FILE,
     GATE_FILES,
     NODE_KEY_FILE,
     Manifest,
+    hash_file,
     is_receipt,
     open_folder_beside,
     unpack_archive,
 )
 from node.runtime.maintenance.backup_encryption import make_damaged_refusal
+from node.runtime.maintenance.backup_payers import unpack_payers
 from node.runtime.maintenance.backup_summary import Backup, list_people
+from node.runtime.maintenance.lost_records import find_lost_records
 from node.runtime.maintenance.merge_databases import merge_databases
 from node.runtime.maintenance.repair import REPAIR_FACT, set_aside_database
 from node.runtime.startup.home_lock import lock_home
@@ -46,7 +51,8 @@ def restore_backup(config: Config, file: Path, passphrase: bytes | None = None) 
 
     The data folder must have no council and no person's keys yet, or be the one from which the backup was made. If that
     one has lost its database, or nothing in it can be read, everything that is missing is restored. Otherwise only what
-    the database lacks is restored, and missing or damaged keys.
+    the database lacks is restored, and missing or damaged files. A file that merely differs is reported, since either
+    version may be the damaged one. A backup without a node also adds its keys to a data folder that is in use.
 
     passphrase: needed if the file is encrypted.
     """
@@ -68,39 +74,104 @@ def restore_backup(config: Config, file: Path, passphrase: bytes | None = None) 
         with open_folder_beside(config.home / "restore") as folder:
             check = partial(_check_backup, config, file, existing_files, has_lost_database)
             size, manifest = _unpack_backup(config, file, folder, check, passphrase)
+            summary = Backup(manifest.made, size, NODE_KEY_FILE in manifest.files, list_people(manifest.files), 0, 0)
+            if not _has_node(manifest):
+                return _restore_without_node(config, file, folder, manifest, summary, existing_files)
             if unused:
                 _check_server_keeps_keys(config, file, folder)
             if existing_files and not has_lost_database:
-                merged = merge_databases(folder / DATABASE_FILE, config.database_path, folder)
-                move_bundles(folder, config.home)
-                keys = [
-                    name
-                    for name in manifest.files
-                    if name.endswith((".key", *GATE_FILES)) and _needs_restoring(config, name)
-                ]
-                receipt_names = [name for name in manifest.files if is_receipt(name) and _needs_restoring(config, name)]
-                _restore_files(config, folder, [*keys, *receipt_names])
-                people = list_people(manifest.files)
-                return Backup(manifest.made, size, True, people, *merged, keys=tuple(keys), receipts=len(receipt_names))
-            councils = operations = 0
-            if DATABASE_FILE in manifest.files:
-                store = Store(folder / DATABASE_FILE)
-                try:
-                    councils, operations = store.count()
-                    store.save_facts(
-                        {FILE_FACT: b"restored", RESTORE_FACT: b"%d %d" % (manifest.made, read_wall_clock())}
-                    )
-                finally:
-                    store.close()
-            if unused:
-                _set_aside_unused_files(config)
-            # Restore the database last. If the restore is interrupted before that, the data folder does not yet count
-            # as having a node of its own.
-            missing = [name for name in manifest.files if name == DATABASE_FILE or _needs_restoring(config, name)]
-            _restore_files(config, folder, sorted(missing, key=lambda name: name == DATABASE_FILE))
-    receipts = sum(map(is_receipt, manifest.files))
-    people = list_people(manifest.files)
-    return Backup(manifest.made, size, NODE_KEY_FILE in manifest.files, people, councils, operations, receipts=receipts)
+                return _merge_node(config, folder, manifest, summary)
+            return _restore_node(config, folder, manifest, summary, unused)
+
+
+def _has_node(manifest: Manifest) -> bool:
+    return NODE_KEY_FILE in manifest.files or DATABASE_FILE in manifest.files
+
+
+def _restore_without_node(
+    config: Config, file: Path, unpacked: Path, manifest: Manifest, summary: Backup, existing_files: Sequence[Path]
+) -> Backup:
+    """Restore a backup from before a node's first start. A node in the data folder stays as it is."""
+    missing, differing = _compare_files(config, unpacked, manifest)
+    if set(summary.people).isdisjoint(path.stem for path in Keystore(config.keys_dir).files()):
+        _check_server_keeps_keys(config, file, unpacked)
+        if existing_files:  # The settings may be another computer's.
+            missing = [name for name in missing if name.endswith(".key")]
+    if existing_files and not missing and not differing:
+        raise _make_used_refusal(config, existing_files)
+    _restore_files(config, unpacked, missing)
+    summary = replace(summary, differing=differing)
+    return _add_restored_files(replace(summary, restored_operations=0), missing) if existing_files else summary
+
+
+def _merge_node(config: Config, unpacked: Path, manifest: Manifest, summary: Backup) -> Backup:
+    """Restore what the node in the data folder lacks."""
+    _mark_lost_attachments(unpacked / DATABASE_FILE, config.database_path)
+    merged = merge_databases(unpacked / DATABASE_FILE, config.database_path, unpacked)
+    move_bundles(unpacked, config.home)
+    missing, differing = _compare_files(config, unpacked, manifest)
+    if unpack_payers(config.home, unpacked / DATABASE_FILE):
+        missing.append(PAYERS_FILE)
+    _restore_files(config, unpacked, missing)
+    return replace(
+        _add_restored_files(summary, missing),
+        councils=merged.councils,
+        operations=merged.operations,
+        restored_operations=merged.restored_operations,
+        restored_notes=merged.restored_notes,
+        differing=differing,
+    )
+
+
+def _mark_lost_attachments(older: Path, newer: Path) -> None:
+    """Record which attachments have vanished from the database `newer`, so that merging brings them back."""
+    with contextlib.closing(SalvageReader(newer)) as reader:
+        if reader.damage:
+            return  # Merging refuses it.
+    with contextlib.closing(Store(older)) as older_store, contextlib.closing(Store(newer)) as newer_store:
+        if lost := find_lost_records(older_store, newer_store).attachments:
+            newer_store.save(StoreBatch(missing=lost))
+
+
+def _add_restored_files(summary: Backup, names: Sequence[str]) -> Backup:
+    keys = tuple(name for name in names if name.endswith((".key", *GATE_FILES)))
+    other_files = tuple(name for name in names if name not in keys and not is_receipt(name))
+    return replace(summary, keys=keys, other_files=other_files, receipts=sum(map(is_receipt, names)))
+
+
+def _restore_node(config: Config, unpacked: Path, manifest: Manifest, summary: Backup, unused: bool) -> Backup:
+    """Restore a whole node into a data folder that has no database, or an unreadable or unused one."""
+    last_files = []
+    if DATABASE_FILE in manifest.files:
+        if unpack_payers(config.home, unpacked / DATABASE_FILE):
+            last_files.append(PAYERS_FILE)
+        with contextlib.closing(Store(unpacked / DATABASE_FILE)) as store:
+            councils, operations = store.count()
+            store.save_facts({FILE_FACT: b"restored", RESTORE_FACT: b"%d %d" % (manifest.made, read_wall_clock())})
+            store.prepare_move()
+        summary = replace(summary, councils=councils, operations=operations)
+        # If the restore is interrupted before the database, the data folder does not yet count as having a node.
+        last_files.append(DATABASE_FILE)
+    if unused:
+        _set_aside_unused_files(config)
+    missing, differing = _compare_files(config, unpacked, manifest)
+    _restore_files(config, unpacked, [*missing, *last_files])
+    return replace(summary, receipts=sum(map(is_receipt, manifest.files)), differing=differing)
+
+
+def _compare_files(config: Config, unpacked: Path, manifest: Manifest) -> tuple[list[str], tuple[str, ...]]:
+    """Return the backup's files that have to be restored, and those that merely differ. The database is in neither."""
+    missing = []
+    differing = []
+    for name, digest in manifest.files.items():
+        if name == DATABASE_FILE:
+            continue
+        if _needs_restoring(config, unpacked, name):
+            missing.append(name)
+        # Of a gate's file and its copy in the database, the node takes the later edition.
+        elif name not in GATE_FILES and hash_file(config.home / name) != digest:
+            differing.append(name)
+    return missing, tuple(differing)
 
 
 def verify_backup(config: Config, file: Path, passphrase: bytes | None = None) -> None:
@@ -171,16 +242,18 @@ def _set_aside_unused_files(config: Config) -> None:
     private_files.sync_folder(config.home)
 
 
-def _needs_restoring(config: Config, name: str) -> bool:
-    """Return whether to restore a file from the backup: it is missing, or is a damaged file of keys or host names.
+def _needs_restoring(config: Config, unpacked: Path, name: str) -> bool:
+    """Return whether to restore a file: it is missing, an empty receipt, or an unreadable file of keys or host names.
 
     Other damaged files are not replaced, since they may be newer than the backup's.
 
     name: the file's path in the data folder.
     """
     path = config.home / name
-    if not path.exists():
+    if not path.is_file():
         return True
+    if is_receipt(name):
+        return path.stat().st_size == 0 and (unpacked / name).stat().st_size > 0
     if name in GATE_FILES:
         try:
             msgspec.json.decode(path.read_bytes())
@@ -224,6 +297,8 @@ def _check_backup(
     unpacked: the folder with the backup's small files, such as the node's key.
     manifest: the backup's list of files.
     """
+    if not _has_node(manifest) and not has_lost_database:
+        return
     node_key = find_node_key(config)
     is_own_backup = DATABASE_FILE in manifest.files and (
         has_lost_database if node_key is None else node_key == read_node_key(unpacked / NODE_KEY_FILE)
@@ -234,7 +309,11 @@ def _check_backup(
             f"{file} is not a backup of the node whose keys are in {config.home}. Use a backup of that node, or set MOOT_HOME to an empty folder.",
         )
     if existing_files and not has_lost_database and not is_own_backup:
-        raise Refused(
-            "restore-home",
-            f"{config.home} already contains Folkmoot's data ({existing_files[0].name}), so nothing was changed. Move that folder away, or set MOOT_HOME to an empty one.",
-        )
+        raise _make_used_refusal(config, existing_files)
+
+
+def _make_used_refusal(config: Config, existing_files: Sequence[Path]) -> Refused:
+    return Refused(
+        "restore-home",
+        f"{config.home} already contains Folkmoot's data ({existing_files[0].name}), so nothing was changed. Move that folder away, or set MOOT_HOME to an empty one.",
+    )

@@ -308,7 +308,7 @@ def test_backup_from_before_a_repair_is_not_overwritten(
         early.setattr("node.runtime.maintenance.repair.read_wall_clock", lambda: 0)
         assert repair_database(home, anew=True).damage
     done = Home(home.home).moot("backup", str(file))
-    (earlier,) = tmp_path.glob("a.backup.before-repair-*")
+    (earlier,) = tmp_path.glob("a.backup.before-loss-*")
     assert (done.code, earlier.read_bytes()) == (0, before)
     assert f"moot restore {earlier}" in done.out
     for made in (1, read_clock()):  # the earlier backup is kept however wrong the clock was

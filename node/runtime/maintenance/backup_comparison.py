@@ -1,0 +1,142 @@
+"""Find what would be lost if a new backup replaced an earlier one."""
+
+import shutil
+import tarfile
+from collections.abc import Iterator
+from contextlib import closing, suppress
+from hashlib import sha256
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from node.engine.home.keystore import find_key_owner, has_same_keys
+from node.engine.home.payers_file import PAYERS_FILE
+from node.engine.storage.store import Store
+from node.errors import Refused, StoreFailed
+from node.runtime.maintenance.backup_archive import (
+    DATABASE_FILE,
+    SETTINGS_FILE,
+    Manifest,
+    hash_file,
+    is_receipt,
+    open_archive,
+    open_folder_beside,
+    read_manifest,
+    read_small_file,
+)
+from node.runtime.maintenance.backup_payers import has_lost_payers
+from node.runtime.maintenance.lost_records import find_lost_records
+from node.runtime.maintenance.repair import REPAIR_FACT
+
+_EMPTY_DIGEST: Final = sha256().hexdigest()
+
+
+class _SavedList(msgspec.Struct, frozen=True):
+    """The value of a `DatabaseBackedFile`."""
+
+    edition: int = 0
+    holds: object = None
+
+
+def list_losses(
+    file: Path, passphrase: bytes | None, new: Manifest, small_files: dict[str, bytes], database: Path
+) -> tuple[str, ...]:
+    """Describe what only the backup `file` has, in phrases such as `2 operations`. Raise `OSError` if a disk fails.
+
+    Damaged parts of `file` do not count.
+
+    new, small_files, database: the parts of the new backup. The earlier database is unpacked beside `database`.
+    """
+    losses: list[str] = []
+    try:
+        with suppress(tarfile.TarError), open_archive(file, passphrase) as tar, open_folder_beside(database) as folder:
+            old = read_manifest(tar.next(), tar, file)
+            losses += _compare_manifests(old, new)
+            losses += _compare_keys(tar, old, small_files)
+            if _unpack_database(tar, old, folder / DATABASE_FILE):
+                losses += _compare_databases(folder / DATABASE_FILE, database)
+    except Refused as refused:
+        if refused.rule != "backup-damaged":
+            raise
+    return tuple(losses)
+
+
+def _compare_manifests(old: Manifest, new: Manifest) -> Iterator[str]:
+    if SETTINGS_FILE in old.files and SETTINGS_FILE not in new.files:
+        yield SETTINGS_FILE
+    changed = [name for name, digest in old.files.items() if digest not in (new.files.get(name), _EMPTY_DIGEST)]
+    yield from _describe_count(sum(map(is_receipt, changed)), "receipt", "receipts")
+
+
+def _compare_keys(tar: tarfile.TarFile, old: Manifest, small_files: dict[str, bytes]) -> Iterator[str]:
+    present = [data for name, data in small_files.items() if name.startswith("people/")]
+    for name in old.files:
+        if name.startswith("people/"):
+            saved = read_small_file(tar, name)
+            if find_key_owner(saved) is not None and not any(has_same_keys(saved, data) for data in present):
+                yield f"another version of {name}" if name in small_files else name
+
+
+def _unpack_database(tar: tarfile.TarFile, manifest: Manifest, target: Path) -> bool:
+    """Write a backup's database to `target`, and return whether it has an intact one."""
+    entry = next((entry for entry in tar if entry.name == DATABASE_FILE and entry.isreg()), None)
+    content = None if entry is None else tar.extractfile(entry)
+    if content is None:
+        return False
+    with target.open("xb") as out:
+        shutil.copyfileobj(content, out)
+    return hash_file(target) == manifest.files.get(DATABASE_FILE)
+
+
+def _compare_databases(old: Path, new: Path) -> list[str]:
+    if not new.exists():
+        return [DATABASE_FILE]
+    try:
+        with closing(Store(old)) as older, closing(Store(new)) as newer:
+            return [*_compare_records(older, newer), *_compare_lists(older, newer)]
+    except (Refused, StoreFailed):  # For example, a newer version wrote it.
+        return ["a database that could not be compared"]
+
+
+def _compare_records(older: Store, newer: Store) -> Iterator[str]:
+    lost = find_lost_records(older, newer)
+    yield from _describe_count(len(lost.operations), "operation", "operations")
+    yield from _describe_count(len(lost.attachments), "text or attachment", "texts or attachments")
+    arrivals = older.load_receipts().keys() - newer.load_receipts().keys() - lost.operations
+    if arrivals or older.list_signed_epochs() - newer.list_signed_epochs():
+        yield "records of this counting computer"
+    # People remove such names on purpose, which leaves no trace.
+    was_repaired = older.load_fact(REPAIR_FACT) != newer.load_fact(REPAIR_FACT)
+    if was_repaired and older.petnames().keys() - newer.petnames().keys():
+        yield "names that you gave people"
+    if has_lost_payers(older, newer):
+        yield f"entries of {PAYERS_FILE}"
+
+
+def _compare_lists(older: Store, newer: Store) -> Iterator[str]:
+    def is_behind(fact: str) -> bool:
+        return _load_list(newer, fact).edition < _load_list(older, fact).edition
+
+    # A gate removes no name from its list, so this finds a loss even after the edition has caught up.
+    if is_behind("gate names") or _list_gate_names(older) - _list_gate_names(newer):
+        yield "changes to the names that this gate lends"
+    if is_behind("rooms") or is_behind("refused councils"):
+        yield "changes to the list of hosted councils"
+
+
+def _load_list(store: Store, fact: str) -> _SavedList:
+    try:
+        return msgspec.json.decode(store.load_fact(fact) or b"{}", type=_SavedList)
+    except (msgspec.MsgspecError, UnicodeDecodeError):
+        return _SavedList()
+
+
+def _list_gate_names(store: Store) -> set[str]:
+    names = _load_list(store, "gate names").holds
+    return set(names) if isinstance(names, dict) else set()
+
+
+def _describe_count(count: int, singular: str, plural: str) -> Iterator[str]:
+    if count:
+        yield f"{count} {singular if count == 1 else plural}"

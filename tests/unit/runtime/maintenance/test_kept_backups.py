@@ -1,0 +1,158 @@
+"""A backup that has more than the next one is kept, and no other."""
+
+import json
+import shutil
+import sqlite3
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+import trio
+
+from node.engine.home.keystore import Keystore
+from node.engine.storage.store import Store
+from node.runtime.maintenance.kept_backups import choose_kept_path, list_kept_backups
+from node.support import private_files
+from node.testing import node_at
+from tests.support.backups.home_scenes import (
+    ADA,
+    BEN,
+    RECEIPT,
+    held_by,
+    held_in,
+    ids,
+    ok,
+    start,
+    store,
+    talk,
+    used_home,
+)
+from tests.support.backups.key_damage import change_letter
+from tests.support.councils.small_councils import wire
+from tests.support.nodes.homes import PASSPHRASE, Home
+from tests.support.replication.log_writing import council_of, enrol_device, revoke_device, write_chain
+from tests.support.replication.small_caps import LIMBO, lower_caps
+
+
+def run_sql(home: Path, statement: str) -> None:
+    with closing(sqlite3.connect(home / "folkmoot.db")) as db, db:
+        assert db.execute(statement).rowcount
+
+
+LOSSES = {
+    "1 operation": lambda home: run_sql(home, "delete from operations where row = (select max(row) from operations)"),
+    "1 text or attachment": lambda home: run_sql(
+        home, "delete from contents where key = (select max(key) from contents)"
+    ),
+    "records of this counting computer": lambda home: run_sql(home, "delete from signed_epochs"),
+    "people/ben.key": lambda home: (home / "people/ben.key").unlink(),
+    "1 receipt": lambda home: (home / RECEIPT).unlink(),
+    "settings.toml": lambda home: (home / "settings.toml").unlink(),
+    "entries of payers.json": lambda home: private_files.write(home / "payers.json", b'{"later": "Flat 2"}'),
+}
+
+
+@pytest.mark.parametrize("loss", LOSSES)
+def test_a_loss_keeps_the_backup_from_which_it_can_be_restored(tmp_path, loss):
+    home, _ = used_home(tmp_path)
+    file = tmp_path / "stick" / "mill.backup"
+    private_files.write(home.path / "payers.json", b'{"first": "Flat 1"}')
+    run_sql(home.path, "insert into signed_epochs values (x'01', 1, x'02', x'03')")
+    ok(home.moot("backup", str(file)))
+    before = file.read_bytes()
+    LOSSES[loss](home.path)
+    first, second = (ok(home.moot("backup", str(file))) for _ in range(2))
+    (kept,) = list_kept_backups(file)
+    assert kept.path.read_bytes() == before
+    assert f"({loss}), so it is kept as {kept.path}" in first.out
+    assert "Delete that file once" in first.out
+    assert str(kept.path) in second.err
+    ok(home.moot("restore", str(kept.path)))
+    start(home.path)
+    for earlier in (kept.path, file):
+        assert ok(home.moot("backup", str(earlier), "--json")).json["earlier"] is None
+
+
+def test_a_changed_bit_of_a_key_does_not_cost_the_good_one(tmp_path):
+    home, _ = used_home(tmp_path)
+    change_letter(home.path / "people/ben.key", "box")
+    for _ in range(2):
+        ok(home.moot("backup", str(tmp_path / "stick" / "mill.backup")))
+    assert "ben" in held_in(tmp_path / "stick")
+
+
+def test_restoring_an_older_backup_does_not_cost_the_newer_one(tmp_path):
+    home, world = used_home(tmp_path)
+    file = tmp_path / "stick" / "mill.backup"
+    shutil.copy(file, tmp_path / "spring.backup")
+    store(home.path, talk(world, "summer", "autumn"))
+    ok(home.moot("backup", str(file)))
+    new = Home(tmp_path / "new")
+    ok(new.moot("restore", str(tmp_path / "spring.backup")))
+    start(new.path)
+    ok(new.moot("backup", str(file)))
+    assert ids(world) <= held_in(file.parent)
+
+
+@pytest.mark.parametrize(
+    ("fact", "edition", "is_kept"), [("gate names", 3, True), ("rooms", 1, True), ("rooms", 3, False)]
+)
+def test_a_servers_lists_are_compared(tmp_path, fact, edition, is_kept):
+    home, _ = used_home(tmp_path, people=())
+    file = tmp_path / "stick" / "mill.backup"
+    for value in ({"edition": 2, "holds": {"mill": {}}}, {"edition": edition, "holds": {}}):
+        with closing(Store(home.config.database_path)) as database:
+            database.save_fact(fact, json.dumps(value).encode())
+        ok(home.moot("backup", str(file)))
+    assert bool(list_kept_backups(file)) == is_kept
+
+
+def test_an_ordinary_day_keeps_no_file(tmp_path):
+    home, world = used_home(tmp_path)
+    file = tmp_path / "stick" / "mill.backup"
+    assert b"Mill 5" in file.read_bytes()
+    comment = world.said[-1].operation.id
+    world.say(ADA, "talk.erase", {"operation": comment, "attachments": [0]}, (comment,))
+    store(home.path, talk(world, "later"))
+    Keystore(home.config.keys_dir).change_passphrase("ana", PASSPHRASE.encode(), b"other words")
+    (home.path / "people/ben.key").rename(home.path / "people/benjamin.key")
+    home.config.settings_path.write_text("mdns = false\n")
+    ok(home.moot("backup", str(file)))
+    assert list(file.parent.iterdir()) == [file]
+    assert ids(world) <= held_by(file)
+    assert b"Mill 5" not in file.read_bytes()
+
+
+def test_trimming_the_limbo_keeps_no_file(tmp_path):
+    world = council_of(ADA, BEN)
+    enrol_device(world, BEN, 1)
+    (old_head,) = world.council.heads()
+    revoke_device(world, BEN, 1)
+    write_chain(world, BEN, 1, old_head, 5)
+    home = Home(tmp_path / "home")
+
+    async def receive() -> None:
+        async with node_at(home.path) as node:
+            await node.service.submit([wire(world.said[0])])
+            await node.service.submit([wire(one) for one in world.said], node.service.node)
+
+    async def trim() -> None:
+        async with node_at(home.path) as node:
+            with lower_caps({LIMBO: 2}):
+                node.service.trim_limbo(world.council.id, at_once=True)
+
+    trio.run(receive)
+    before = ok(home.moot("backup", str(tmp_path / "file"), "--json")).json
+    trio.run(trim)
+    after = ok(home.moot("backup", str(tmp_path / "file"), "--json")).json
+    assert (after["operations"], after["earlier"]) == (before["operations"] - 5, None)
+
+
+def test_kept_backups_are_listed_with_their_times(tmp_path):
+    file = tmp_path / "mill [*].backup"
+    for original in (file, file, tmp_path / "other"):
+        choose_kept_path(original, 5000).touch()
+    former = Path(f"{file}.before-repair-2020-01-01")
+    former.touch()
+    Path(f"{file}.before-the-move").touch()
+    assert [kept.set_aside for kept in list_kept_backups(file)] == [5000, 6000, former.stat().st_ctime_ns // 10**6]
