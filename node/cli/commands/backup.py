@@ -2,6 +2,7 @@
 
 import click
 
+from node.cli.terminal.advice import print_advice
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option
 from node.cli.terminal.formatting import clean_text, format_time, now_ms, print_json, print_lines, print_notes
 from node.support.system.shell import quote_argument
@@ -49,7 +50,7 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
     """
     from pathlib import Path
 
-    from node.cli.commands._shared_home import use_shared_home
+    from node.cli.commands._shared_home import choose_home
     from node.cli.terminal.passphrase import choose_passphrase
     from node.engine.home.backup_reminder import record_backup, record_copy
     from node.runtime.maintenance.backup import create_backup
@@ -57,7 +58,7 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
 
     if caller.passphrase_fd is not None and not encrypt:
         raise click.UsageError("Add --encrypt to use --passphrase-fd.")
-    use_shared_home("backup", *(["--encrypt"] if encrypt else []), file, root=True)
+    choose_home(caller, "backup", *(["--encrypt"] if encrypt else []), file)
     passphrase = choose_passphrase("Passphrase for this backup: ", caller.passphrase_fd) if encrypt else None
 
     def announce_wait() -> None:
@@ -88,8 +89,9 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
             }
         )
     print_lines(f"Backed up to {file}: {clean_text(backup.describe())} ({backup.bytes / 1_000_000:.1f} MB).")
+    print_lines(f"Data folder: {caller.config().home}")
     if backup.earlier is not None:
-        print_lines(
+        print_advice(
             f"The earlier backup has something that this one lacks ({clean_text(', '.join(backup.losses))}), so it is kept as {backup.earlier}. To restore what was lost, type 'moot node stop', then: moot restore {quote_argument(str(backup.earlier))}"
         )
         print_lines(_DELETION_ADVICE)
@@ -98,10 +100,10 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
             "The backup is on the same disk as the data, and would be lost with it. Copy it to a USB stick or another computer."
         )
     if caller.config().settings.rooms:
-        print_lines("It does not contain the councils that this server hosts: moot gate backup FOLDER")
+        print_advice("It does not contain the councils that this server hosts: moot gate backup FOLDER")
     if encrypt:
         print_lines(
             "The file is encrypted. Keep its passphrase somewhere else, since nothing can be restored without it."
         )
-    print_lines("Keep the file somewhere safe. To restore it: moot restore FILE")
+    print_advice("Keep the file somewhere safe. To restore it: moot restore FILE")
     return None
