@@ -33,7 +33,8 @@ _TEMPORARY_NAMES: Final = (_INCOMPLETE_FOLDER, _COMPLETE_FOLDER, _ASIDE_FOLDER, 
 
 def serves_other_groups(config: Config) -> bool:
     """Return whether a node lends host names, or hosts councils. It must then keep its keys and its data folder."""
-    return (config.home / "gate" / "names.json").exists() or any(config.home.glob("rooms/*"))
+    has_lists = any((config.home / "gate" / name).exists() for name in ("names.json", "rooms.json"))
+    return has_lists or any(config.home.glob("rooms/*"))
 
 
 def prepare_incoming_home(config: Config) -> Path:

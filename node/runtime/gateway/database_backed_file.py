@@ -19,7 +19,7 @@ log: Final = logging.getLogger("folkmoot.gate")
 T = TypeVar("T")
 
 
-class _Edition(msgspec.Struct, Generic[T], frozen=True):
+class Edition(msgspec.Struct, Generic[T], frozen=True):
     """A saved value (`holds`) with a version number (`edition`) that increases at each change.
 
     If the copies in the file and in the database differ, the one with the higher number is used.
@@ -44,10 +44,9 @@ class DatabaseBackedFile(Generic[T]):
         self._path = path
         self._metadata = metadata
         self._fact = fact
-        self._kind = kind
-        in_file = self._read_file()
-        in_database = self._decode(metadata.load_fact(fact))
-        latest = max(filter(None, (in_file, in_database)), key=lambda copy: copy.edition, default=None)
+        in_file = _read_file(path, kind)
+        in_database = _decode(metadata.load_fact(fact), kind)
+        latest = _choose_latest(in_file, in_database)
         self.is_unreadable = latest is None and os.path.lexists(path)
         """True if a file exists but neither copy can be read. The file is kept, in case it can be repaired."""
         self.value: T | None = None if latest is None else latest.holds
@@ -69,7 +68,7 @@ class DatabaseBackedFile(Generic[T]):
 
         It is on disk when the call returns. Raises `Refused` if the file cannot be written; the old value then stays.
         """
-        data = msgspec.json.encode(_Edition(self._edition + 1, value))
+        data = msgspec.json.encode(Edition(self._edition + 1, value))
         try:
             private_files.write(self._path, data)
         except OSError as error:
@@ -87,21 +86,33 @@ class DatabaseBackedFile(Generic[T]):
         self._path.unlink(missing_ok=True)
         self.value = None
 
-    def _read_file(self) -> "_Edition[T] | None":
-        try:
-            data = private_files.read(self._path)
-        except FileNotFoundError:
-            return None
-        except (OSError, Refused) as error:
-            log.warning("%s", error)
-            return None
-        return self._decode(data)
 
-    def _decode(self, data: bytes | None) -> "_Edition[T] | None":
-        if data is None:
-            return None
-        try:
-            # The type argument is only known at run time.
-            return msgspec.json.decode(data, type=_Edition[self._kind])  # type: ignore[name-defined]
-        except msgspec.MsgspecError:
-            return None
+def read_latest_edition(path: Path | None, metadata: NodeMetadata, fact: str, kind: type[T]) -> Edition[T] | None:
+    """Return the newer copy of a `DatabaseBackedFile`, or None if neither can be read. This repairs nothing."""
+    in_file = None if path is None else _read_file(path, kind)
+    return _choose_latest(in_file, _decode(metadata.load_fact(fact), kind))
+
+
+def _choose_latest(*copies: Edition[T] | None) -> Edition[T] | None:
+    return max((copy for copy in copies if copy is not None), key=lambda copy: copy.edition, default=None)
+
+
+def _read_file(path: Path, kind: type[T]) -> Edition[T] | None:
+    try:
+        data = private_files.read(path)
+    except FileNotFoundError:
+        return None
+    except (OSError, Refused) as error:
+        log.warning("%s", error)
+        return None
+    return _decode(data, kind)
+
+
+def _decode(data: bytes | None, kind: type[T]) -> Edition[T] | None:
+    if data is None:
+        return None
+    try:
+        # The type argument is only known at run time.
+        return msgspec.json.decode(data, type=Edition[kind])  # type: ignore[valid-type]
+    except msgspec.MsgspecError:
+        return None

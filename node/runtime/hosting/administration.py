@@ -4,6 +4,7 @@ The administrator can close councils, replace the link for starting new ones, an
 that the clock is right, and that the old server is off after a backup was restored.
 """
 
+from collections.abc import Collection
 from typing import Final
 
 import trio
@@ -43,17 +44,19 @@ _CLOCK_ERROR_MS: Final = 60_000
 """How far the clock may be ahead of the latest time that is known to have passed, in ms, and still count as right."""
 
 
-def list_expired_rooms(registry: RoomRegistry, clock: Clock) -> list[str]:
+def list_expired_rooms(registry: RoomRegistry, clock: Clock, broken: Collection[str] = ()) -> list[str]:
     """Return the labels of the blocked or moved councils whose files no longer have to be kept.
 
     Only time that has certainly passed counts, so that a wrong clock deletes nothing.
+
+    broken: the councils that cannot start. If they are closed, they cannot request their deletion, so they count too.
     """
     now = clock.get_certain_time() / 1000
     labels: list[str] = []
     for label, room in registry.by_label.items():
         if room.moved:
             keep_until = max(room.moved + _MOVED_SECONDS, room.closed_until)
-        elif room.blocked:
+        elif room.blocked or (room.closed and label in broken):
             keep_until = room.closed_until
         else:
             continue
@@ -83,13 +86,14 @@ class HostAdministration:
     async def run(self) -> None:
         """Regularly save the time, apply a renewed certificate and delete expired hosted councils, until cancelled.
 
-        The saved time reveals a clock that is set back. Only councils that are blocked or have moved are deleted here,
-        once their files no longer have to be kept. Other councils request their deletion themselves.
+        The saved time reveals a clock that is set back. Only councils that do not run are deleted here. The others
+        request their deletion themselves.
         """
         while True:
             self._node.clock.save_time()
             await self._apply_renewed_certificate()
-            for label in list_expired_rooms(self._rooms.registry, self._node.clock):
+            broken = [*self._rooms.list_lost(), *self._rooms.list_failing()]
+            for label in list_expired_rooms(self._rooms.registry, self._node.clock, broken):
                 await self._rooms.remove_room(label)
             await trio.sleep(_CHECK_SECONDS)
 
@@ -118,7 +122,8 @@ class HostAdministration:
     def find_problems(self) -> list[str]:
         """Return the hosting server's problems, such as a doubtful clock or a full disk, one sentence for each.
 
-        These are the public ones from `find_alarms`, and warnings about an unconfirmed date and a shared Unix user.
+        These are the public ones from `find_alarms`, the councils that they concern, and warnings about an unconfirmed
+        date and a shared Unix user.
         """
         reason = self._rooms.shared_user
         shared = (
@@ -127,7 +132,15 @@ class HostAdministration:
             else []
         )
         unconfirmed = [] if self.is_clock_right() else [_UNCONFIRMED_DATE_MESSAGE]
-        return [*self.find_alarms(), *unconfirmed, *shared]
+        lost = [
+            f"The data of {label} is missing. Stop the node, and type: moot restore FOLDER. To give the council up instead: moot gate close {label} --reason TEXT"
+            for label in self._select_open(self._rooms.list_lost())
+        ]
+        failing = [
+            f"{label} keeps failing to start. Look at this server's log, and at the one in {self._node.config.home / 'rooms' / label}."
+            for label in self._rooms.list_failing()
+        ]
+        return [*self.find_alarms(), *lost, *failing, *unconfirmed, *shared]
 
     def find_alarms(self) -> list[str]:
         """Return the problems to report to an uptime monitor, in sentences that anyone may read.
@@ -146,10 +159,17 @@ class HostAdministration:
         ]
         if doubt is not None:
             problems.append(f"No votes are counted: {doubt}.")
+        if lost := len(self._select_open(self._rooms.list_lost())):
+            problems.append(f"The data of {lost} {'council' if lost == 1 else 'councils'} is missing.")
+        if failing := len(self._rooms.list_failing()):
+            problems.append(f"{failing} {'council' if failing == 1 else 'councils'} cannot start.")
         if late:
             problems.append(f"{late} {'council' if late == 1 else 'councils'} did not start in time to count a vote.")
         problems += [find_disk_problem(config.home), find_backup_problem(config, registry, now)]
         return [problem for problem in problems if problem]
+
+    def _select_open(self, labels: list[str]) -> list[str]:
+        return [label for label in labels if self._rooms.registry.by_label[label].state == "open"]
 
     def list_councils(self) -> list[HostedCouncilStatus]:
         """Return each hosted council's address, last use and state (open, closed, blocked, moved), oldest first."""

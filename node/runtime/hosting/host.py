@@ -57,6 +57,7 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
                 administration.is_start_secret,
                 administration.find_alarms,
                 lambda: bool(rooms.paused or rooms.registry.error),
+                rooms.is_lost,
             )
             return StartPage(application, certificate, administration, faults)
 

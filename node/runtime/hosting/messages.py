@@ -49,6 +49,7 @@ class StartRoom(Message, frozen=True):
     entrance: the address through which the council connects to this server's other councils, and others connect to it;
         None if it connects to no one.
     time_without_jump: what the clock would show without an unconfirmed jump ahead (ms since 1970), if there is one.
+    was_founded, council: as in the host's list, with which the process finds out whether the council is lost.
     """
 
     label: str
@@ -58,6 +59,8 @@ class StartRoom(Message, frozen=True):
     is_clock_right: bool = True
     entrance: LocalHostAddress | None = None
     time_without_jump: int | None = None
+    was_founded: bool = False
+    council: str = ""
 
 
 class CreateRoom(Message, frozen=True):
@@ -67,9 +70,14 @@ class CreateRoom(Message, frozen=True):
 
 
 class RemoveRoom(Message, frozen=True):
-    """Request to delete the data folder of a hosted council whose process is not running."""
+    """Request to delete the data folder of a hosted council whose process is not running.
+
+    purge: false to rename the folder, and true to delete the renamed one. In between, the council leaves the host's
+        list, so that an interrupted deletion never looks like a loss.
+    """
 
     label: str
+    purge: bool = False
 
 
 class KillRoom(Message, frozen=True):
@@ -98,9 +106,11 @@ class AllFound(Message, frozen=True):
     """The end of the reply to `ListRooms`: a `RoomFound` has been sent for each usable hosted council.
 
     problem: why the hosted councils do not each have a Unix user of their own; empty if they do.
+    half_deleted: the labels of the councils whose deletion was interrupted.
     """
 
     problem: str
+    half_deleted: tuple[str, ...] = ()
 
 
 class RoomCreated(Message, frozen=True):
@@ -129,10 +139,12 @@ class RoomEnded(Message, frozen=True):
     """Report that the process of a hosted council has ended.
 
     wake: when the host has to start it next, None if that is unknown.
+    is_lost: whether it could not start because its data is missing.
     """
 
     label: str
     wake: WakeRecord | None
+    is_lost: bool = False
 
 
 class RoomState(Message, frozen=True):

@@ -13,6 +13,7 @@ from node.support import private_files
 _TRAVERSE_ONLY_MODE = 0o711
 """The mode of folders through which the users of hosted councils can reach files, but which they cannot list."""
 _GROUP_AND_OTHER_BITS = 0o077
+_DELETED_SUFFIX = ".deleted"
 
 
 class RoomHomes:
@@ -98,7 +99,23 @@ class RoomHomes:
             os.chown(folder, user, user)
         return user
 
-    def remove(self, label: str) -> None:
-        """Delete the data folder of a hosted council with everything in it."""
+    def mark_deleted(self, label: str) -> None:
+        """Rename the data folder of a hosted council, so that it never starts with half of its files."""
         if (path := self.get_path(label)).exists():
+            self.purge(label)
+            path.rename(path.with_suffix(_DELETED_SUFFIX))
+            private_files.sync_folder(self._folder)
+
+    def purge(self, label: str) -> None:
+        """Delete the folder that `mark_deleted` has renamed, with everything in it."""
+        if (path := self.get_path(label).with_suffix(_DELETED_SUFFIX)).exists():
             shutil.rmtree(path)
+
+    def list_half_deleted(self) -> tuple[str, ...]:
+        """Return the labels of the folders that were renamed, but not purged."""
+        return tuple(path.stem for path in self._folder.glob(f"*{_DELETED_SUFFIX}") if is_room_label(path.stem))
+
+
+def is_being_deleted(home: Path) -> bool:
+    """Return whether the data folder of a hosted council is missing because its deletion has begun."""
+    return not home.exists() and home.with_suffix(_DELETED_SUFFIX).exists()

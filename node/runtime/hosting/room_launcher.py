@@ -18,6 +18,8 @@ from typing import Final, NoReturn
 
 import msgspec
 
+from node.engine.home.config import Config
+from node.runtime.hosting.lost_rooms import LOST_EXIT_CODE
 from node.runtime.hosting.messages import (
     MAX_MESSAGE_BYTES,
     AllFound,
@@ -37,7 +39,7 @@ from node.runtime.hosting.messages import (
 from node.runtime.hosting.privileges import become_user
 from node.runtime.hosting.room_certificate import RoomCertificate
 from node.runtime.hosting.room_homes import RoomHomes
-from node.runtime.hosting.wake_record import load_wake_record
+from node.runtime.hosting.wake_record import WakeRecord, load_wake_record
 from node.support.program_copy import copy_program
 
 log: Final = logging.getLogger("folkmoot.hosting")
@@ -108,9 +110,12 @@ class RoomLauncher:
                     self._report(RoomCreated(label, self._homes.create(label)))
                 except OSError as error:
                     self._report(RoomCreated(label, error=str(error.strerror)))
-            case RemoveRoom(label):
+            case RemoveRoom(label, purge):
                 try:
-                    self._homes.remove(label)
+                    if purge:
+                        self._homes.purge(label)
+                    else:
+                        self._homes.mark_deleted(label)
                     self._report(RoomRemoved(label))
                 except OSError as error:
                     self._report(RoomRemoved(label, str(error.strerror)))
@@ -124,8 +129,11 @@ class RoomLauncher:
                     except OSError as error:  # The other councils can still start.
                         log.error("The room %s cannot be used: %s", label, error)
                         continue
-                    self._report(RoomFound(label, load_wake_record(self._homes.get_path(label)), user))
-                self._report(AllFound(self._homes.problem))
+                    home = self._homes.get_path(label)
+                    # Without a record it starts at once, which shows whether it is lost.
+                    wake = load_wake_record(home) if os.path.exists(Config(home).database_path) else None
+                    self._report(RoomFound(label, wake, user))
+                self._report(AllFound(self._homes.problem, self._homes.list_half_deleted()))
         return True
 
     def _report(self, report: LauncherReport) -> None:
@@ -138,11 +146,14 @@ class RoomLauncher:
         If a new process was requested for one of them meanwhile, start it.
         """
         while self._running:
-            pid, _ = os.waitpid(-1, os.WNOHANG)
+            pid, status = os.waitpid(-1, os.WNOHANG)
             if not pid:
                 return
             label = self._running.pop(pid)
-            self._report(RoomEnded(label, load_wake_record(self._homes.get_path(label))))
+            wake = load_wake_record(self._homes.get_path(label))
+            if status and wake is not None:  # On a full disk, the record is that of an earlier run.
+                wake = WakeRecord(running=True, count=wake.count)
+            self._report(RoomEnded(label, wake, os.waitstatus_to_exitcode(status) == LOST_EXIT_CODE))
             if label in self._waiting:
                 self._start(label)
 
@@ -160,7 +171,8 @@ class RoomLauncher:
                 pid = os.fork()
             except OSError as error:
                 log.error("The room %s cannot start: %s", label, error)
-                self._report(RoomEnded(label, None))
+                is_lost = request.was_founded and not os.path.exists(self._homes.get_path(label))
+                self._report(RoomEnded(label, None, is_lost))
                 return
             if pid == 0:
                 self._run_room_and_exit(request, channel, user)

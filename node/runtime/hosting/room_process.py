@@ -22,11 +22,13 @@ from node.engine.home.config import Config, load_config
 from node.engine.home.hosted_room import HostedRoom, save_hosted_room
 from node.engine.home.log_file import logging_to
 from node.engine.p2p.retry_interval import RetryIntervals
+from node.engine.storage.database import is_blank
 from node.engine.transport.gateway_dial import NODE_PROTOCOL
 from node.runtime.gateway.client_tokens import TOKEN_LENGTH
 from node.runtime.gateway.phone_connection import PhoneConnection
 from node.runtime.gateway.tls_client_hello import ClientHelloParser
 from node.runtime.hosting.counting_duty import CountingDuty
+from node.runtime.hosting.lost_rooms import LOST_EXIT_CODE
 from node.runtime.hosting.messages import (
     GIVE_WAY,
     MAX_MESSAGE_BYTES,
@@ -220,12 +222,16 @@ def run_room(home: Path, start: StartRoom, certificate: ssl.SSLContext | None, c
     channel: the socket to the host.
     start: the host's request to start this process.
     """
-    save_wake_record(home, WakeRecord(running=True))  # This comes first, since everything else may fail.
+    if start.was_founded and is_blank(Config(home).database_path):
+        return LOST_EXIT_CODE  # A node would create new keys here, which its backup does not match.
+    save_wake_record(home, WakeRecord(running=True))  # This comes early, since everything else may fail.
     save_hosted_room(home, start.about)
     config = load_room_config(home, start.about)
     with logging_to(config, crashes=True):
         try:
-            record: WakeRecord = trio.run(_run, config, start, certificate, channel)
+            record: WakeRecord | None = trio.run(_run, config, start, certificate, channel)
+            if record is None:
+                return LOST_EXIT_CODE
             save_wake_record(home, record)
         except BaseException:  # This is the top of the process, so only its log can say why it ended.
             log.exception("The room stops because of an internal error.")
@@ -235,7 +241,8 @@ def run_room(home: Path, start: StartRoom, certificate: ssl.SSLContext | None, c
 
 async def _run(
     config: Config, start: StartRoom, certificate: ssl.SSLContext | None, channel: socket.socket
-) -> WakeRecord:
+) -> WakeRecord | None:
+    """Run the node, and return when it has to run next, or None if its council is lost."""
     phones = HostChannel(channel)
     outgoing = None if start.entrance is None else OutgoingConnections(start.entrance)
     connect = _refuse_connection if outgoing is None else outgoing.connect
@@ -248,8 +255,13 @@ async def _run(
             if outgoing is not None:
                 outgoing.attach(node)
             pages = RoomPages(node, start.about)
-            pages.load_sessions()
             tasks = RoomTasks(node, pages.hall, start)
+            if tasks.is_lost():
+                await node.teller.orphans.submit_unblocked()  # A restore may have left its records beside the log.
+                if tasks.is_lost():
+                    return None
+                _confirm_home(node, start)
+            pages.load_sessions()
             tasks.prepare_rescue()
             pages.hall.find_removal_time = tasks.find_removal_time
             exchange = PeerExchange(node)

@@ -23,6 +23,7 @@ _LETTERS: Final = "abcdefghjkmnpqrstuvwxyz23456789"
 A label is the part of a host name before the server's domain.
 """
 _LABEL: Final = re.compile(f"[{_LETTERS}]{{10}}")
+DECISIONS_FACT: Final = "room decisions"
 
 
 class RegisteredRoom(msgspec.Struct, frozen=True):
@@ -58,6 +59,11 @@ class RegisteredRoom(msgspec.Struct, frozen=True):
     is_rescue: bool = False
 
     @property
+    def was_founded(self) -> bool:
+        """Whether there has been a council. A rescue counts once it is decided."""
+        return self.people > (1 if self.is_rescue else 0)
+
+    @property
     def state(self) -> Literal["open", "closed", "blocked", "moved"]:
         """What visitors find at the council's address. A move does not undo closing or blocking."""
         if self.blocked:
@@ -75,6 +81,7 @@ class RoomRegistry:
 
     def __init__(self, path: Path, metadata: NodeMetadata, now: Callable[[], float] = time.time) -> None:
         self._path = path
+        self._metadata = metadata
         self._saved: Final = DatabaseBackedFile(path, metadata, "rooms", dict[str, RegisteredRoom])
         self._refused: Final = DatabaseBackedFile(
             path.with_name("refused.json"), metadata, "refused councils", list[str]
@@ -111,8 +118,15 @@ class RoomRegistry:
         assert is_room_label(label)
         now = int(self._now())
         room = self.by_label.get(label, RegisteredRoom(now, _get_day(now)))
-        if label not in self.by_label or room.user != user:
+        if label not in self.by_label:
+            self.insert_room(label, msgspec.structs.replace(room, user=user))
+        elif room.user != user:
             self._save_room(label, msgspec.structs.replace(room, user=user))
+
+    def insert_room(self, label: str, room: RegisteredRoom) -> None:
+        """Add a council that the list lacks, such as one from a backup."""
+        self._save_room(label, room)
+        self._record_decision(label, 0)  # Finding a folder must not outrank a block that only a backup knows.
 
     def record_use(self, label: str, people: int, used: int) -> None:
         """Record how many members a hosted council has, and when one of them last used it (s since 1970).
@@ -164,6 +178,7 @@ class RoomRegistry:
                 f"This council is blocked, and closing would let its members download it. If you want that, first type: moot gate reopen {label}",
             )
         self._save_room(label, msgspec.structs.replace(room, closed=reason, closed_until=until))
+        self._record_decision(label, self._now())
 
     def block_room(self, label: str, reason: str, until: int) -> None:
         """Block a council, so that no one can read or download anything. Raises `Refused` if it has moved.
@@ -173,6 +188,7 @@ class RoomRegistry:
         """
         room = self._get_unmoved_room(label)
         self._save_room(label, msgspec.structs.replace(room, blocked=reason, closed_until=until))
+        self._record_decision(label, self._now())
 
     def reopen_room(self, label: str) -> None:
         """Reopen a council that was closed or blocked. Raises `Refused` if it has only moved.
@@ -189,6 +205,7 @@ class RoomRegistry:
             # No one could use it meanwhile, so it must not be deleted as unused when it starts.
             used = max(room.used, _get_day(int(self._now())))
             self._save_room(label, msgspec.structs.replace(room, closed="", closed_until=0, blocked="", used=used))
+            self._record_decision(label, self._now())
 
     def allow_move(self, label: str, invitation: str) -> None:
         """Record that a hosted council may move from this server to a computer that its members run themselves.
@@ -215,6 +232,16 @@ class RoomRegistry:
         if removed is not None and removed.council and (removed.closed or removed.blocked):
             self._refused.save(sorted({*(self._refused.value or ()), removed.council}))
         self._saved.save({other: room for other, room in self.by_label.items() if other != label})
+        if removed is not None:
+            self._record_decision(label, self._now() if removed.people else None)
+
+    def _record_decision(self, label: str, at: float | None) -> None:
+        """Save the time of a decision about a council, or forget the council if `at` is None."""
+        times = load_decision_times(self._metadata)
+        previous = times.pop(label, 0)
+        if at is not None:
+            times[label] = max(previous + 1, int(at))
+        self._metadata.save_fact(DECISIONS_FACT, msgspec.json.encode(times))
 
     def _get_room(self, label: str) -> RegisteredRoom:
         self._check_readable()
@@ -241,6 +268,17 @@ class RoomRegistry:
     def _check_readable(self) -> None:
         if self.error:
             raise Refused("gate-rooms", self.error)
+
+
+def load_decision_times(metadata: NodeMetadata) -> dict[str, int]:
+    """Return when each council was last closed, blocked, reopened or deleted (s since 1970), or 1 if it was only added.
+
+    A restore tells from these whether the server has undone what a backup says, or has never known it.
+    """
+    try:
+        return msgspec.json.decode(metadata.load_fact(DECISIONS_FACT) or b"{}", type=dict[str, int])
+    except msgspec.MsgspecError:
+        return {}  # The editions of the lists then decide.
 
 
 def is_room_label(text: str) -> bool:

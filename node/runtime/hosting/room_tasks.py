@@ -10,6 +10,7 @@ from typing import Final
 from node.engine.councils.operation_observers import StoredOperation
 from node.engine.councils.scheduled_returns import list_scheduled_returns
 from node.engine.home.hosted_room import hash_council
+from node.runtime.hosting.lost_rooms import lacks_council
 from node.runtime.hosting.messages import StartRoom
 from node.runtime.hosting.wake_record import WakeRecord, find_next_end
 from node.runtime.run import Node
@@ -65,6 +66,12 @@ class RoomTasks:
     def is_rescuing(self) -> bool:
         """Return whether phones are bringing a council here, and too few members have agreed so far."""
         return self._hall.storage.rescue.find_state(self._node.service.clock()) is not None
+
+    def is_lost(self) -> bool:
+        """Return whether the node lacks the council that the host's list has for it."""
+        if not self._start.was_founded or self.is_rescuing():
+            return False
+        return lacks_council(self._node.service.councils, self._start.council)
 
     def name_council(self) -> str:
         """Return the hash of the id of the hosted council, as opposed to its groups, or "" if there is none yet."""

@@ -158,6 +158,7 @@ class Rooms:
         self._schedule = WakeSchedule()
         self._existing_labels: set[str] = set()
         """The labels of the hosted councils whose homes existed when the host started."""
+        self._lost: set[str] = set()
         self._changed = trio.Event()
         self._ended = trio.Event()
         """Set when the process of any hosted council ends, and then replaced by a new event."""
@@ -196,6 +197,19 @@ class Rooms:
     def list_overdue(self) -> list[str]:
         """Return the labels (subdomains) of the hosted councils whose start is more than two minutes overdue."""
         return self._schedule.list_overdue(self._now())
+
+    def list_lost(self) -> list[str]:
+        """Return the labels of the councils whose data was missing at their last start, unless blocked or moved."""
+        return sorted(filter(self._is_served, self._lost))
+
+    def list_failing(self) -> list[str]:
+        """Return the labels of the councils that keep failing to start for any other reason."""
+        running = {label for label, room in self._awake.items() if room.answered.is_set()}
+        return sorted(filter(self._is_served, set(self._schedule.list_failing()) - running - self._lost))
+
+    def is_lost(self, name: str) -> bool:
+        """Return whether the council with this host name waits for a restore."""
+        return self._find_label(name) in self.list_lost()
 
     async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
         """Start each hosted council when it has something to do, until cancelled. Then end all of them."""
@@ -242,7 +256,7 @@ class Rooms:
         """
         label = self._find_label(name)
         for _ in range(_MAX_ATTEMPTS):
-            room = await self._wake(label)
+            room = None if label in self._lost else await self._wake(label)
             if room is None:
                 return await self._start_page.accept_phone(phone, token, received)
             room.phones += 1
@@ -308,12 +322,22 @@ class Rooms:
                 return  # The council has already been deleted at its own request.
             await self.end_room(label)
             self._schedule.remove_room(label)
-            removed = await self._ask(RemoveRoom(label), RoomRemoved)
-            if removed.error:
-                raise Refused("gate-room", f"The folder of {label} cannot be deleted: {removed.error}.")
+            await self._remove_folder(RemoveRoom(label))
             if not self.registry.by_label[label].moved:
                 self.on_move(label, ())  # Otherwise whoever has claimed the name for a move would now get its phones.
             self.registry.remove_room(label)
+            await self._remove_folder(RemoveRoom(label, purge=True))
+
+    async def _finish_deletion(self, label: str) -> None:
+        if label not in self._existing_labels:  # Otherwise it has been restored since.
+            await self.remove_room(label)
+        async with self._removing:
+            await self._remove_folder(RemoveRoom(label, purge=True))
+
+    async def _remove_folder(self, request: RemoveRoom) -> None:
+        removed = await self._ask(request, RoomRemoved)
+        if removed.error:
+            raise Refused("gate-room", f"The folder of {request.label} cannot be deleted: {removed.error}.")
 
     async def _replace_lonely_rooms(self) -> None:
         """Delete the oldest hosted councils with at most one member, if there are too many or the server is full.
@@ -322,7 +346,7 @@ class Rooms:
         and not that of a group that is about to begin.
         """
         rooms = self.registry.by_label
-        lonely = self.registry.list_lonely()
+        lonely = [label for label in self.registry.list_lonely() if label not in self._lost]
         missing_places = self.registry.count_places() + 1 - self._max_rooms
         if missing_places > len(lonely):
             return  # The new council is refused anyway.
@@ -344,8 +368,11 @@ class Rooms:
                 pass
 
     def _may_run(self, label: str) -> bool:
+        return self._is_served(label) and not (self.paused or self.registry.error)
+
+    def _is_served(self, label: str) -> bool:
         record = self.registry.by_label.get(label)
-        return record is not None and not (record.blocked or record.moved or self.paused or self.registry.error)
+        return record is not None and not (record.blocked or record.moved)
 
     async def _wake(self, label: str) -> RoomProcessHandle | None:
         """Return the process of a hosted council, after starting it if necessary. None if it must not run.
@@ -357,14 +384,14 @@ class Rooms:
             if room is None:
                 await self._free_memory()
                 if label not in self._awake and self._may_run(label):
-                    await self._start(label)
+                    return await self._start(label)
             elif room.is_ending:
                 await room.ended.wait()
             else:
                 return room
         return None
 
-    async def _start(self, label: str) -> None:
+    async def _start(self, label: str) -> RoomProcessHandle:
         record = self.registry.by_label[label]
         ours, theirs = create_socket_pair()
         ours.setblocking(False)
@@ -374,9 +401,20 @@ class Rooms:
             is_clock_right = self._start_page.administration.is_clock_right()
             without_jump = self._start_page.administration.find_time_without_jump()
             about = self._build_hosted_room(label, record)
-            start = StartRoom(label, about, record.since, record.used, is_clock_right, self._entrance, without_jump)
+            start = StartRoom(
+                label,
+                about,
+                record.since,
+                record.used,
+                is_clock_right,
+                self._entrance,
+                without_jump,
+                record.was_founded,
+                record.council,
+            )
             await self._send(start, theirs)
         self._tasks.start_isolated(self._follow_room, label, room)
+        return room
 
     def _build_hosted_room(self, label: str, record: RegisteredRoom) -> HostedRoom:
         rescue = record.council if record.is_rescue and not self.registry.is_refused(record.council) else ""
@@ -445,6 +483,7 @@ class Rooms:
         try:
             while data := await _receive(room.line):
                 room.answered.set()
+                self._lost.discard(label)
                 report: RoomReport = msgspec.json.decode(data, type=RoomReport)
                 match report:
                     case RoomState(people, used, moved, council, tellers):
@@ -483,18 +522,26 @@ class Rooms:
                 self._schedule_wake(label, wake)
                 if self.registry.by_label[label].state == "closed":
                     self.wake_soon(label)  # Its plan may date from before it was closed.
-            case RoomEnded(label, wake):
+            case RoomEnded(label, wake, is_lost):
+                if is_lost and label not in self._lost:
+                    log.error("The room %s has lost its data, and waits for a restore.", label)
+                    self._lost.add(label)
                 if (room := self._awake.pop(label, None)) is not None:
                     room.is_ending = True
                     room.ended.set()
                     self._ended.set()
                     self._ended = trio.Event()
                 self._schedule_wake(label, wake)
-            case AllFound(problem):
+            case AllFound(problem, half_deleted):
                 self.shared_user = problem
-                for label in self.registry.by_label.keys() - self._existing_labels:
+                for label in half_deleted:
+                    self._tasks.start_isolated(self._finish_deletion, label)
+                for label in self.registry.by_label.keys() - self._existing_labels - set(half_deleted):
                     if not self.registry.by_label[label].people:  # A backup leaves out rooms without a council.
                         self.registry.remove_room(label)
+                    elif self.registry.by_label[label].was_founded:
+                        self._lost.add(label)
+                        self._schedule_wake(label, None)
                 if problem:
                     log.warning(
                         "All councils run as the same user, so a fault in one could expose the files of the others: %s.",

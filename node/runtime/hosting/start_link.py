@@ -4,12 +4,15 @@ Only people who know the link can do so; otherwise strangers could use up the se
 """
 
 import secrets
+import time
 from hmac import compare_digest
 from typing import Final
 
 from node.engine.storage.metadata import NodeMetadata
 
-_FACT: Final = "start link"
+LINK_FACT: Final = "start link"
+LINK_REPLACED_FACT: Final = "start link replaced"
+"""When the link was last replaced (s since 1970), so that a restore can keep the later one."""
 _LETTERS: Final = "abcdefghjkmnpqrstuvwxyz23456789"
 """The characters of the secret part of the link, without those that look alike."""
 _LENGTH: Final = 16
@@ -23,7 +26,7 @@ class StartLink:
 
     def __init__(self, metadata: NodeMetadata) -> None:
         self._metadata = metadata
-        self._secret = (metadata.load_fact(_FACT) or b"").decode() or self.replace()
+        self._secret = (metadata.load_fact(LINK_FACT) or b"").decode() or self._create()
 
     @property
     def path(self) -> str:
@@ -36,6 +39,11 @@ class StartLink:
 
     def replace(self) -> str:
         """Make a new link, and return its secret part. The old link stops working."""
+        previous = int(self._metadata.load_fact(LINK_REPLACED_FACT) or b"0")
+        self._metadata.save_fact(LINK_REPLACED_FACT, b"%d" % max(previous + 1, int(time.time())))
+        return self._create()
+
+    def _create(self) -> str:
         self._secret = "".join(secrets.choice(_LETTERS) for _ in range(_LENGTH))
-        self._metadata.save_fact(_FACT, self._secret.encode())
+        self._metadata.save_fact(LINK_FACT, self._secret.encode())
         return self._secret

@@ -50,6 +50,11 @@ def save_wake_record(home: Path, record: WakeRecord) -> None:
     private_files.write(home / _FILE, msgspec.json.encode(record))
 
 
+def forget_wake_record(home: Path) -> None:
+    """Make the host start this council as soon as it starts itself."""
+    (home / _FILE).unlink(missing_ok=True)
+
+
 def load_wake_record(home: Path) -> WakeRecord | None:
     """Return when a hosted council's process has to run next, from the file in its data folder `home`.
 

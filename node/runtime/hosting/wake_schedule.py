@@ -11,6 +11,7 @@ _MARGIN_SECONDS: Final = 20.0
 _START_SECONDS: Final = 0.7
 """The time, in seconds, that each start takes if many hosted councils start one after the other."""
 _OVERDUE_SECONDS: Final = 120.0
+_FAILURES_FOR_ALARM: Final = 4
 _MAX_PAUSE_SECONDS: Final = 3600.0
 """The longest pause before a hosted council whose process was killed is started again, in seconds."""
 
@@ -50,7 +51,16 @@ class WakeSchedule:
         failures = self._failures[label] = self._failures.get(label, 0) + 1
         # The power is an integer, since a float would overflow after a thousand failures.
         pause = 0.0 if failures == 1 else min(1 << failures, _MAX_PAUSE_SECONDS)
+        if failures > 1 and vote_end - now <= MAX_LEAD_SECONDS:
+            # Otherwise the vote would make it due again at once, however often it fails.
+            if vote_end > now:
+                pause = min(pause, _MARGIN_SECONDS)
+            vote_end = float("inf")
         self._plans[label] = _Plan(vote_end, now + pause)
+
+    def list_failing(self) -> list[str]:
+        """Return the labels of the hosted councils whose processes have failed several times in a row."""
+        return [label for label, failures in self._failures.items() if failures >= _FAILURES_FOR_ALARM]
 
     def remove_room(self, label: str) -> None:
         """Forget the plan for a hosted council that is running or was deleted.

@@ -8,12 +8,12 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Final
 
-import msgspec
-
 from node.engine.home.keystore import find_key_owner, has_same_keys
 from node.engine.home.payers_file import PAYERS_FILE
 from node.engine.storage.store import Store
 from node.errors import Refused, StoreFailed
+from node.runtime.hosting.saved_lists import SavedLists, find_newer_facts
+from node.runtime.hosting.start_link import LINK_FACT
 from node.runtime.maintenance.backup_archive import (
     DATABASE_FILE,
     SETTINGS_FILE,
@@ -30,13 +30,6 @@ from node.runtime.maintenance.lost_records import find_lost_records
 from node.runtime.maintenance.repair import REPAIR_FACT
 
 _EMPTY_DIGEST: Final = sha256().hexdigest()
-
-
-class _SavedList(msgspec.Struct, frozen=True):
-    """The value of a `DatabaseBackedFile`."""
-
-    edition: int = 0
-    holds: object = None
 
 
 def list_losses(
@@ -115,26 +108,13 @@ def _compare_records(older: Store, newer: Store) -> Iterator[str]:
 
 
 def _compare_lists(older: Store, newer: Store) -> Iterator[str]:
-    def is_behind(fact: str) -> bool:
-        return _load_list(newer, fact).edition < _load_list(older, fact).edition
-
-    # A gate removes no name from its list, so this finds a loss even after the edition has caught up.
-    if is_behind("gate names") or _list_gate_names(older) - _list_gate_names(newer):
+    facts = find_newer_facts(SavedLists(newer), SavedLists(older))
+    if "gate names" in facts:
         yield "changes to the names that this gate lends"
-    if is_behind("rooms") or is_behind("refused councils"):
+    if "rooms" in facts or "refused councils" in facts:
         yield "changes to the list of hosted councils"
-
-
-def _load_list(store: Store, fact: str) -> _SavedList:
-    try:
-        return msgspec.json.decode(store.load_fact(fact) or b"{}", type=_SavedList)
-    except (msgspec.MsgspecError, UnicodeDecodeError):
-        return _SavedList()
-
-
-def _list_gate_names(store: Store) -> set[str]:
-    names = _load_list(store, "gate names").holds
-    return set(names) if isinstance(names, dict) else set()
+    elif LINK_FACT in facts:
+        yield "a newer link for starting a council"
 
 
 def _describe_count(count: int, singular: str, plural: str) -> Iterator[str]:

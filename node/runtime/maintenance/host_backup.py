@@ -1,30 +1,33 @@
-"""Back up a server that hosts councils into one folder, and restore it from there.
+"""Back up a server that hosts councils into one folder (see `host_backup_folder`).
 
 The folder has one file for the server's own node, and one for each council. All are ordinary backups (see
 `node.runtime.maintenance.backup`), so a group that leaves the host can take its file along. A council that has not
-changed since the last backup keeps its file. A deleted council's file is kept for a month, in case the deletion was a
-mistake.
+changed since the last backup keeps its file, and so does one that is lost.
 """
 
 import contextlib
 import os
+import shlex
+import sqlite3
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Final
 
+from node.engine.councils.waiting_bundles import BUNDLE_PATTERN
 from node.engine.home.backup_reminder import record_copy
 from node.engine.home.config import Config, load_config
-from node.errors import Refused
-from node.runtime.hosting.room_registry import is_room_label
-from node.runtime.maintenance.backup import create_backup, restore_backup
-from protocol.time_units import DAY_SECONDS
+from node.engine.storage.database import connect_read_only, is_blank
+from node.errors import Refused, StoreFailed
+from node.runtime.hosting.lost_rooms import lacks_council
+from node.runtime.hosting.room_homes import is_being_deleted
+from node.runtime.hosting.room_registry import RegisteredRoom, is_room_label
+from node.runtime.hosting.saved_lists import load_rooms
+from node.runtime.maintenance.backup import create_backup
+from node.runtime.maintenance.host_backup_folder import SERVER_FILE, SUFFIX, ExpiringFile, expire_files, rename_files
+from node.runtime.maintenance.host_restore import restore_host
 
-_HOST: Final = "host"
-_SUFFIX: Final = ".backup"
-_DELETED_SUFFIX: Final = ".deleted"
-_KEEP_DELETED_SECONDS: Final = 30 * DAY_SECONDS
+__all__ = ["HostBackup", "back_up_host", "restore_host"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,11 +36,14 @@ class HostBackup:
 
     written, unchanged: the numbers of councils that were copied, and that had not changed.
     failed: council -> why it could not be copied.
+    given_up: the lost councils that are closed, blocked or moved, and so do not count as failed.
     """
 
     written: int
     unchanged: int
     failed: dict[str, str]
+    given_up: list[str]
+    expiring: list[ExpiringFile]
 
 
 def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
@@ -50,13 +56,24 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
     """
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     # Back up the host first. It can find a council that its list lacks, but not one that the disk lacks.
-    create_backup(config, folder / f"{_HOST}{_SUFFIX}", now)
+    create_backup(config, folder / SERVER_FILE, now)
+    rooms = load_rooms(config)
+    labels = rooms.keys() | {home.name for home in _list_rooms(config)}
+    rename_files(folder, labels, now)
     written = 0
     unchanged = 0
     failed = dict[str, str]()
-    for home in _list_rooms(config):
-        file = folder / f"{home.name}{_SUFFIX}"
+    given_up = list[str]()
+    for label in sorted(labels):
+        home = config.home / "rooms" / label
+        file = folder / f"{label}{SUFFIX}"
         changed_ns = _find_last_change(home)
+        if label in rooms and _is_lost(home, rooms[label]):
+            if rooms[label].state != "open":
+                given_up.append(label)
+            elif not is_being_deleted(home) and label in load_rooms(config):
+                failed[label] = _describe_loss(home, file)
+            continue
         if changed_ns is None:
             continue  # No council has been founded there yet.
         if file.exists() and file.stat().st_mtime_ns == changed_ns:
@@ -64,46 +81,38 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
             continue
         try:
             create_backup(load_config(home), file, now)
-        except Refused as refused:
+        except (Refused, StoreFailed) as error:
             if home.exists():  # Otherwise the council was deleted during the backup.
-                failed[home.name] = refused.message
+                failed[label] = str(error)
         else:
             os.utime(file, ns=(changed_ns, changed_ns))
             written += 1
-    _delete_old_files(folder, {home.name for home in _list_rooms(config)})
+    expiring = expire_files(folder, int(1000 * time.time()))
     if not failed:
         record_copy(config, now)
-    return HostBackup(written, unchanged, failed)
+    return HostBackup(written, unchanged, failed, given_up, expiring)
 
 
-def restore_host(config: Config, folder: Path) -> int:
-    """Restore a server and the councils that it hosts from `folder`, and return the number of councils.
-
-    Raise `Refused` as `restore_backup` does. If a council cannot be restored, the others still are, since the next
-    backup would take them for deleted. This can be repeated.
-    """
-    restore_backup(config, find_server_backup(folder))
-    files = [file for file in sorted(folder.glob(f"*{_SUFFIX}")) if is_room_label(file.stem)]
-    refusals = list[Refused]()
-    for file in files:
-        try:
-            restore_backup(Config(config.home / "rooms" / file.stem), file)
-        except Refused as refused:
-            refusals.append(refused)
-    if refusals:
-        summary = f"Councils restored: {len(files) - len(refusals)} of {len(files)}."
-        raise Refused(refusals[0].rule, "\n".join([*(refused.message for refused in refusals), summary]))
-    return len(files)
+def _is_lost(home: Path, room: RegisteredRoom) -> bool:
+    if not room.was_founded:
+        return False
+    database = Config(home).database_path
+    if is_blank(database):
+        return True
+    try:
+        with contextlib.closing(connect_read_only(database)) as db:
+            return lacks_council([id for (id,) in db.execute("select id from councils")], room.council)
+    except sqlite3.Error:
+        return False  # Copying it reports the damage.
 
 
-def find_server_backup(folder: Path) -> Path:
-    """Return the backup of the server's own node in a folder. Raise `Refused` unless `back_up_host` wrote
-    the folder.
-    """
-    file = folder / f"{_HOST}{_SUFFIX}"
-    if not file.is_file():
-        raise Refused("file", f"{folder} is a folder, but not one that 'moot gate backup' wrote. Name the backup file.")
-    return file
+def _describe_loss(home: Path, file: Path) -> str:
+    if not file.exists():
+        return f"Its data is missing, and there is no {file}. Restore another backup, or give the council up: moot gate close {home.name} --reason TEXT"
+    advice = f"Stop the node, and type: moot restore {shlex.quote(str(file.parent))}"
+    if any(home.glob(BUNDLE_PATTERN)):
+        advice += "\nIf you have done that already, the records are added when the council next starts."
+    return f"Its data is missing, so {file} stays as it is. {advice}"
 
 
 def _list_rooms(config: Config) -> Iterator[Path]:
@@ -121,16 +130,3 @@ def _find_last_change(home: Path) -> int | None:
             if status.st_size:  # Taking a backup leaves an empty write-ahead log, which is not a change.
                 times.append(status.st_mtime_ns)
     return max(times, default=None)
-
-
-def _delete_old_files(folder: Path, rooms: set[str]) -> None:
-    """Rename the backups of deleted councils, and delete them a month later.
-
-    rooms: the labels of the existing councils, which are their host names without the server's domain.
-    """
-    for file in folder.glob(f"*{_SUFFIX}"):
-        if is_room_label(file.stem) and file.stem not in rooms:
-            file.replace(file.with_suffix(_DELETED_SUFFIX))  # Renaming sets the ctime, which is checked below.
-    for file in folder.glob(f"*{_DELETED_SUFFIX}"):
-        if is_room_label(file.stem) and time.time() - file.stat().st_ctime > _KEEP_DELETED_SECONDS:
-            file.unlink()

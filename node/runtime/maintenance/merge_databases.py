@@ -1,7 +1,8 @@
 """Restore what a node's database has lost from an older database of the same node.
 
-Nothing is overwritten. Missing operations are stored beside the log (see `node.engine.councils.orphaned_operations`),
-and the node checks them like everything that arrives. Names, addresses and what the teller signed are restored at once.
+Missing operations are stored beside the log (see `node.engine.councils.orphaned_operations`), and the node checks them
+like everything that arrives. Names, addresses and what the teller signed are restored at once. Only a server's lists
+are ever overwritten, where the backup's are newer (see `node.runtime.hosting.saved_lists`).
 """
 
 from contextlib import closing
@@ -11,9 +12,11 @@ from typing import Final, NamedTuple
 from node.engine.councils import branch_choice
 from node.engine.councils.orphaned_operations import OrphanedOperation, write_bundle
 from node.engine.councils.program_limits import copy_program_limits
+from node.engine.home.start_record import FILE_FACT
 from node.engine.storage.salvage import SalvageReader
 from node.engine.storage.store import Store
 from node.errors import Refused
+from node.runtime.hosting.saved_lists import SavedLists, find_newer_facts, write_list_files
 from protocol.errors import Malformed
 from protocol.log.operation import decode_envelope
 
@@ -24,7 +27,7 @@ _COPIED_TABLES: Final = ("petnames", "peers", "signed_epochs", "receipts")
 class MergeResult(NamedTuple):
     """What the older database contains, and how much of it was missing in the newer one.
 
-    restored_notes: names, addresses and signatures of the teller.
+    restored_notes: names, addresses, signatures of the teller, and a server's lists.
     """
 
     councils: int
@@ -62,6 +65,11 @@ def merge_databases(older: Path, newer: Path, folder: Path) -> MergeResult:
     with closing(Store(older)) as older_store, closing(Store(newer)) as newer_store:
         branch_choice.copy_choices(older_store, newer_store)
         copy_program_limits(older_store, newer_store)
+        if facts := find_newer_facts(SavedLists(newer_store, newer.parent), SavedLists(older_store, older.parent)):
+            # The server is an old copy, so its councils wait until the administrator confirms that no other one runs.
+            newer_store.save_facts({**facts, FILE_FACT: b"restored"})
+            write_list_files(newer.parent, facts)
+            restored_notes += 1
     return MergeResult(councils, operations, sum(map(len, orphans.values())), restored_notes)
 
 

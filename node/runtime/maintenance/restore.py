@@ -77,8 +77,6 @@ def restore_backup(config: Config, file: Path, passphrase: bytes | None = None) 
             summary = Backup(manifest.made, size, NODE_KEY_FILE in manifest.files, list_people(manifest.files), 0, 0)
             if not _has_node(manifest):
                 return _restore_without_node(config, file, folder, manifest, summary, existing_files)
-            if unused:
-                _check_server_keeps_keys(config, file, folder)
             if existing_files and not has_lost_database:
                 return _merge_node(config, folder, manifest, summary)
             return _restore_node(config, folder, manifest, summary, unused)
@@ -207,8 +205,10 @@ def _unpack_backup(
 def is_unused_home(config: Config) -> bool:
     """Return whether a node has run in this data folder, but no one has ever used it, as after installing Folkmoot.
 
-    If its database was repaired, it counts as used.
+    If its database was repaired, or it serves other groups, it counts as used.
     """
+    if serves_other_groups(config):
+        return False
     return is_unused(config.database_path, REPAIR_FACT) and not Keystore(config.keys_dir).files()
 
 
@@ -309,6 +309,7 @@ def _check_backup(
             f"{file} is not a backup of the node whose keys are in {config.home}. Use a backup of that node, or set MOOT_HOME to an empty folder.",
         )
     if existing_files and not has_lost_database and not is_own_backup:
+        _check_server_keeps_keys(config, file, unpacked)
         raise _make_used_refusal(config, existing_files)
 
 

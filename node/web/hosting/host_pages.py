@@ -31,6 +31,7 @@ def build_host_application(
     is_start_secret: Callable[[str], bool],
     find_alarms: Callable[[], Sequence[str]],
     is_paused: Callable[[], bool],
+    is_lost: Callable[[str], bool],
 ) -> Application:
     """Return the ASGI application for a hosting server's own pages, such as its start page and legal notice.
 
@@ -39,11 +40,12 @@ def build_host_application(
     is_start_secret: returns whether a text is the secret part of the link for starting a council.
     find_alarms: returns the server's problems in sentences, the most urgent first.
     is_paused: returns whether all hosted councils are closed for now.
+    is_lost: returns whether the council with a host name has lost its data.
     """
     start_app = build_start_application(
         create_room, notice, is_start_secret, [build_health_route(find_alarms), build_notice_route(notice)]
     )
-    unavailable_app = cast("Application", _build_unavailable_app(notice, is_paused))
+    unavailable_app = cast("Application", _build_unavailable_app(notice, is_paused, is_lost))
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
         hosts = [value.decode("latin-1").lower() for name, value in scope.get("headers", ()) if name == b"host"]
@@ -54,13 +56,16 @@ def build_host_application(
     return app
 
 
-def _build_unavailable_app(notice: HostNotice, is_paused: Callable[[], bool]) -> Litestar:
+def _build_unavailable_app(
+    notice: HostNotice, is_paused: Callable[[], bool], is_lost: Callable[[str], bool]
+) -> Litestar:
     @get(["/", "/{path:path}"], sync_to_thread=False)
     def show_unavailable_room(request: Request[Any, Any, Any], path: FromPath[str] = "") -> Response[str]:
         """Say that the council at this address cannot be opened, without any details about it."""
         language = load_language(parse_accept_language(request.headers.get("accept-language", "")))
         is_temporary = is_paused()
-        html = render_host_page(language, notice, "unavailable_council.html", soon=is_temporary)
-        return Response(html, status_code=_UNAVAILABLE if is_temporary else _GONE, media_type=MediaType.HTML)
+        lost = is_lost(request.headers.get("host", "").lower().partition(":")[0])
+        html = render_host_page(language, notice, "unavailable_council.html", soon=is_temporary, lost=lost)
+        return Response(html, status_code=_UNAVAILABLE if is_temporary or lost else _GONE, media_type=MediaType.HTML)
 
     return Litestar([show_unavailable_room, serve_static_file], openapi_config=None, logging_config=None)

@@ -64,6 +64,7 @@ def apply_certificate(context: ssl.SSLContext, folder: Path) -> None:
     chain = folder / CERTIFICATE_FILE
     key = folder / KEY_FILE
     try:
+        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(chain, key)  # A failure spoils its context.
         context.load_cert_chain(chain, key)
     except (OSError, ssl.SSLError) as error:
         raise Refused(

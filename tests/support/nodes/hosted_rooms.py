@@ -1,5 +1,11 @@
 """Sample people and rooms for a host, and the state of the process of each room."""
 
+import time
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager
+
+from node.engine.storage.store import Store
+from node.runtime.hosting.room_registry import RoomRegistry
 from node.runtime.hosting.wake_record import WakeRecord, load_wake_record
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.hosts import HostHome
@@ -18,3 +24,10 @@ def find_sleep(host: HostHome, label: str) -> WakeRecord | None:
     """Return when a hosted council has to be started again, or None while its process is running."""
     record = load_wake_record(host.path / "rooms" / label)
     return None if record is None or record.running else record
+
+
+@contextmanager
+def open_registry(host: HostHome, now: Callable[[], float] = time.time) -> Iterator[RoomRegistry]:
+    """Open the list of councils of a host that is not running."""
+    with closing(Store(host.config.database_path)) as store:
+        yield RoomRegistry(host.path / "gate" / "rooms.json", store, now)

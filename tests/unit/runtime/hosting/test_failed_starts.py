@@ -52,3 +52,21 @@ def test_a_room_with_an_absurd_wake_time_starts_at_once(tmp_path: Path) -> None:
     schedule = WakeSchedule()
     schedule.add_room(MILL, load_wake_record(tmp_path / MILL), 0)
     assert schedule.list_due(0) == [MILL]
+
+
+@pytest.mark.parametrize("vote_end", [None, 1, 1_010_000])
+def test_a_room_that_cannot_write_is_not_started_without_pause(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, vote_end: int | None
+) -> None:
+    monkeypatch.setattr("node.runtime.hosting.privileges.list_capabilities", set)
+    monkeypatch.setattr(os, "waitpid", lambda *_: (7, 1 << 8))  # The real one would reap other tests' processes.
+    save_wake_record(tmp_path / "rooms" / MILL, WakeRecord(running=False, count=vote_end, later=1))
+    schedule = WakeSchedule()
+    gateway, requests = create_socket_pair()
+    with gateway, requests:
+        launcher = RoomLauncher(requests, RoomHomes(tmp_path), RoomCertificate(tmp_path))
+        for _ in range(2):
+            launcher._running[7] = MILL
+            launcher._reap()
+            schedule.add_room(MILL, msgspec.json.decode(gateway.recv(MAX_MESSAGE_BYTES), type=RoomEnded).wake, 1000)
+    assert schedule.find_next_time() == 1004

@@ -1,0 +1,137 @@
+"""Restore a server and the councils that it hosts from the folder that `back_up_host` wrote."""
+
+import tarfile
+from collections.abc import Callable, Iterator, Set
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+from node.engine.home.config import Config
+from node.engine.home.start_record import FILE_FACT, is_database_restored
+from node.engine.storage.database import is_blank
+from node.engine.storage.store import Store
+from node.errors import Refused, StoreFailed
+from node.runtime.hosting.room_registry import RoomRegistry
+from node.runtime.hosting.saved_lists import SavedLists, load_rooms
+from node.runtime.hosting.wake_record import forget_wake_record
+from node.runtime.maintenance.backup_archive import DATABASE_FILE, open_folder_beside, unpack_archive
+from node.runtime.maintenance.backup_encryption import make_damaged_refusal
+from node.runtime.maintenance.host_backup_folder import DELETED_SUFFIX, SUFFIX, find_server_backup, list_room_files
+from node.runtime.maintenance.kept_backups import list_kept_backups
+from node.runtime.maintenance.restore import restore_backup
+from node.runtime.startup.home_lock import lock_home
+
+
+def restore_host(config: Config, folder: Path, report: Callable[[str], None] = lambda _: None) -> int:
+    """Restore a server and its councils from `folder`, with its kept backups, and return the number of councils.
+
+    Raise `Refused` as `restore_backup` does. If a council cannot be restored, the others still are. This can be
+    repeated.
+
+    report: gets a sentence about each kept backup, and about whatever was not restored.
+    """
+    server_file = find_server_backup(folder)
+    _restore_file(config, server_file, report)
+    _add_kept_backups(config, server_file, report)
+    with lock_home(config):
+        files = list_room_files(folder, SUFFIX)
+        _list_deleted_again(config, server_file, files.keys())
+        rooms = load_rooms(config)
+        for label, file in list_room_files(folder, DELETED_SUFFIX).items():
+            if label in rooms:
+                files.setdefault(label, file)
+            elif label not in files:
+                report(
+                    f"{file} was not restored, since its council is not on the server's list. If you want it back, rename it to {label}{SUFFIX}, and restore again."
+                )
+        for label, room in rooms.items():
+            if label in files:
+                continue
+            if kept := list_kept_backups(folder / f"{label}{SUFFIX}"):
+                files[label] = kept[-1].path
+            elif room.was_founded:
+                report(f"{folder} has no backup of {label}.")
+        refusals = list[Refused]()
+        for label, file in files.items():
+            home = Config(config.home / "rooms" / label)
+            try:
+                has_added = _restore_file(home, file, report)
+            except Refused as refused:
+                refusals.append(refused)
+                has_added = False
+            has_added |= _add_kept_backups(home, folder / f"{label}{SUFFIX}", report)
+            if has_added:
+                forget_wake_record(home.home)  # The added records may have votes that end earlier.
+                with closing(Store(config.database_path)) as store:
+                    store.save_fact(FILE_FACT, b"restored")
+    if refusals:
+        summary = f"Councils restored: {len(files) - len(refusals)} of {len(files)}."
+        raise Refused(refusals[0].rule, "\n".join([*(refused.message for refused in refusals), summary]))
+    return len(files)
+
+
+def needs_confirmation(config: Config) -> bool:
+    """Return whether the database says that the councils will wait for `moot gate restored` at the next start."""
+    with closing(Store(config.database_path, read_only=True)) as store:
+        return is_database_restored(config, store)
+
+
+def _restore_file(config: Config, file: Path, report: Callable[[str], None]) -> bool:
+    """Restore one backup, and return whether it had records that the data folder lacked."""
+    result = restore_backup(config, file)
+    if result.differing:
+        report(
+            f"These files in {config.home} differ from those in {file}, and were not replaced: {', '.join(result.differing)}. If one of them is damaged or wrong here, move it to another folder, and restore again."
+        )
+    return result.restored_operations != 0
+
+
+def _add_kept_backups(config: Config, file: Path, report: Callable[[str], None]) -> bool:
+    """Add what only the kept backups of `file` have, and return whether there were records among it."""
+    has_added = False
+    for kept in reversed(list_kept_backups(file)):
+        try:
+            if _has_other_decisions(config, kept.path):
+                report(
+                    f"{kept.path} was not restored: its council has made other decisions since, and would have two histories. Copy it to another folder if the members want it."
+                )
+                continue
+            has_added |= _restore_file(config, kept.path, report)
+        except (Refused, StoreFailed) as error:
+            report(f"{kept.path} was not restored. {error}")
+        else:
+            report(f"Also restored {kept.path}.")
+    return has_added
+
+
+def _has_other_decisions(config: Config, file: Path) -> bool:
+    """Return whether the teller has signed one epoch in the data folder, and another in its place in the backup."""
+    if is_blank(config.database_path):
+        return False
+    with _open_database(config, file) as saved, closing(Store(config.database_path, read_only=True)) as store:
+        shared = saved.list_signed_epochs() & store.list_signed_epochs()
+        return any(saved.load_signed_epoch(*place) != store.load_signed_epoch(*place) for place in shared)
+
+
+def _list_deleted_again(config: Config, server_file: Path, labels: Set[str]) -> None:
+    """Put councils that were deleted since the backup on the list again, so that blocked and moved ones stay closed."""
+    missing = labels - load_rooms(config).keys()
+    if not missing:
+        return
+    with _open_database(config, server_file) as saved, closing(Store(config.database_path)) as store:
+        registry = RoomRegistry(config.home / "gate" / "rooms.json", store)
+        for label, room in SavedLists(saved).rooms.holds.items():
+            if label in missing:
+                registry.insert_room(label, room)
+
+
+@contextmanager
+def _open_database(config: Config, file: Path) -> Iterator[Store]:
+    with open_folder_beside(config.database_path) as folder:
+        try:
+            unpack_archive(file, folder, lambda folder, manifest: None)
+        except tarfile.TarError as error:
+            raise make_damaged_refusal(file) from error
+        except OSError as error:
+            raise Refused("file", f"{file} cannot be unpacked ({error.strerror}).") from error
+        with closing(Store(folder / DATABASE_FILE)) as store:
+            yield store

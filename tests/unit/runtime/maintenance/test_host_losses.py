@@ -1,0 +1,152 @@
+"""Tests: a host's backups keep what the host has lost, for as long as they say."""
+
+import shutil
+import time
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+import pytest
+import trio
+
+from node.engine.storage.store import Store
+from protocol.time_units import DAY_SECONDS
+from tests.support.backups.home_scenes import FORD, MILL, ids, new_world, ok, start, store, talk, used_host
+from tests.support.nodes.hosted_rooms import open_registry
+from tests.support.nodes.hosts import HostHome, host_council
+
+pytestmark = pytest.mark.slow
+
+
+def back_up(host: HostHome) -> str:
+    """Run the nightly backup, and return its notes."""
+    return ok(host.moot("gate", "backup", str(host.path.with_name("stick")))).err
+
+
+def restore(host: HostHome) -> str:
+    done = ok(host.moot("restore", str(host.path.with_name("stick"))))
+    return done.out + done.err
+
+
+@contextmanager
+def reset_afterwards(host: HostHome) -> Iterator[None]:
+    """Back up what the block changes, and then reset the host to a snapshot from before it."""
+    snapshot = shutil.copytree(host.path, host.path.with_name("snapshot"))
+    yield
+    back_up(host)
+    shutil.rmtree(host.path)
+    snapshot.rename(host.path)
+
+
+def pass_days(monkeypatch: pytest.MonkeyPatch, days: int) -> None:
+    now = time.time
+    monkeypatch.setattr(time, "time", lambda: now() + days * DAY_SECONDS)
+
+
+def raise_edition(host: HostHome) -> None:
+    with open_registry(host) as rooms:
+        for user in range(9, -1, -1):
+            rooms.add_room(MILL, user)
+
+
+@pytest.mark.parametrize("lost", ["folkmoot.db", ""], ids=["database", "folder"])
+def test_a_lost_council_is_reported_and_can_be_restored(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, lost: str
+) -> None:
+    host, worlds = used_host(tmp_path, (MILL,))
+    (host.path / "rooms" / MILL / lost).rename(tmp_path / "lost")
+    for _ in range(2):
+        nightly = host.moot("gate", "backup", str(tmp_path / "stick"))
+        assert nightly.code == 1
+        assert f"{MILL}: Its data is missing" in nightly.err
+        pass_days(monkeypatch, 40)
+    restore(host)
+    assert ids(worlds[MILL]) <= start(host.path / "rooms" / MILL)
+
+
+def test_a_host_that_was_reset_gets_newer_records_and_councils_back(tmp_path: Path) -> None:
+    host, worlds = used_host(tmp_path, (MILL,))
+    worlds[FORD] = new_world("Ford")
+    with reset_afterwards(host):
+        store(host.path / "rooms" / MILL, talk(worlds[MILL], "this week"))
+        trio.run(host_council, host, FORD, worlds[FORD], 2)
+    raise_edition(host)
+    for _ in range(2):
+        notes = back_up(host)
+        assert f"{MILL}.backup.before-loss" in notes
+        assert f"{FORD}.deleted" in notes
+    assert "stay closed" in restore(host)
+    for label, world in worlds.items():
+        assert ids(world) <= start(host.path / "rooms" / label)
+    assert ".deleted" not in back_up(host)
+
+
+@pytest.mark.parametrize("has_run", [False, True])
+@pytest.mark.parametrize("change", ["blocked", "moved", "deleted"])
+def test_a_newer_backup_keeps_a_council_closed(tmp_path: Path, change: str, has_run: bool) -> None:
+    host, _ = used_host(tmp_path, (MILL,))
+    with reset_afterwards(host), open_registry(host) as rooms:
+        if change == "moved":
+            rooms.record_move(MILL)
+        else:
+            rooms.block_room(MILL, "spam", int(time.time()) + DAY_SECONDS)
+        if change == "deleted":
+            shutil.rmtree(host.path / "rooms" / MILL)
+            rooms.remove_room(MILL)
+    if has_run:
+        raise_edition(host)
+        back_up(host)
+    restore(host)
+    with open_registry(host) as rooms:
+        assert rooms.by_label[MILL].state == ("moved" if change == "moved" else "blocked")
+
+
+def test_an_older_backup_undoes_no_reopening_and_opens_no_deleted_council(tmp_path: Path) -> None:
+    host, _ = used_host(tmp_path)
+    with open_registry(host) as rooms:
+        for label in (MILL, FORD):
+            rooms.block_room(label, "spam", int(time.time()) + DAY_SECONDS)
+        assert not back_up(host)
+        rooms.reopen_room(MILL)
+        shutil.rmtree(host.path / "rooms" / FORD)
+        rooms.remove_room(FORD)
+    restore(host)
+    with open_registry(host) as rooms:
+        assert [room.state for room in rooms.by_label.values()] == ["open", "blocked"]
+    assert not back_up(host)
+
+
+def test_a_kept_backup_with_other_decisions_is_left_out(tmp_path: Path) -> None:
+    host, worlds = used_host(tmp_path, (MILL,))
+    room = host.path / "rooms" / MILL
+
+    def sign_epoch(raw: bytes) -> None:
+        with closing(Store(room / "folkmoot.db")) as database:
+            database.save_signed_epoch(worlds[MILL].council.id, 9, raw)
+
+    with reset_afterwards(host):
+        store(room, talk(worlds[MILL], "this week"))
+        sign_epoch(b"one")
+    sign_epoch(b"another")
+    back_up(host)
+    assert "has made other decisions" in restore(host)
+    assert not list(room.glob("*.bundle"))
+
+
+def test_a_deleted_councils_texts_leave_the_backups(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    host, worlds = used_host(tmp_path, (MILL,))
+    stick = tmp_path / "stick"
+    with reset_afterwards(host):
+        store(host.path / "rooms" / MILL, talk(worlds[MILL], "a private matter"))
+    back_up(host)
+    shutil.rmtree(host.path / "rooms" / MILL)
+    with open_registry(host) as rooms:
+        rooms.remove_room(MILL)
+    back_up(host)
+    assert "Restored 0 councils" in restore(host)
+    shutil.copy(stick / f"{MILL}.deleted", stick / f"{MILL}.backup.before-repair-2026-01-01")
+    pass_days(monkeypatch, 29)
+    assert back_up(host).count("will be deleted on") == 3
+    pass_days(monkeypatch, 2)
+    back_up(host)
+    assert [file.name for file in stick.iterdir()] == ["host.backup"]
