@@ -14,7 +14,8 @@ from node.support.system.shell import quote_argument
 _CHOSEN: Final = "folkmoot.chosen"
 _CHOSEN_HOME: Final = "folkmoot.chosen-home"
 _HOME_COMMAND: Final = re.compile(
-    r"(?:(?<=: )|(?<= '))moot (restore|repair|verify|doctor|node \w+|gate restored|backup FILE|gate backup FOLDER)\b"
+    r"(?:(?<=: )|(?<= '))moot "
+    r"(restore|repair|verify|doctor|node \w+|backup FILE|gate (?:restored|list|close|backup FOLDER))\b"
 )
 """Matches the start of a command that a backup, a restore or a repair advises."""
 _BETWEEN_COUNCILS: Final = ("federation", "seat", "mandate", "review", "endorse")
