@@ -20,7 +20,7 @@ from node.engine.home.payers_file import PAYERS_FILE
 from node.engine.home.replace_home import serves_other_groups
 from node.engine.home.start_record import FILE_FACT, RESTORE_FACT, check_database_present, find_node_key, read_node_key
 from node.engine.storage.database import is_unused
-from node.engine.storage.salvage import SalvageReader, is_unsalvageable
+from node.engine.storage.salvage import is_unsalvageable
 from node.engine.storage.store import Store, StoreBatch
 from node.errors import Refused
 from node.runtime.maintenance.backup_archive import (
@@ -38,7 +38,7 @@ from node.runtime.maintenance.backup_payers import unpack_payers
 from node.runtime.maintenance.backup_summary import Backup, list_people
 from node.runtime.maintenance.lost_records import find_lost_records
 from node.runtime.maintenance.merge_databases import merge_databases
-from node.runtime.maintenance.repair import REPAIR_FACT, set_aside_database
+from node.runtime.maintenance.repair import REPAIR_FACT, has_changed_records, set_aside_database
 from node.runtime.startup.home_lock import lock_home
 from node.support import private_files
 from node.support.system import read_wall_clock
@@ -103,7 +103,11 @@ def _restore_without_node(
 
 
 def _merge_node(config: Config, unpacked: Path, manifest: Manifest, summary: Backup) -> Backup:
-    """Restore what the node in the data folder lacks."""
+    """Restore what the node in the data folder lacks. Raise `Refused` if its database needs a repair first."""
+    if has_changed_records(config.database_path):
+        # A damaged record would count as present. The folder is named, since a host has one for each council.
+        message = f"{config.database_path} is damaged. Repair it with 'moot repair', then restore again. For the repair, set MOOT_HOME to {config.home}."
+        raise Refused("restore-damaged", message)
     _mark_lost_attachments(unpacked / DATABASE_FILE, config.database_path)
     merged = merge_databases(unpacked / DATABASE_FILE, config.database_path, unpacked)
     move_bundles(unpacked, config.home)
@@ -123,9 +127,6 @@ def _merge_node(config: Config, unpacked: Path, manifest: Manifest, summary: Bac
 
 def _mark_lost_attachments(older: Path, newer: Path) -> None:
     """Record which attachments have vanished from the database `newer`, so that merging brings them back."""
-    with contextlib.closing(SalvageReader(newer)) as reader:
-        if reader.damage:
-            return  # Merging refuses it.
     with contextlib.closing(Store(older)) as older_store, contextlib.closing(Store(newer)) as newer_store:
         if lost := find_lost_records(older_store, newer_store).attachments:
             newer_store.save(StoreBatch(missing=lost))
