@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from protocol.time_units import DAY_SECONDS
-from tests.support.backups.home_scenes import MILL, ids, new_world, ok, spoil, start, store, talk
+from tests.support.backups.home_scenes import ADA, MILL, ids, new_world, ok, spoil, start, store, talk
 from tests.support.councils.small_councils import World
 from tests.support.harness.clocks import Clock
 from tests.support.nodes.homes import Home
@@ -81,7 +81,7 @@ def test_a_repaired_council_waits_for_its_restore(
     with host.running(warm_moot):
         assert has_problem(host, "No council opens")
         ok(host.moot("gate", "restored", "--yes"))
-        assert host.phone(MILL).ask("/")[0] < 400
+        assert host.phone(MILL, ADA).sign_in() < 300
     assert ids(world) <= start(room.path)
 
 
@@ -138,4 +138,4 @@ def test_a_certificate_without_its_key_leaves_the_old_one_in_use(tmp_path: Path,
     with host.running(warm_moot):
         shutil.copyfile(other.path / chain, host.path / chain)
         ok(host.moot("gate", "reopen", MILL))  # It restarts, for which the certificate is loaded again.
-        assert host.phone(MILL).ask("/")[0] < 400
+        assert host.phone(MILL, ADA).sign_in() < 300

@@ -83,7 +83,10 @@ class RoomTasks:
         rescue = self._hall.storage.rescue.find_state(self._node.service.clock())
         if rescue is not None:
             return 2 if rescue.is_decided else int(rescue.is_started)  # A decided one must not give way to others.
-        return max((len(council.head.members) for council in self._node.service.councils.values()), default=0)
+        people = max((len(council.head.members) for council in self._node.service.councils.values()), default=0)
+        if people == 1 and self._start.about.rescue:
+            return 2  # The host would take 1 for a rescue that is still open, and not notice a loss.
+        return people
 
     def find_next_end(self) -> int | None:
         """Return when the next vote ends (ms since 1970), or None if no vote is open."""

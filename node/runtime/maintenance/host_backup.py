@@ -68,6 +68,9 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
         home = config.home / "rooms" / label
         file = folder / f"{label}{SUFFIX}"
         changed_ns = _find_last_change(home)
+        if file.exists() and file.stat().st_mtime_ns == changed_ns:
+            unchanged += 1
+            continue
         if label in rooms and _is_lost(home, rooms[label]):
             if rooms[label].state != "open":
                 given_up.append(label)
@@ -76,9 +79,6 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
             continue
         if changed_ns is None:
             continue  # No council has been founded there yet.
-        if file.exists() and file.stat().st_mtime_ns == changed_ns:
-            unchanged += 1
-            continue
         try:
             create_backup(load_config(home), file, now)
         except (Refused, StoreFailed) as error:
@@ -101,7 +101,9 @@ def _is_lost(home: Path, room: RegisteredRoom) -> bool:
         return True
     try:
         with contextlib.closing(connect_read_only(database)) as db:
-            return lacks_council([id for (id,) in db.execute("select id from councils")], room.council)
+            # A repair keeps the row of a council whose first operation is lost.
+            rows = db.execute("select id from councils where exists (select 1 from operations where id = councils.id)")
+            return lacks_council([id for (id,) in rows], room.council)
     except sqlite3.Error:
         return False  # Copying it reports the damage.
 
