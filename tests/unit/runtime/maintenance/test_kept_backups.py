@@ -100,7 +100,8 @@ def test_restoring_an_older_backup_does_not_cost_the_newer_one(tmp_path):
 def test_a_servers_lists_are_compared(tmp_path, fact, edition, is_kept):
     home, _ = used_home(tmp_path, people=())
     file = tmp_path / "stick" / "mill.backup"
-    for value in ({"edition": 2, "holds": {"mill": {}}}, {"edition": edition, "holds": {}}):
+    entries = {"mill": {}} if fact == "gate names" else {}
+    for value in ({"edition": 2, "holds": entries}, {"edition": edition, "holds": {}}):
         with closing(Store(home.config.database_path)) as database:
             database.save_fact(fact, json.dumps(value).encode())
         ok(home.moot("backup", str(file)))
