@@ -23,6 +23,7 @@ from node.engine.storage.database import is_unused
 from node.engine.storage.salvage import is_unsalvageable
 from node.engine.storage.store import Store, StoreBatch
 from node.errors import Refused
+from node.runtime.hosting.surviving_list import keep_rooms_closed
 from node.runtime.maintenance.backup_archive import (
     DATABASE_FILE,
     GATE_FILES,
@@ -114,6 +115,8 @@ def _merge_node(config: Config, unpacked: Path, manifest: Manifest, summary: Bac
     missing, differing = _compare_files(config, unpacked, manifest)
     if unpack_payers(config.home, unpacked / DATABASE_FILE):
         missing.append(PAYERS_FILE)
+    if missing:
+        config.database_path.touch()  # A host's backup skips a council whose database has the same time as before.
     _restore_files(config, unpacked, missing)
     return replace(
         _add_restored_files(summary, missing),
@@ -147,6 +150,7 @@ def _restore_node(config: Config, unpacked: Path, manifest: Manifest, summary: B
         with contextlib.closing(Store(unpacked / DATABASE_FILE)) as store:
             councils, operations = store.count()
             store.save_facts({FILE_FACT: b"restored", RESTORE_FACT: b"%d %d" % (manifest.made, read_wall_clock())})
+            keep_rooms_closed(store, config.home)
             store.prepare_move()
         summary = replace(summary, councils=councils, operations=operations)
         # If the restore is interrupted before the database, the data folder does not yet count as having a node.

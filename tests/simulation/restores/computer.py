@@ -36,6 +36,7 @@ class Computer:
 
     WORK = ("write", "write", "add_receipt", "add_key")
     REACTIONS = ("back_up", "back_up", "repair", "restore", "restore_older", "run", "write", "wait")
+    LOSSES = (*MISHAPS, "damage_operation", "lose_computer", *["return_to_snapshot"] * 4)
 
     def __init__(
         self, root: Path, chance: Random, warm: PreloadedMoot, trace: Callable[[str], None], is_encrypted: bool

@@ -15,6 +15,7 @@ from tests.support.nodes.hosts import HostHome
 
 from .computer import Computer, replace_folder
 from .laws import KEEP_SECONDS, BrokenLaw, require_none
+from .mishaps import destroy_database
 from .record import DATABASE, has_database, unpack
 
 _BLOCKED_SECONDS = 180 * DAY_SECONDS
@@ -40,6 +41,7 @@ class Host(Computer):
 
     WORK = ("write", "write", "write", "add_receipt", "found", "block", "move", "delete", "turn", "turn", "lose_list")
     REACTIONS = (*Computer.REACTIONS, "restore_all", "restore_all", "restore_all_older", "restore_cut_copy", "found")
+    LOSSES = (*Computer.LOSSES, "destroy_own_database")
 
     def set_up(self) -> None:
         self.home = HostHome(self.home.path)
@@ -92,6 +94,11 @@ class Host(Computer):
     def lose_list(self) -> None:
         """Lose the file with the list of councils, of which the database has a copy."""
         (self.home.path / "gate" / "rooms.json").unlink(missing_ok=True)
+
+    def destroy_own_database(self) -> None:
+        if self.home.path.exists():
+            self.is_calm = False
+            destroy_database(self.home.path, self.chance)
 
     def run(self) -> None:
         """Run the real server, open its councils, and give it time to delete some."""

@@ -13,10 +13,8 @@ from tests.warm_moot import PreloadedMoot
 
 from .computer import Computer
 from .host import Host
-from .mishaps import MISHAPS
 
 KINDS = {"node": Computer, "host": Host, "encrypted": Computer}
-_MISHAPS = (*MISHAPS, "damage_operation", "lose_computer", *["return_to_snapshot"] * 4)
 _CHEAP_WORK_FACTOR = 4
 
 
@@ -29,7 +27,7 @@ def draw_sequence(seed: int) -> tuple[str, list[str]]:
     for _ in range(3):
         steps += chance.choices(KINDS[kind].WORK, k=chance.randint(1, 3))
         steps += chance.choice([[], ["back_up"], ["back_up"], ["take_snapshot", "write", "back_up"]])
-        steps.append(chance.choice(_MISHAPS))
+        steps.append(chance.choice(KINDS[kind].LOSSES))
         steps += chance.sample(KINDS[kind].REACTIONS, k=chance.randint(1, 3))
         steps += chance.choice([[], recovery, recovery, [*recovery, "run"]])
     return kind, [*steps, "back_up", "wait", "back_up"]

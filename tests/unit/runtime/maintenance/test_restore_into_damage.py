@@ -1,11 +1,16 @@
-"""A restore does not take a damaged record for one that the data folder still has."""
+"""Restoring a backup into a data folder of which some parts have survived."""
 
+import time
 from random import Random
 
 import pytest
 
-from tests.simulation.restores.mishaps import damage_operation, damage_text
-from tests.support.backups.home_scenes import ids, ok, start, used_home
+from node.support import private_files
+from protocol.time_units import DAY_SECONDS
+from tests.simulation.restores.mishaps import damage_operation, damage_text, lose_database
+from tests.support.backups.home_scenes import MILL, RECEIPT, held_by, ids, ok, start, store, talk, used_home, used_host
+from tests.support.nodes.hosted_rooms import open_registry
+from tests.unit.runtime.maintenance.test_host_losses import back_up, raise_edition, reset_afterwards, restore
 
 pytestmark = pytest.mark.slow
 
@@ -22,3 +27,35 @@ def test_a_restore_asks_for_a_repair_and_then_brings_the_record_back(tmp_path, d
     assert ok(home.moot("restore", file, "--json")).json["brought"]
     assert ids(world) <= start(home.path)
     assert "already has everything" in ok(home.moot("restore", file)).out
+
+
+def test_a_restored_receipt_is_in_the_hosts_next_backup(tmp_path):
+    host, worlds = used_host(tmp_path, (MILL,))
+    room = host.path / "rooms" / MILL
+    private_files.write(room / RECEIPT, b"%PDF- a receipt")
+    store(room, talk(worlds[MILL], "paid"))
+    back_up(host)
+    (room / RECEIPT).unlink()
+    store(room, talk(worlds[MILL], "later"))
+    back_up(host)
+    restore(host)
+    back_up(host)
+    assert RECEIPT in held_by(tmp_path / "stick" / f"{MILL}.backup")
+
+
+@pytest.mark.parametrize("state", ["blocked", "moved"])
+def test_a_list_that_outlives_its_database_opens_no_council(tmp_path, state):
+    host, _ = used_host(tmp_path, (MILL,))
+    now = int(time.time())
+    with reset_afterwards(host), open_registry(host) as rooms:
+        if state == "moved":
+            rooms.record_move(MILL)
+        else:
+            rooms.block_room(MILL, "Spam", now)
+    raise_edition(host)
+    lose_database(host.path, Random(0))
+    restore(host)
+    with open_registry(host) as rooms:
+        assert rooms.by_label[MILL].state == state
+        if state == "blocked":
+            assert rooms.by_label[MILL].closed_until >= now + 30 * DAY_SECONDS

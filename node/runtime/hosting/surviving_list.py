@@ -1,0 +1,34 @@
+"""Reconcile a restored database with the list of councils that has survived in a host's data folder."""
+
+import time
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from node.engine.storage.metadata import NodeMetadata
+from node.runtime.gateway.database_backed_file import Edition
+from node.runtime.hosting.saved_lists import SavedLists
+from protocol.time_units import DAY_SECONDS
+
+_REOPEN_SECONDS: Final = 30 * DAY_SECONDS
+"""The least time that an administrator gets to reopen a council before it is deleted."""
+
+
+def keep_rooms_closed(restored: NodeMetadata, home: Path) -> None:
+    """Keep the blocks and moves in the database `restored`, even if the list in `home` has a higher edition.
+
+    That list may come from a snapshot that never knew them. Only the lost database could tell this from a reopening.
+    """
+    latest = SavedLists(restored, home).rooms
+    rooms = dict(latest.holds)
+    for label, saved in SavedLists(restored).rooms.holds.items():
+        if label not in rooms:
+            continue
+        room = msgspec.structs.replace(rooms[label], moved=rooms[label].moved or saved.moved)
+        if saved.blocked and not room.blocked and not room.moved:
+            until = max(saved.closed_until, int(time.time()) + _REOPEN_SECONDS)
+            room = msgspec.structs.replace(room, blocked=saved.blocked, closed_until=until)
+        rooms[label] = room
+    if rooms != latest.holds:
+        restored.save_fact("rooms", msgspec.json.encode(Edition(latest.edition + 1, rooms)))
