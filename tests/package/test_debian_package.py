@@ -295,6 +295,17 @@ def probe_isolation(server: SystemdComputer, own: str, other: str) -> str:
     return server.run("cat", "/run/possible")
 
 
+def try_out_backup(server: SystemdComputer) -> None:
+    """Restore the server's backup into root's own folder, and check that no later backup is of that copy."""
+    folder = "/var/backups/folkmoot"
+    _, _, restore_own = server.type(f"! moot restore {folder}/host.backup 2>&1").splitlines()
+    assert "Restored to /root/" in server.type(restore_own.partition(": ")[2])
+    _, back_up_shared, _ = server.type(f"! moot gate backup {folder} 2>&1").splitlines()
+    assert "this server and 2 councils" in server.type(back_up_shared.partition(": ")[2])
+    _, back_up_shared, _ = server.type("! moot backup server.backup 2>&1").splitlines()
+    assert f"To restore it: MOOT_HOME={DATA_DIR} moot restore" in server.type(back_up_shared.partition(": ")[2])
+
+
 @pytest.mark.parametrize("system", [None, *SYSTEMS], ids=lambda one: "trixie" if one is None else one.name)
 def test_a_server_hosts_councils_as_in_the_guide(
     package: Path, trixie: Path, tmp_path: Path, system: Path | None
@@ -308,6 +319,8 @@ def test_a_server_hosts_councils_as_in_the_guide(
         assert probe_isolation(server, own, other) == "in its own folder: write\n"
         server.run("moot", "gate", "backup", "/var/backups/folkmoot")
         server.run("test", "-s", f"/var/backups/folkmoot/{own}.backup")
+        if system is None:
+            try_out_backup(server)
 
         # A council saves who is signed in when its process ends. For that it must keep access to its data folder.
         save_bytecode(server)
