@@ -383,6 +383,17 @@ def is_blank(path: Path) -> bool:
         return False  # The error is reported when the database is opened.
 
 
+def list_founded_councils(path: Path) -> list[bytes] | None:
+    """Return the ids of the councils whose first operation is in a database, or None if it cannot be read."""
+    try:
+        with closing(connect_read_only(path)) as db:
+            # A repair keeps the row of a council whose first operation is lost.
+            rows = db.execute("select id from councils where exists (select 1 from operations where id = councils.id)")
+            return [id for (id,) in rows]
+    except sqlite3.Error:
+        return None
+
+
 def is_unused(path: Path, loss_fact: str) -> bool:
     """Return whether the database at `path` never had a council, nor a request to join one. Its node may be running.
 

@@ -8,7 +8,6 @@ changed since the last backup keeps its file, and so does one that is lost.
 import contextlib
 import os
 import shlex
-import sqlite3
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -17,7 +16,7 @@ from pathlib import Path
 from node.engine.councils.waiting_bundles import BUNDLE_PATTERN
 from node.engine.home.backup_reminder import record_copy
 from node.engine.home.config import Config, load_config
-from node.engine.storage.database import connect_read_only, is_blank
+from node.engine.storage.database import is_blank, list_founded_councils
 from node.errors import Refused, StoreFailed
 from node.runtime.hosting.lost_rooms import lacks_council
 from node.runtime.hosting.room_homes import is_being_deleted
@@ -99,13 +98,10 @@ def _is_lost(home: Path, room: RegisteredRoom) -> bool:
     database = Config(home).database_path
     if is_blank(database):
         return True
-    try:
-        with contextlib.closing(connect_read_only(database)) as db:
-            # A repair keeps the row of a council whose first operation is lost.
-            rows = db.execute("select id from councils where exists (select 1 from operations where id = councils.id)")
-            return lacks_council([id for (id,) in rows], room.council)
-    except sqlite3.Error:
+    stored = list_founded_councils(database)
+    if stored is None:
         return False  # Copying it reports the damage.
+    return lacks_council(stored, room.council)
 
 
 def _describe_loss(home: Path, file: Path) -> str:
