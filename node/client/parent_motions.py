@@ -14,7 +14,7 @@ from node.client.motions import check_unattended, plan_motion, support
 from node.client.signer import MemberSigner
 from node.errors import Refused
 from node.formats.parsing.durations import DEFAULT_TERM_SECONDS, format_duration, format_local_time
-from node.views.messages.json_data import is_same_effect
+from node.views.messages.json_data import effect_data, is_same_effect
 from node.views.schemas import MotionAnswer
 from node.views.schemas.mandates import MandateAnswer, MandateEndAnswer, VoiceAnswer
 from protocol.council.operations.seats import Instruct, Join, Mandated, Recall
@@ -192,6 +192,17 @@ def build_mandate(
         since, compute_mandate_end(mandate, since, end), mandate.limits, keeps_end=keeps_end
     )
     return Mandated(parent, delegates, since, limit_to_own_mandates(signer, candidates, since, end))
+
+
+def take_proposed_term(signer: MemberSigner, effect: Mandated) -> Mandated:
+    """Return `effect` with the term of the open motion that a yes to it signs first, so that this term is shown."""
+    wanted = effect_data(effect.data())
+    motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
+    alike = [motion for motion in motions if motion.state == "open" and is_same_effect(motion.effect, wanted)]
+    if not alike or any(motion.effect == wanted for motion in alike):
+        return effect
+    proposed = max(alike, key=lambda motion: motion.yes).effect
+    return Mandated(effect.parent, effect.delegates, proposed["since"], proposed["until"])
 
 
 def read_mandate(signer: MemberSigner, texts: Sequence[str], seconds: int | None) -> Mandated:

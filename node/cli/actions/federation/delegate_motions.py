@@ -8,13 +8,7 @@ from node.cli.actions.federation.delegate_offers import parse_candidates, previe
 from node.cli.actions.federation.mandates import parse_mandate_end
 from node.cli.actions.federation.seats import describe_own_code, get_seats
 from node.cli.actions.federation.start_steps import list_start_steps
-from node.cli.actions.motions.motions import (
-    identical_motions,
-    propose_or_assent,
-    show_motion_status,
-    sign_in_favour,
-    wait_for_decision,
-)
+from node.cli.actions.motions.motions import propose_or_assent, show_motion_status, sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer
 from node.cli.terminal.advice import is_read_at_terminal, name_council
 from node.cli.terminal.dry_run import skip_in_dry_run
@@ -27,11 +21,11 @@ from node.client.parent_motions import (
     fetch_mandate,
     limit_to_own_mandates,
     list_offered_delegates,
+    take_proposed_term,
 )
 from node.errors import Refused
 from node.support.name_matching import find_by_name
 from node.support.system.shell import quote_argument
-from node.views.messages.json_data import effect_data
 from node.views.schemas import MotionAnswer
 from node.views.schemas.mandates import MandateAnswer, VoiceAnswer
 from protocol.council.operations.seats import Mandated
@@ -74,7 +68,7 @@ def choose_delegates(signer: Signer, mandate: MandateAnswer, who: Sequence[str],
         if signer.asks:
             from node.cli.actions.decision_summary import fetch_effect_words
 
-            effect = _take_proposed_term(signer, effect)
+            effect = take_proposed_term(signer, effect)
             # The node may not know the parent's name yet.
             title = format_title("mandate", name=candidates[0][0], parent=mandate.parent_name)
             signer.show_summary({"Agree to": fetch_effect_words(signer, effect.data())._replace(title=title)})
@@ -92,16 +86,6 @@ def choose_delegates(signer: Signer, mandate: MandateAnswer, who: Sequence[str],
             )
             print_notes([clean_text(f"{note} For a longer one, renew that mandate first.")])
     return effect
-
-
-def _take_proposed_term(signer: Signer, effect: Mandated) -> Mandated:
-    """Return `effect` with the term of the open motion that a yes to it signs first, so that this term is shown."""
-    wanted = effect_data(effect.data())
-    alike = identical_motions(signer, wanted)
-    if not alike or any(motion.effect == wanted for motion in alike):
-        return effect
-    proposed = max(alike, key=lambda motion: motion.yes).effect
-    return Mandated(effect.parent, effect.delegates, proposed["since"], proposed["until"])
 
 
 def join_parent(signer: Signer, parent: str, delegates: Mandated | None, params: Mapping[str, Any]) -> None:
