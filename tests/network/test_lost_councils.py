@@ -105,6 +105,7 @@ def test_a_deletion_is_finished(
         return not (fetch_status(host)["councils"] or any(room.parent.iterdir())) or None
 
     with host.running(warm_moot):
+        ok(host.moot("gate", "restored", "--yes"))
         village_clock.wait_for(check_deleted)
 
 
@@ -139,3 +140,16 @@ def test_a_certificate_without_its_key_leaves_the_old_one_in_use(tmp_path: Path,
         shutil.copyfile(other.path / chain, host.path / chain)
         ok(host.moot("gate", "reopen", MILL))  # It restarts, for which the certificate is loaded again.
         assert host.phone(MILL, ADA).sign_in() < 300
+
+
+def test_a_restored_host_leaves_time_to_reopen_a_council(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
+    host, _ = create_old_host(tmp_path)
+    with open_registry(host) as rooms:
+        rooms.block_room(MILL, "A mistake.", 1)
+    ok(host.moot("gate", "backup", str(tmp_path / "stick")))
+    new = HostHome(tmp_path / "new")
+    ok(new.moot("restore", str(tmp_path / "stick")))
+    with new.running(warm_moot):
+        ok(new.moot("gate", "reopen", MILL))
+        ok(new.moot("gate", "restored", "--yes"))
+        assert new.phone(MILL, ADA).sign_in() < 300

@@ -94,7 +94,8 @@ class HostAdministration:
             await self._apply_renewed_certificate()
             broken = [*self._rooms.list_lost(), *self._rooms.list_failing()]
             for label in list_expired_rooms(self._rooms.registry, self._node.clock, broken):
-                await self._rooms.remove_room(label)
+                if not self._rooms.paused:  # A restore may have undone its reopening.
+                    await self._rooms.remove_room(label)
             await trio.sleep(_CHECK_SECONDS)
 
     @property

@@ -66,8 +66,7 @@ def find_newer_facts(here: SavedLists, backup: SavedLists) -> dict[str, bytes]:
         later = {label: at for label, at in backup.decided.items() if at > here.decided.get(label, 0)}
         facts[DECISIONS_FACT] = msgspec.json.encode(here.decided | later)
     add_if_newer("refused councils", here.refused, backup.refused, sorted({*here.refused.holds, *backup.refused.holds}))
-    lower, higher = sorted((backup.names, here.names), key=lambda names: names.edition)
-    add_if_newer("gate names", here.names, backup.names, lower.holds | higher.holds)
+    add_if_newer("gate names", here.names, backup.names, _merge_names(here, backup))
     if backup.link and (backup.link_replaced, backup.rooms.edition) > (here.link_replaced, here.rooms.edition):
         facts[LINK_FACT] = backup.link
         facts[LINK_REPLACED_FACT] = b"%d" % backup.link_replaced
@@ -78,6 +77,20 @@ def write_list_files(home: Path, facts: dict[str, bytes]) -> None:
     """Write the second copies of merged lists, after `facts` were saved in the database."""
     for fact in sorted(facts.keys() & _FILES.keys()):
         private_files.write(home / _FILES[fact], facts[fact])
+
+
+def _merge_names(here: SavedLists, backup: SavedLists) -> dict[str, RegisteredName]:
+    """Return the names of both lists. A record that knows more holders of a name is the later one."""
+    lower, higher = sorted((backup.names, here.names), key=lambda names: names.edition)
+    merged = lower.holds | higher.holds
+    for label, name in lower.holds.items():
+        if _collect_holders(name) > _collect_holders(merged[label]):
+            merged[label] = name
+    return merged
+
+
+def _collect_holders(name: RegisteredName) -> set[bytes]:
+    return {name.hall, *name.before} - {b""}
 
 
 def _merge_room(label: str, here: SavedLists, backup: SavedLists) -> RegisteredRoom | None:

@@ -3,6 +3,7 @@
 import tarfile
 from collections.abc import Callable, Iterator, Set
 from contextlib import closing, contextmanager
+from datetime import UTC, datetime
 from pathlib import Path
 
 from node.engine.home.config import Config
@@ -27,7 +28,7 @@ def restore_host(config: Config, folder: Path, report: Callable[[str], None] = l
     Raise `Refused` as `restore_backup` does. If a council cannot be restored, the others still are. This can be
     repeated.
 
-    report: gets a sentence about each kept backup, and about whatever was not restored.
+    report: gets a sentence about each kept backup, each closed or blocked council, and whatever was not restored.
     """
     server_file = find_server_backup(folder)
     _restore_file(config, server_file, report)
@@ -54,6 +55,7 @@ def restore_host(config: Config, folder: Path, report: Callable[[str], None] = l
         for label, file in files.items():
             home = Config(config.home / "rooms" / label)
             try:
+                _check_same_history(home, file)
                 has_added = _restore_file(home, file, report)
             except Refused as refused:
                 refusals.append(refused)
@@ -63,10 +65,20 @@ def restore_host(config: Config, folder: Path, report: Callable[[str], None] = l
                 forget_wake_record(home.home)  # The added records may have votes that end earlier.
                 with closing(Store(config.database_path)) as store:
                     store.save_fact(FILE_FACT, b"restored")
+    for sentence in describe_closed_rooms(config):
+        report(sentence)
     if refusals:
         summary = f"Councils restored: {len(files) - len(refusals)} of {len(files)}."
         raise Refused(refusals[0].rule, "\n".join([*(refused.message for refused in refusals), summary]))
     return len(files)
+
+
+def describe_closed_rooms(config: Config) -> Iterator[str]:
+    """Announce the deletion of each closed or blocked council, since a restore may have undone its reopening."""
+    for label, room in load_rooms(config).items():
+        if room.state != "open" and not room.moved:
+            day = datetime.fromtimestamp(room.closed_until, UTC)
+            yield f"{label} is {room.state}, and will be deleted on or after {day:%Y-%m-%d}. To keep it, start the node, and first type: moot gate reopen {label}"
 
 
 def needs_confirmation(config: Config) -> bool:
@@ -90,11 +102,7 @@ def _add_kept_backups(config: Config, file: Path, report: Callable[[str], None])
     has_added = False
     for kept in reversed(list_kept_backups(file)):
         try:
-            if _has_other_decisions(config, kept.path):
-                report(
-                    f"{kept.path} was not restored: its council has made other decisions since, and would have two histories. Copy it to another folder if the members want it."
-                )
-                continue
+            _check_same_history(config, kept.path)
             has_added |= _restore_file(config, kept.path, report)
         except (Refused, StoreFailed) as error:
             report(f"{kept.path} was not restored. {error}")
@@ -103,13 +111,24 @@ def _add_kept_backups(config: Config, file: Path, report: Callable[[str], None])
     return has_added
 
 
+def _check_same_history(config: Config, file: Path) -> None:
+    if _has_other_decisions(config, file):
+        raise Refused(
+            "restore-other",
+            f"A council has made other decisions here than in {file}, and restoring that file would give it two histories. Copy the file to another folder if the members want it.",
+        )
+
+
 def _has_other_decisions(config: Config, file: Path) -> bool:
     """Return whether the teller has signed one epoch in the data folder, and another in its place in the backup."""
     if is_blank(config.database_path):
         return False
-    with _open_database(config, file) as saved, closing(Store(config.database_path, read_only=True)) as store:
-        shared = saved.list_signed_epochs() & store.list_signed_epochs()
-        return any(saved.load_signed_epoch(*place) != store.load_signed_epoch(*place) for place in shared)
+    try:
+        with closing(Store(config.database_path, read_only=True)) as store, _open_database(config, file) as saved:
+            shared = saved.list_signed_epochs() & store.list_signed_epochs()
+            return any(saved.load_signed_epoch(*place) != store.load_signed_epoch(*place) for place in shared)
+    except (Refused, StoreFailed):
+        return False  # Restoring replaces a database that cannot be read, or says what is wrong.
 
 
 def _list_deleted_again(config: Config, server_file: Path, labels: Set[str]) -> None:

@@ -6,9 +6,10 @@ import msgspec
 import pytest
 
 from node.engine.councils.operation_observers import StoredOperation
-from node.engine.home.hosted_room import HostedRoom, HostNotice
+from node.engine.home.hosted_room import HostedRoom, HostNotice, hash_council
 from node.engine.tellers.clock import Clock
 from node.runtime.hosting.messages import StartRoom
+from node.runtime.hosting.room_registry import RegisteredRoom
 from node.runtime.hosting.room_tasks import UNUSED_SECONDS, RoomTasks
 from node.testing import LOOPBACK, node_at
 from protocol.time_units import DAY_MS
@@ -30,6 +31,17 @@ async def test_nothing_is_deleted_while_the_host_doubts_its_clock(tmp_path: Path
     async with open_pages(tmp_path, World()) as pages:
         assert build_overdue_tasks(pages).is_removable()
         assert not build_overdue_tasks(pages, is_clock_right=False).is_removable()
+
+
+async def test_a_rescued_council_of_one_person_counts_as_founded(tmp_path: Path) -> None:
+    world = World()
+    council = hash_council(world.council.id)
+    about = HostedRoom(f"https://{MILL}.valley.test", HostNotice("Valley"), rescue=council)
+    async with open_pages(tmp_path, world) as pages:
+        assert build_overdue_tasks(pages).count_people() == 1
+        tasks = RoomTasks(pages.node, pages.hall, StartRoom(MILL, about, 0, 0, was_founded=True, council=council))
+        assert RegisteredRoom(0, 0, tasks.count_people(), is_rescue=True).was_founded
+        assert not tasks.is_lost()
 
 
 async def test_writing_on_a_members_own_computer_counts_as_use(tmp_path: Path) -> None:

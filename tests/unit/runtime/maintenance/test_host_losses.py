@@ -10,6 +10,7 @@ import pytest
 import trio
 
 from node.engine.storage.store import Store
+from node.runtime.gateway.name_registry import NameRegistry
 from protocol.time_units import DAY_SECONDS
 from tests.support.backups.home_scenes import FORD, MILL, ids, new_world, ok, start, store, talk, used_host
 from tests.support.nodes.hosted_rooms import open_registry
@@ -60,6 +61,13 @@ def test_a_lost_council_is_reported_and_can_be_restored(
         assert nightly.code == 1
         assert f"{MILL}: Its data is missing" in nightly.err
         pass_days(monkeypatch, 40)
+    restore(host)
+    assert ids(worlds[MILL]) <= start(host.path / "rooms" / MILL)
+
+
+def test_a_councils_unreadable_database_is_replaced(tmp_path: Path) -> None:
+    host, worlds = used_host(tmp_path, (MILL,))
+    (host.path / "rooms" / MILL / "folkmoot.db").write_bytes(b"\xff" * 9000)
     restore(host)
     assert ids(worlds[MILL]) <= start(host.path / "rooms" / MILL)
 
@@ -116,7 +124,7 @@ def test_an_older_backup_undoes_no_reopening_and_opens_no_deleted_council(tmp_pa
     assert not back_up(host)
 
 
-def test_a_kept_backup_with_other_decisions_is_left_out(tmp_path: Path) -> None:
+def test_a_backup_with_other_decisions_is_left_out(tmp_path: Path) -> None:
     host, worlds = used_host(tmp_path, (MILL,))
     room = host.path / "rooms" / MILL
 
@@ -128,6 +136,9 @@ def test_a_kept_backup_with_other_decisions_is_left_out(tmp_path: Path) -> None:
         store(room, talk(worlds[MILL], "this week"))
         sign_epoch(b"one")
     sign_epoch(b"another")
+    refused = host.moot("restore", str(tmp_path / "stick"))
+    assert refused.code == 1
+    assert "has made other decisions" in refused.err
     back_up(host)
     assert "has made other decisions" in restore(host)
     assert not list(room.glob("*.bundle"))
@@ -150,3 +161,39 @@ def test_a_deleted_councils_texts_leave_the_backups(tmp_path: Path, monkeypatch:
     pass_days(monkeypatch, 2)
     back_up(host)
     assert [file.name for file in stick.iterdir()] == ["host.backup"]
+
+
+@pytest.mark.parametrize("file", ["", "host.backup"], ids=["folder", "file"])
+@pytest.mark.parametrize("has_database", [False, True])
+def test_a_restore_names_the_councils_that_it_blocks(tmp_path: Path, file: str, has_database: bool) -> None:
+    host, _ = used_host(tmp_path, (MILL,))
+    with reset_afterwards(host), open_registry(host) as rooms:
+        rooms.block_room(MILL, "spam", int(time.time()) + DAY_SECONDS)
+    raise_edition(host)
+    if not has_database:
+        host.config.database_path.unlink()
+    done = ok(host.moot("restore", str(tmp_path / "stick" / file)))
+    assert f"{MILL} is blocked, and will be deleted" in done.err
+    assert "moot gate restored" in done.out + done.err
+    assert "Nothing" not in done.out
+
+
+def test_a_name_stays_with_a_halls_new_computer_after_a_reset(tmp_path: Path) -> None:
+    host, _ = used_host(tmp_path, ())
+
+    @contextmanager
+    def open_names() -> Iterator[NameRegistry]:
+        with closing(Store(host.config.database_path)) as database:
+            yield NameRegistry(host.path / "gate" / "names.json", database)
+
+    with open_names() as names:
+        names.redeem_invitation("mill", names.invite("mill"), b"stolen")
+    with reset_afterwards(host), open_names() as names:
+        names.redeem_invitation("mill", names.invite("mill", move=True), b"new")
+    with open_names() as names:
+        names.redeem_invitation("ford", names.invite("ford"), b"other")
+    back_up(host)
+    restore(host)
+    with open_names() as names:
+        assert names.find_hall("mill") == b"new"
+        assert names.find_hall("ford") == b"other"
