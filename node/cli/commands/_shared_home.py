@@ -44,7 +44,7 @@ def choose_home(caller: CommandContext, *args: str, restores_file: bool = False,
 
     args: the arguments of the `moot` command that was typed, without the options that `caller` has.
     restores_file: whether the command could just as well fill the user's own folder, if that is empty.
-    needs_gate: whether the command is meant for a gate.
+    needs_gate: whether the command backs up a gate.
     """
     unit = systemd.find_shared_unit()
     if unit is None:
@@ -55,7 +55,8 @@ def choose_home(caller: CommandContext, *args: str, restores_file: bool = False,
         args += ("--json",)
     own = locate_home()
     if not os.environ.get("MOOT_HOME") and not _is_same_folder(own.home, unit.home):
-        if doubt := _describe_doubt(own, Config(unit.home), restores_file, needs_gate):
+        is_backup = needs_gate or args[0] == "backup"
+        if doubt := _describe_doubt(own, Config(unit.home), restores_file, is_backup, needs_gate):
             raise Refused(
                 "hall-elsewhere",
                 f"{doubt} Nothing was changed. Choose a data folder.\n"
@@ -76,13 +77,13 @@ def choose_home(caller: CommandContext, *args: str, restores_file: bool = False,
     remember_home(_format_command(home), start)
 
 
-def _describe_doubt(own: Config, shared: Config, restores_file: bool, needs_gate: bool) -> str | None:
+def _describe_doubt(own: Config, shared: Config, restores_file: bool, is_backup: bool, needs_gate: bool) -> str | None:
     """Return why the user could mean either data folder, or None if the choice is clear."""
     if not _can_use(shared.home):
         return None
     if not _has_data(own):
         return "This file could be restored in two places." if restores_file else None
-    if _have_same_node(own, shared):
+    if is_backup and _have_same_node(own, shared):
         return f"{shared.home} and {own.home} have the keys of the same node, so one of them may be an old copy."
     if needs_gate and not (own.home / "gate").exists():
         return f"Your own data folder, {own.home}, has no gate."

@@ -1,5 +1,7 @@
 """`moot backup`: write the node's data folder to one file."""
 
+import os
+
 import click
 
 from node.cli.terminal.advice import print_advice
@@ -52,8 +54,10 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
 
     from node.cli.commands._shared_home import choose_home
     from node.cli.terminal.passphrase import choose_passphrase
+    from node.engine.councils.waiting_bundles import BUNDLE_PATTERN, is_from_log
     from node.engine.home.backup_reminder import record_backup, record_copy
     from node.runtime.maintenance.backup import create_backup
+    from node.runtime.maintenance.backup_comparison import DAMAGED_PARTS
     from node.runtime.maintenance.kept_backups import list_kept_backups
 
     if caller.passphrase_fd is not None and not encrypt:
@@ -75,6 +79,11 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
             print_notes(
                 f"{kept.path} was kept on {format_time(kept.set_aside)}, and may have something that this computer has lost. {_DELETION_ADVICE}"
             )
+    if any(map(is_from_log, caller.config().home.glob(BUNDLE_PATTERN))):
+        print_notes(
+            f"Records from a repair or a restore still wait in {caller.config().home / BUNDLE_PATTERN}, and backups leave these files out. "
+            "The running node adds the records once it has all earlier ones. Make another backup then, and keep your older backups until then."
+        )
     if caller.as_json:
         return print_json(
             {
@@ -90,10 +99,17 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
         )
     print_lines(f"Backed up to {file}: {clean_text(backup.describe())} ({backup.bytes / 1_000_000:.1f} MB).")
     print_lines(f"Data folder: {caller.config().home}")
-    if backup.earlier is not None:
+    if DAMAGED_PARTS in backup.losses:
+        print_lines(
+            f"The earlier backup is damaged, so it can be neither compared nor restored. Check its disk. It is kept as {backup.earlier}, since an expert may be able to read parts of it."
+        )
+        print_lines(_DELETION_ADVICE)
+    elif backup.earlier is not None:
         print_advice(
             f"The earlier backup has something that this one lacks ({clean_text(', '.join(backup.losses))}), so it is kept as {backup.earlier}. To restore what was lost, type 'moot node stop', then: moot restore {quote_argument(str(backup.earlier))}"
         )
+        if os.environ.get("MOOT_HOME"):
+            print_lines(f"Keep MOOT_HOME set to {caller.config().home} for both commands.")
         print_lines(_DELETION_ADVICE)
     if not is_on_other_disk:
         print_lines(

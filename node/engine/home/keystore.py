@@ -371,6 +371,16 @@ def has_same_keys(first: bytes, second: bytes) -> bool:
     return one == other or (is_sealed_again and (one.person, one.device) == (other.person, other.device))
 
 
+def shares_node_seed(first: bytes, second: bytes) -> bool:
+    """Return whether two key files of nodes have a secret in common, as a damaged file and its original do."""
+    try:
+        one = msgspec.json.decode(first, type=_NodeFile)
+        other = msgspec.json.decode(second, type=_NodeFile)
+    except (msgspec.MsgspecError, UnicodeDecodeError):
+        return False
+    return one.host_seed == other.host_seed or one.teller_seed == other.teller_seed
+
+
 def _derive_key(passphrase: bytes, kdf: _Argon2id) -> bytes:
     return argon2id.kdf(SecretBox.KEY_SIZE, passphrase, kdf.salt, opslimit=kdf.passes, memlimit=kdf.memory)
 

@@ -57,15 +57,16 @@ def copy_lone_log(path: Path, folder: Path) -> Path | None:
 
 
 def is_unsalvageable(path: Path) -> bool:
-    """Return whether the database at `path` is so damaged that no operation can be read.
+    """Return whether the database at `path` is damaged, and has no operation that can be read.
 
-    A repair would save nothing then.
+    A repair refuses such a database, also one that never had a council.
     """
     if is_blank(path):
         return False  # The write-ahead log may contain all the data.
     with suppress(sqlite3.Error), closing(connect_read_only(path)) as db:
-        db.execute("select 1 from operations limit 1").fetchone()
-        return False
+        has_operation = db.execute("select 1 from operations limit 1").fetchone() is not None
+        if has_operation or db.execute("pragma integrity_check(1)").fetchone() == ("ok",):
+            return False
     with closing(SalvageReader(path)) as reader:
         return next(reader.list_operations(), None) is None
 

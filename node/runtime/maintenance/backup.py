@@ -24,7 +24,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from node.engine.home.config import Config
-from node.engine.home.keystore import Keystore, find_key_owner
+from node.engine.home.keystore import Keystore, find_key_owner, shares_node_seed
 from node.engine.home.start_record import check_database_present, check_node_keys
 from node.engine.storage.database import copy_database
 from node.errors import Refused, StoreFailed
@@ -118,11 +118,8 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
         councils = operations = 0
         if config.database_path.exists():
             councils, operations = copy_database(config.database_path, copy)
-            if is_replacing and has_changed_records(copy):
-                raise Refused(
-                    "store",
-                    f"{config.database_path} is damaged, so {file} was not replaced. Repair it with 'moot repair', or choose another name for this backup.",
-                )
+            if is_replacing:
+                _check_copy(config, copy, file)
             pack_payers(config.home, copy)
             digests[DATABASE_FILE] = hash_file(copy)
         manifest = Manifest("folkmoot backup", choose_format_version(digests), now, digests)
@@ -149,6 +146,21 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
         earlier=earlier,
         losses=losses,
         receipts=len(receipts),
+    )
+
+
+def _check_copy(config: Config, copy: Path, file: Path) -> None:
+    """Raise `Refused` if the copy of the database for the backup `file` is damaged, and say where the fault lies."""
+    if not has_changed_records(copy):
+        return
+    if has_changed_records(config.database_path, running=True):
+        raise Refused(
+            "store",
+            f"{config.database_path} is damaged, so {file} was not replaced. Repair it with 'moot repair', or choose another name for this backup.",
+        )
+    raise Refused(
+        "file",
+        f"The database is intact, but its new copy is damaged, so {file} was not replaced. The disk of {copy.parent.parent} may be failing. Check it, or use another one.",
     )
 
 
@@ -184,10 +196,14 @@ def _check_destination(config: Config, file: Path, digests: dict[str, str], pass
     if passphrase is None and is_encrypted(file):
         raise Refused("backup-other", f"{file} is encrypted. To replace it, add --encrypt. Or choose another name.")
     has_manifest = False
+    saved_key = b""
     try:
         with open_archive(file, passphrase) as tar:
             manifest = read_manifest(tar.next(), tar, file)
             is_own_backup = _is_own_backup(config, digests, tar, manifest)
+            if not is_own_backup and NODE_KEY_FILE in digests:
+                with contextlib.suppress(Refused):  # Another node's backup is refused below, even if it is damaged.
+                    saved_key = read_small_file(tar, NODE_KEY_FILE)
         has_manifest = True
     except Refused as refused:
         if refused.rule == "backup-passphrase":
@@ -198,6 +214,12 @@ def _check_destination(config: Config, file: Path, digests: dict[str, str], pass
         is_own_backup = refused.rule == "backup-damaged"
     except (tarfile.TarError, OSError):
         is_own_backup = False
+    if saved_key and shares_node_seed(saved_key, private_files.read(config.node_key_path)):
+        raise Refused(
+            "backup-other",
+            f"{config.node_key_path} differs from its copy in {file}, so that backup was not replaced. One of the two is probably damaged. "
+            "If the node worked when the backup was made, stop the node, move node.key to another folder, and restore the backup. Otherwise choose another name.",
+        )
     if not is_own_backup:
         raise Refused(
             "backup-other", f"{file} already exists, and is not a backup of this computer's data. Choose another name."

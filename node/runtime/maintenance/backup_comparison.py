@@ -3,7 +3,7 @@
 import shutil
 import tarfile
 from collections.abc import Iterator
-from contextlib import closing, suppress
+from contextlib import closing
 from hashlib import sha256
 from pathlib import Path
 from typing import Final
@@ -29,6 +29,7 @@ from node.runtime.maintenance.backup_payers import has_lost_payers
 from node.runtime.maintenance.lost_records import find_lost_records
 from node.runtime.maintenance.repair import REPAIR_FACT
 
+DAMAGED_PARTS: Final = "damaged parts that could not be compared"
 _EMPTY_DIGEST: Final = sha256().hexdigest()
 
 
@@ -37,21 +38,26 @@ def list_losses(
 ) -> tuple[str, ...]:
     """Describe what only the backup `file` has, in phrases such as `2 operations`. Raise `OSError` if a disk fails.
 
-    Damaged parts of `file` do not count.
+    If damage prevents the comparison, the last phrase is `DAMAGED_PARTS`.
 
     new, small_files, database: the parts of the new backup. The earlier database is unpacked beside `database`.
     """
     losses: list[str] = []
     try:
-        with suppress(tarfile.TarError), open_archive(file, passphrase) as tar, open_folder_beside(database) as folder:
+        with open_archive(file, passphrase) as tar, open_folder_beside(database) as folder:
             old = read_manifest(tar.next(), tar, file)
             losses += _compare_manifests(old, new)
             losses += _compare_keys(tar, old, small_files)
             if _unpack_database(tar, old, folder / DATABASE_FILE):
                 losses += _compare_databases(folder / DATABASE_FILE, database)
+            elif DATABASE_FILE in old.files:
+                losses.append(DAMAGED_PARTS)
+    except tarfile.TarError:
+        losses.append(DAMAGED_PARTS)
     except Refused as refused:
         if refused.rule != "backup-damaged":
             raise
+        losses.append(DAMAGED_PARTS)
     return tuple(losses)
 
 

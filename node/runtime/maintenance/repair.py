@@ -129,12 +129,14 @@ def repair_database(config: Config, *, anew: bool = False) -> RepairResult:
     return result
 
 
-def has_changed_records(database: Path) -> bool:
-    """Return whether an operation or attachment in a database differs from what was signed. No node may be using it.
+def has_changed_records(database: Path, *, running: bool = False) -> bool:
+    """Return whether an operation or attachment in a database differs from what was signed.
 
     SQLite has no checksums, so it reads and copies such data without an error.
+
+    running: whether a node may be using the database.
     """
-    with contextlib.closing(SalvageReader(database)) as reader:
+    with contextlib.closing(SalvageReader(database, running=running)) as reader:
         for row, _, id, raw in reader.list_operations():
             try:
                 references = _decode_verified(id, raw).operation.contents

@@ -68,7 +68,11 @@ def test_root_chooses_between_two_folders_of_one_node(root: Administrator, tmp_p
     follow(root.moot("restore", str(file)).err, "For your own")
     store(own, talk(world, "a year of decisions"))
     before = file.read_bytes()
-    for args in (("backup", "--encrypt", str(file)), ("restore", str(file)), ("repair", "--anew", "--json")):
+    for args in (("restore", str(file)), ("repair", "--anew", "--json")):
+        done = ok(root.moot(*args))
+        assert f"Using your own data folder, {own}." in done.err
+        assert f"MOOT_HOME={shared.path} " in done.err
+    for args in (("backup", "--encrypt", str(file), "--json"), ("gate", "backup", str(file.parent))):
         refused = root.moot(*args)
         assert refused.code == 1
         for home in (shared.path, own):

@@ -10,6 +10,7 @@ import pytest
 import trio
 
 from node.engine.home.keystore import Keystore
+from node.engine.storage.database import copy_database
 from node.engine.storage.store import Store
 from node.runtime.maintenance.kept_backups import choose_kept_path, list_kept_backups
 from node.support import private_files
@@ -22,6 +23,7 @@ from tests.support.backups.home_scenes import (
     held_in,
     ids,
     ok,
+    spoil,
     start,
     store,
     talk,
@@ -157,3 +159,55 @@ def test_kept_backups_are_listed_with_their_times(tmp_path):
     former.touch()
     Path(f"{file}.before-the-move").touch()
     assert [kept.set_aside for kept in list_kept_backups(file)] == [5000, 6000, former.stat().st_ctime_ns // 10**6]
+
+
+@pytest.mark.parametrize("damage", [lambda data: data.replace(b"Mill 5", b"Mill 4"), lambda data: data[:-20_000]])
+def test_a_damaged_backup_is_kept_without_the_advice_to_restore_it(tmp_path, damage):
+    home, _ = used_home(tmp_path, people=())
+    file = tmp_path / "stick" / "mill.backup"
+    damaged = damage(file.read_bytes())
+    file.write_bytes(damaged)
+    LOSSES["1 operation"](home.path)
+    done = ok(home.moot("backup", str(file)))
+    (kept,) = list_kept_backups(file)
+    assert kept.path.read_bytes() == damaged
+    assert "The earlier backup is damaged" in done.out
+    assert f"moot restore {kept.path}" not in done.out
+
+
+def test_a_backup_says_that_it_lacks_records_that_wait(tmp_path):
+    home, _ = used_home(tmp_path, people=())
+    file = str(tmp_path / "stick" / "mill.backup")
+    LOSSES["1 operation"](home.path)
+    assert f"Keep MOOT_HOME set to {home.path} " in ok(home.moot("backup", file)).out
+    (kept,) = list_kept_backups(Path(file))
+    ok(home.moot("restore", str(kept.path)))
+    assert "still wait" in ok(home.moot("backup", file)).err
+    start(home.path)
+    assert "still wait" not in ok(home.moot("backup", file)).err
+
+
+@pytest.mark.parametrize("seed", ["host_seed", "teller_seed"])
+def test_a_changed_bit_of_the_nodes_key_is_named(tmp_path, seed):
+    home, _ = used_home(tmp_path, people=())
+    file = str(tmp_path / "stick" / "mill.backup")
+    change_letter(home.config.node_key_path, seed)
+    assert "node.key differs from its copy" in home.moot("backup", file).err
+    home.config.node_key_path.rename(tmp_path / "moved")
+    ok(home.moot("restore", file))
+    ok(home.moot("backup", file))
+
+
+def test_a_stick_that_changes_data_is_not_called_a_damaged_database(tmp_path, monkeypatch):
+    home, _ = used_home(tmp_path, people=())
+    file = tmp_path / "stick" / "mill.backup"
+    before = file.read_bytes()
+
+    def copy_to_bad_stick(path: Path, target: Path) -> tuple[int, int]:
+        counts = copy_database(path, target)
+        spoil(target, 3)
+        return counts
+
+    monkeypatch.setattr("node.runtime.maintenance.backup.copy_database", copy_to_bad_stick)
+    assert f"The disk of {file.parent} may be failing" in home.moot("backup", str(file)).err
+    assert file.read_bytes() == before

@@ -1,6 +1,8 @@
 """Restoring a backup into a data folder of which some parts have survived."""
 
+import sqlite3
 import time
+from contextlib import closing
 from random import Random
 
 import pytest
@@ -59,3 +61,19 @@ def test_a_list_that_outlives_its_database_opens_no_council(tmp_path, state):
         assert rooms.by_label[MILL].state == state
         if state == "blocked":
             assert rooms.by_label[MILL].closed_until >= now + 30 * DAY_SECONDS
+
+
+@pytest.mark.parametrize("table", ["facts", "peers"])
+def test_a_damaged_database_without_councils_is_restored(tmp_path, table):
+    host, _ = used_host(tmp_path, (MILL,))
+    with closing(sqlite3.connect(host.config.database_path)) as db:
+        query = "select (rootpage - 1) * page_size from sqlite_master, pragma_page_size where name = ?"
+        (offset,) = db.execute(query, (table,)).fetchone()
+    with host.config.database_path.open("r+b") as file:
+        file.seek(offset)
+        file.write(bytes(100))
+    assert "moot restore" in host.moot("repair").err
+    restore(host)
+    assert "Nothing is damaged" in ok(host.moot("repair")).out
+    with open_registry(host) as rooms:
+        assert MILL in rooms.by_label
