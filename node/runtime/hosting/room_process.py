@@ -257,6 +257,7 @@ async def _run(
             pages = RoomPages(node, start.about)
             tasks = RoomTasks(node, pages.hall, start)
             if tasks.is_lost():
+                assert node.teller.orphans is not None  # Only a passive node has none.
                 await node.teller.orphans.submit_unblocked()  # A restore may have left its records beside the log.
                 if tasks.is_lost():
                     return None
