@@ -54,9 +54,8 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
 
     from node.cli.commands._shared_home import choose_home
     from node.cli.terminal.passphrase import choose_passphrase
-    from node.engine.councils.waiting_bundles import BUNDLE_PATTERN, is_from_log
     from node.engine.home.backup_reminder import record_backup, record_copy
-    from node.runtime.maintenance.backup import create_backup
+    from node.runtime.maintenance.backup import create_backup, find_waiting_records
     from node.runtime.maintenance.backup_comparison import DAMAGED_PARTS
     from node.runtime.maintenance.kept_backups import list_kept_backups
 
@@ -79,9 +78,9 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
             print_notes(
                 f"{kept.path} was kept on {format_time(kept.set_aside)}, and may have something that this computer has lost. {_DELETION_ADVICE}"
             )
-    if any(map(is_from_log, caller.config().home.glob(BUNDLE_PATTERN))):
+    if waiting := find_waiting_records(caller.config()):
         print_notes(
-            f"Records from a repair or a restore still wait in {caller.config().home / BUNDLE_PATTERN}, and backups leave these files out. "
+            f"Records from a repair or a restore still wait in {waiting}, and backups leave these files out. "
             "The running node adds the records once it has all earlier ones. Make another backup then, and keep your older backups until then."
         )
     if caller.as_json:

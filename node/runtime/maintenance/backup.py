@@ -23,6 +23,7 @@ from collections.abc import Callable, Iterator
 from hashlib import sha256
 from pathlib import Path
 
+from node.engine.councils.waiting_bundles import BUNDLE_PATTERN, is_from_log
 from node.engine.home.config import Config
 from node.engine.home.keystore import Keystore, find_key_owner, shares_node_seed
 from node.engine.home.start_record import check_database_present, check_node_keys
@@ -53,7 +54,7 @@ from node.runtime.maintenance.repair import has_changed_records
 from node.runtime.maintenance.restore import is_unused_home, restore_backup, verify_backup
 from node.support import private_files
 
-__all__ = ["Backup", "create_backup", "is_unused_home", "restore_backup", "verify_backup"]
+__all__ = ["Backup", "create_backup", "find_waiting_records", "is_unused_home", "restore_backup", "verify_backup"]
 
 
 def create_backup(
@@ -76,6 +77,13 @@ def create_backup(
         with contextlib.suppress(OSError):  # `_write_backup` reports errors about the folder.
             stack.enter_context(private_files.lock_folder(file.absolute().parent, on_wait))
         return _write_backup(config, file, now, passphrase)
+
+
+def find_waiting_records(config: Config) -> Path | None:
+    """Return the pattern of the files in which restored records wait, or None if none do. Backups leave them out."""
+    if any(map(is_from_log, config.home.glob(BUNDLE_PATTERN))):
+        return config.home / BUNDLE_PATTERN
+    return None
 
 
 def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None) -> Backup:
