@@ -64,7 +64,12 @@ class Record:
 def unpack(file: Path) -> Iterator[Path]:
     """Yield a temporary folder with the files of a backup."""
     with TemporaryDirectory() as folder, open_archive(file, PASSPHRASE.encode()) as archive:
-        archive.extractall(folder, filter="data")
+        # Debian 12's Python has no filters for `extractall`, and later ones warn without a filter.
+        for member in archive:
+            path = Path(folder, member.name)
+            path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            path.touch(mode=0o600)
+            path.write_bytes(archive.extractfile(member).read())
         yield Path(folder)
 
 
