@@ -142,7 +142,7 @@ def test_payments_are_assigned_to_pledges_and_to_a_budget(co_op: CoOp) -> None:
         form.get_by_label("How much?").fill(amount)
         form.get_by_label("What was it?").fill(what)
         form.locator("[name=on]").select_option(value=decision)
-        form.get_by_label("Paid with money from the common fund").check()
+        form.get_by_label("Paid in cash from the common fund").check()
         form.get_by_role("button", name="Record it").click()
         expect(lea.get_by_text(f"There is €{balance}.00 in the common fund.")).to_be_visible()
     follow_links(lea, "Name the decision")

@@ -63,7 +63,7 @@ def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: RunningHall, pho
     ada.goto(f"{hall.path}/till")
     assert find_barriers(ada) == []
     expect(ada.get_by_role("link", name="The receipt").first).to_be_visible()
-    ada.get_by_role("button", name="I paid it back: Ben bought something for us: €12.34.").click()
+    ada.get_by_role("button", name="I paid it back in cash: Ben bought something for us: €12.34.").click()
     ben.get_by_role("button", name="Yes: The common fund paid you €12.34.").click()
     expect(ben.get_by_role("heading", name="Is this correct?")).to_have_count(0)
 

@@ -1,4 +1,4 @@
-"""The accounts as files: spreadsheets, and journals for accounting programs."""
+"""What all accounts share: exports, the hashes of imported lines, and warnings about repeated entries."""
 
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
@@ -7,9 +7,12 @@ from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
 from node.features.accounts.account_exports_queries import export_accounts
 from node.features.accounts.imported_lines_queries import build_imported_marks
+from node.features.accounts.repeats_queries import list_repeats
+from node.features.accounts.repeats_schemas import RepeatAnswer
 from node.features.accounts.schemas import MarksAnswer
 from node.formats.i18n.languages import load_language, parse_accept_language
 from node.views.messages.people import PeopleNames
+from protocol.ids import parse_operation_id
 
 
 @get("/v1/councils/{council:str}/book/{file:str}", media_type="*/*")
@@ -34,4 +37,14 @@ def marked(local: NodeDependency, council: FromPath[str]) -> MarksAnswer:
     return build_imported_marks(local.get_council(council))
 
 
-ROUTES = hooks.api_routes.provide([marked, saved])
+@get("/v1/councils/{council:str}/repeats/{entry:str}", sync_to_thread=False)
+def get_repeats(local: NodeDependency, council: FromPath[str], entry: FromPath[str]) -> list[RepeatAnswer]:
+    """Return a warning if a typed entry may repeat an earlier one. The list is empty otherwise.
+
+    entry: the id of an entry, or of a bill, whose shares can each get a warning.
+    """
+    target = local.get_council(council)
+    return list_repeats(local.service, target, PeopleNames(local.service, target), parse_operation_id(entry))
+
+
+ROUTES = hooks.api_routes.provide([marked, saved, get_repeats])

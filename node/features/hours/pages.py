@@ -12,6 +12,7 @@ from litestar.params import FromQuery
 
 from node.features.accounts.amounts_messages import format_duration
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
+from node.features.accounts.repeats_pages import build_repeat_views
 from node.features.hours import messages, queries
 from node.features.hours.intercouncil_queries import list_parent_hours as beyond
 from node.features.hours.schemas import EntryAnswer
@@ -83,6 +84,7 @@ def show_hours(
         "hours.html",
         "us",
         it=hours,
+        repeats=build_repeat_views(visit, "hours"),
         balance=messages.describe_balance(hours, reader),
         asked=[_build_entry_view(visit, entry) for entry in hours.asked],
         several=[(messages.describe_entries_of_author(batch, reader), batch) for batch in hours.several[:_MAX_AUTHORS]],

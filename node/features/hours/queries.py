@@ -6,8 +6,9 @@ from datetime import date
 from typing import Final, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
-from node.features.accounts.corrected_entries_queries import is_first_reversal
+from node.features.accounts.corrected_entries_queries import is_first_reversal, list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
+from node.features.accounts.repeats_queries import MAX_DAYS_APART
 from node.features.accounts.silent_entries_queries import find_silence, select_most_urgent
 from node.features.hours.schemas import AlikeAnswer, EntryAnswer, HoursAnswer, SeveralAnswer
 from node.views.messages.discussion.attachments import attachment_text
@@ -25,8 +26,6 @@ MAX_ASKED: Final = 20
 """The maximum number of entries about hours that someone is asked to confirm at a time, since anyone can record any
 number.
 """
-_MAX_DAYS_APART: Final = 3
-"""The maximum number of days between two accounting entries that may be about the same help."""
 
 
 def build_hours(
@@ -259,8 +258,9 @@ def _find_possible_duplicates(
     own_entries: all entries about help given or received by `me`.
     """
     by_pair = defaultdict[tuple[bytes, bytes], list[SignedEntry[Entry]]](list)
+    corrected = list_corrected_entries(council)
     for entry in own_entries:
-        if council.book.is_gift(entry):
+        if council.book.is_gift(entry) or entry.id in corrected:
             continue
         by_pair[_split_entry(entry)[:2]].append(entry)
     duplicates = {}
@@ -286,6 +286,6 @@ def _is_possible_duplicate(entry: SignedEntry[Entry], other: SignedEntry[Entry],
     """
     gap = date.fromisoformat(entry.body.day) - date.fromisoformat(other.body.day)
     is_repeat = other.author == entry.author and other.body.lines == entry.body.lines
-    return abs(gap.days) <= _MAX_DAYS_APART and (
+    return abs(gap.days) <= MAX_DAYS_APART and (
         other.author == me or (is_repeat and (other.depth, other.id) < (entry.depth, entry.id))
     )

@@ -14,6 +14,7 @@ from node.features.accounts.amounts import UnclearAmount, guess_currency, list_c
 from node.features.accounts.amounts_messages import describe_amount_error
 from node.features.accounts.bill_splitting import split_bill
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
+from node.features.accounts.repeats_pages import build_repeat_views
 from node.features.accounts.settlement import Transfer
 from node.features.money import messages
 from node.features.money import queries as paid
@@ -119,6 +120,7 @@ def show_money(visit: VisitDependency, what: FromQuery[str] = "") -> Response[st
         "money.html",
         "us",
         it=money,
+        repeats=build_repeat_views(visit, "money"),
         evens=[messages.describe_recorded_payments(plan, reader) for plan in money.evens],
         owed=[(debt, messages.describe_debt(debt, reader)) for debt in money.owed if debt not in later_debts],
         since=reader.language.gettext(messages.LATER_DEBTS_HEADING),

@@ -11,6 +11,9 @@ from node.views.messages.hooks import OperationTexts
 from node.views.messages.reader_context import Reader, join_names
 
 FUND_DEBT: Final = gettext_noop("You owe the common fund %(words)s in contributions.")
+CASH_NOTICE: Final = gettext_noop(
+    "This is recorded as cash. If it was a transfer, a treasurer marks it as the same payment when importing the bank statement."
+)
 LOCATION_NOTICE: Final = gettext_noop(
     "This shows whose money it is. The money itself is in the cash box and at the bank."
 )

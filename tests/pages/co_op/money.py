@@ -76,7 +76,7 @@ def overspend_budget(co_op: CoOp) -> None:
     for what, amount, left in (("Ramp", "900", "1,100"), ("Van", "850", "250")):
         form.get_by_label("How much?").fill(amount)
         form.get_by_label("What was it?").fill(what)
-        form.get_by_label("Paid with money from the common fund").check()
+        form.get_by_label("Paid in cash from the common fund").check()
         form.get_by_role("button", name="Record it").click()
         expect(lea.get_by_text(f"There is €{left}.00 in the common fund.")).to_be_visible()
         co_op.open(LEA, "/till")  # Here, no decision is chosen.

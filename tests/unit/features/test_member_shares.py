@@ -121,7 +121,8 @@ async def test_a_repayment_above_the_stake_is_refused_by_the_form_and_flagged_by
             c.people["Cyd"].person, "/till"
         )
         buttons = find_buttons(await hall.page(ada, "/till"), "/till")
-        assert [button.act for button in buttons if format_operation_id(second) in button.about] == ["putRight"]
+        acts = [button.act for button in buttons if format_operation_id(second) in button.about]
+        assert acts == ["putRight", "putRight"], "in the warning about a repeat, and in the list"
         yes(c, "Ben", first, 0)
         yes(c, "Ben", second, 0)
         report = read(c, get_period_sums, "EUR", None)

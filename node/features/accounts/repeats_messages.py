@@ -1,0 +1,39 @@
+"""Translated warnings about a typed entry that may repeat an earlier one."""
+
+from node.features.accounts.amounts_messages import format_duration
+from node.features.accounts.repeats_schemas import RepeatAnswer
+from node.formats.i18n.languages import Language
+from node.views.messages.reader_context import Reader
+from protocol.council.units import MINUTES
+
+
+def format_repeated_amount(repeat: RepeatAnswer, language: Language) -> str:
+    """Format the entry's money or duration."""
+    if repeat.unit == MINUTES:
+        return format_duration(repeat.amount, language)
+    return language.money(repeat.amount, repeat.unit)
+
+
+def describe_earlier_entry(repeat: RepeatAnswer, reader: Reader) -> str:
+    """Say who recorded the amount before, and for which day."""
+    language = reader.language
+    earlier = repeat.earlier
+    values = {
+        "name": earlier.author.name,
+        "amount": format_repeated_amount(repeat, language),
+        "date": language.format_calendar_day(earlier.day, reader.now),
+    }
+    if earlier.bank:
+        return language.gettext("A bank payment of %(amount)s is already recorded for %(date)s.", **values)
+    if earlier.author.membership == reader.me:
+        return language.gettext("You already recorded the same for %(date)s.", **values)
+    return language.gettext("%(name)s already recorded the same for %(date)s.", **values)
+
+
+def describe_remedy(repeat: RepeatAnswer, language: Language) -> str:
+    """Say what the author can do if the entry is a duplicate."""
+    if repeat.withdraw or repeat.reverse:
+        return language.gettext("If it only happened once, undo your new entry. Otherwise, there is nothing to do.")
+    if repeat.book == "till":
+        return language.gettext("If it only happened once, ask a treasurer to undo your new entry.")
+    return language.gettext("You cannot undo this entry. If it only happened once, tell the people involved.")

@@ -1,0 +1,51 @@
+"""Tests of the warning that a member gets on a phone after recording the same twice."""
+
+from collections.abc import Callable
+
+import pytest
+from playwright.sync_api import Locator, Page, expect
+
+from tests.pages.halls import ADA, Phones, RunningHall, find_barriers
+
+
+def record_twice_and_undo(page: Page, act: str, fill: Callable[[Locator], None]) -> None:
+    form = page.locator(f"form[data-act={act}]")
+    button = form.get_by_role("button", name="Record it", include_hidden=True)
+    warning = page.get_by_role("group", name="This may be recorded twice")
+    for count in (0, 1):
+        expect(button).to_be_enabled()
+        fill(form)
+        form.get_by_label("What was it?").fill(f"shelves {count}")
+        button.click()
+        expect(page.get_by_text(f"shelves {count}").first).to_be_visible()
+        expect(warning).to_have_count(count)
+    expect(warning).to_be_in_viewport(ratio=0.9)
+    expect(warning).to_be_focused()
+    assert find_barriers(page) == []
+    warning.get_by_role("button", name="Undo").click()
+    expect(warning).to_have_count(0)
+
+
+@pytest.mark.long
+def test_a_repeated_entry_gets_a_warning_whose_button_undoes_it(hall: RunningHall, phones: Phones) -> None:
+    def fill_amount(form: Locator) -> None:
+        form.get_by_label("How much?").fill("33 CHF")
+
+    def fill_cash(form: Locator) -> None:
+        fill_amount(form)
+        form.get_by_label("Paid in cash from the common fund").check()
+
+    def fill_hours(form: Locator) -> None:
+        form.get_by_label("Someone helped me").check()
+        form.get_by_label("Who was it?").select_option(label="Ben")
+
+    ada = phones.of(ADA)
+    ada.goto(f"{hall.path}/money")
+    record_twice_and_undo(ada, "paid", fill_amount)
+    expect(ada.locator("#owed")).to_contain_text("22.00")
+    ada.goto(f"{hall.path}/till")
+    record_twice_and_undo(ada, "bought", fill_cash)
+    expect(ada.locator("#there")).to_contain_text("33.00")
+    ada.goto(f"{hall.path}/hours")
+    record_twice_and_undo(ada, "hours", fill_hours)
+    expect(ada.locator("#entries")).to_contain_text("wrong after all")

@@ -1,0 +1,170 @@
+"""Whoever types what is already recorded gets a warning, and a command that undoes the new entry."""
+
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from node.client import Client
+from node.features.accounts.repeats_queries import list_repeats
+from node.views.messages.people import PeopleNames
+from protocol.ids import parse_operation_id
+from tests.support.accounts.bank_files import Line
+from tests.support.accounts.desks import Desk, new_desk, type_cash
+from tests.support.accounts.treasury import Treasury
+from tests.support.nodes.homes import CommandResult
+from tests.support.nodes.shared_computer import found_mill
+
+WARNING = "Warning: this may be recorded twice."
+
+
+@pytest.fixture(scope="module")
+def mill(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Treasury]:
+    """Ana, the treasurer, with Ben and Cleo. Each test uses amounts of its own."""
+    folder = tmp_path_factory.mktemp("mill")
+    with found_mill(folder) as hall:
+        yield Treasury(hall.home, folder)
+
+
+def run(mill: Treasury, line: str) -> CommandResult:
+    """Run a command that signs, whose first word is the member's name."""
+    who, *words = line.split()
+    done = mill.moot(*words, who=who)
+    assert done.code == 0, done.err
+    return done
+
+
+def read_book(mill: Treasury, who: str, book: str) -> Any:
+    return mill.home.moot("--as", who, book, "list", "--json").json
+
+
+def follow_advice(mill: Treasury, who: str, warned: CommandResult) -> None:
+    assert warned.err.count(WARNING) == 1
+    run(mill, f"{who} {warned.err.partition(': moot ')[2]}")
+
+
+def confirm_all_and_read_balance(mill: Treasury, book: str) -> int:
+    """Confirm whatever waits, and return the cash in the fund, or else Ben's balance."""
+    for who in ("ana", "ben", "cleo"):
+        for entry in read_book(mill, who, book)["asked"]:
+            assert not entry.get("twice")
+            assert entry.get("undoes") or not entry.get("alike")
+            run(mill, f"{who} {book} yes {entry['entry']}")
+    answer = read_book(mill, "ben", book)
+    if book == "hours":
+        return int(answer["balance"])
+    if book == "till":
+        return sum(purse["there"] for purse in answer["stands"])
+    return sum(debt["amount"] if debt["whom"]["name"] == "ben" else -debt["amount"] for debt in answer["owed"])
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("first", "second", "change"),
+    [
+        ("ben money gave 20EUR cleo", "cleo money got 20EUR ben", 2000),
+        ("ben money paid 33EUR supper", "ben money paid 33EUR supper", 2200),
+        ("cleo money got 12EUR ben", "ben money paid 36EUR lunch", 2400),
+        ("cleo money got 7EUR ben", "cleo money got 7EUR ben --json", 700),
+        ("ben hours gave 2h cleo", "cleo hours got 2h ben", 120),
+        ("ana hours got 3h ben", "ben hours gave 3h ana", 180),
+        ("ben till put 15EUR", "ana till put 15EUR", 1500),
+        ("ana till put 16EUR", "ben till put 16EUR", 1600),
+    ],
+)
+def test_a_repeat_counts_once_after_the_advised_command(mill: Treasury, first: str, second: str, change: int) -> None:
+    who, book = second.split()[:2]
+    before = confirm_all_and_read_balance(mill, book)
+    assert run(mill, first).err == ""
+    follow_advice(mill, who, run(mill, second))
+    assert confirm_all_and_read_balance(mill, book) == before + change
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("book", "words"), [("money", "gave 9EUR ana"), ("till", "bought 9EUR salt")])
+def test_whoever_has_to_confirm_a_repeat_is_told(mill: Treasury, book: str, words: str) -> None:
+    run(mill, f"ben {book} {words}")
+    warned = run(mill, f"ben {book} {words}")
+    assert "This is here twice." in mill.home.moot("--as", "ana", book, "list").out
+    follow_advice(mill, "ben", warned)
+    assert "This is here twice." not in mill.home.moot("--as", "ana", book, "list").out
+
+
+@pytest.mark.long
+def test_an_invoice_that_is_typed_after_its_import_can_be_undone(mill: Treasury) -> None:
+    run(mill, "ana till put 200EUR")
+    today = read_book(mill, "ana", "till")["moves"][0]["day"]
+    mill.bring("camt", [Line(today, -8820, "Waterworks", "water")], 100000)
+    before = mill.places()
+    warned = run(mill, "ana till bought 88.20 water --from-till")
+    assert "A bank payment of €88.20 is already recorded" in warned.err
+    follow_advice(mill, "ana", warned)
+    assert mill.places() == before
+
+
+@pytest.mark.long
+def test_a_terminal_says_which_entries_are_cash(mill: Treasury, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("node.features.till.command.is_read_at_terminal", lambda: True)
+    assert "recorded as cash" in run(mill, "ana till bought 2EUR tape --from-till").out
+    assert "cash" not in run(mill, "ben till bought 2EUR glue").out
+
+
+@pytest.mark.long
+def test_two_members_who_each_give_five_euros_get_no_warning(mill: Treasury) -> None:
+    assert [run(mill, f"{who} till put 5EUR").err for who in ("ben", "cleo")] == ["", ""]
+
+
+@pytest.mark.long
+def test_refunds_of_two_equal_purchases_get_no_warning(mill: Treasury) -> None:
+    for what in ("flour", "oil"):
+        purchase = run(mill, f"cleo till bought 4EUR {what} --json").json["entry"]
+        assert run(mill, f"ana till back {purchase}").err == ""
+
+
+@pytest.mark.long
+def test_entries_can_be_typed_if_the_node_lacks_the_route(mill: Treasury, monkeypatch: pytest.MonkeyPatch) -> None:
+    get = Client.get
+
+    def get_without_route(client: Client, path: str, *args: Any, **query: Any) -> Any:
+        return get(client, path.replace("/repeats/", "/unknown/"), *args, **query)
+
+    monkeypatch.setattr(Client, "get", get_without_route)
+    for command in ("money gave 21EUR cleo", "money paid 39EUR supper", "hours gave 1h ben", "till put 17EUR"):
+        assert run(mill, f"ana {command}").err == ""
+
+
+def is_warned(desk: Desk, entry: str) -> bool:
+    council = desk.world.council
+    return bool(list_repeats(desk.service, council, PeopleNames(desk.service, council), parse_operation_id(entry)))
+
+
+def test_only_the_later_entry_of_a_day_is_a_repeat_while_both_stand() -> None:
+    desk = new_desk()
+    entries = [type_cash(desk, day, -300) for day in ("2025-05-01", "2025-05-02", "2025-05-02")]
+    assert [is_warned(desk, entry) for entry in entries] == [False, False, True]
+    desk.undo(entries[1])
+    assert not is_warned(desk, entries[2])
+
+
+@pytest.mark.parametrize(
+    ("account", "amount", "day", "expected"),
+    [
+        (("ours", b""), -300, "2025-06-05", True),
+        (("ours", b""), -300, "2025-06-06", False),
+        (("ours", b""), 300, "2025-05-01", False),
+        (("home", b"flat 01"), 300, "2025-05-04", True),
+        (("home", b"flat 01"), 300, "2025-05-05", False),
+    ],
+)
+def test_cash_is_compared_with_bank_payments(account: tuple[str, bytes], amount: int, day: str, expected: bool) -> None:
+    desk = new_desk()
+    lines = [(*account, amount), ("place", b"bank", -amount)]
+    desk.sign("book.entry", day="2025-05-01", unit="EUR", lines=lines, mark=bytes(32))
+    assert is_warned(desk, type_cash(desk, day, amount, account)) == expected
+
+
+def test_a_contribution_that_is_typed_again_as_income_is_a_repeat() -> None:
+    desk = new_desk()
+    type_cash(desk, "2025-05-01", 5000, ("home", b"flat 01"), heading="contributions")
+    assert not is_warned(desk, type_cash(desk, "2025-05-01", 5000, ("home", b"flat 02"), heading="contributions"))
+    assert is_warned(desk, type_cash(desk, "2025-05-01", 5000))
