@@ -49,7 +49,7 @@ function showChoices(form) {
 
 async function readList(path, formData) {
   const file = formData.get("file"), text = formData.get("list"), choice = choices[formData.get("way")];
-  if (choice) return { ...choice, choices: [], left: "" };
+  if (choice) return { ...choice, choices: [] };
   const data = file?.size ? new Uint8Array(await file.arrayBuffer()) : new TextEncoder().encode(text);
   if (!data.length) throw new Error("none");
   return call(`${path}/orders/list`, data, "application/octet-stream");

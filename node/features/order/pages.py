@@ -307,7 +307,11 @@ async def read_list(visit: VisitDependency, body: RawBody) -> Response[Any]:
         return _build_refusal(told.describe_article_problem(ArticleProblem("many"), language))
     unit = find_usual_currency(visit.council) or guess_currency(visit.browser.headers.get("accept-language", ""))
     choices = [
-        {"words": told.describe_packs(sample, unit, language), "rows": choice.rows}
+        {
+            "words": told.describe_packs(sample, unit, language),
+            "rows": choice.rows,
+            "left": told.describe_skipped_lines(choice.skipped_lines, language),
+        }
         for choice, sample in zip(price_list.choices, price_list.list_samples(), strict=True)
     ]
     return Response(

@@ -36,11 +36,15 @@ class InterpretationOption(NamedTuple):
     price_basis: whether its prices are for a `pack` or a `piece`.
     taxed: whether tax is added to them.
     rows: the articles with the prices that follow from this, as text for the form that sets up a group order.
+    lines: the number of each row's line.
+    skipped_lines: the numbers of the lines without an article, or without a price in this interpretation's column.
     """
 
     price_basis: str
     taxed: bool
     rows: list[ArticleInput]
+    lines: Sequence[int]
+    skipped_lines: Sequence[int]
 
 
 class PriceList(NamedTuple):
@@ -56,10 +60,14 @@ class PriceList(NamedTuple):
     skipped_lines: Sequence[int] = ()
 
     def list_samples(self) -> list[list[ArticleInput]]:
-        """Return the same few articles of each choice, preferring those that show how the choices differ."""
-        variants = list(zip(*(choice.rows for choice in self.choices), strict=True))
-        shown = sorted(sorted(range(len(variants)), key=lambda index: -len(set(variants[index])))[:_SAMPLE_ROWS])
-        return [[choice.rows[index] for index in shown] for choice in self.choices]
+        """Return a few articles of each choice, preferring those that all have, and that show how they differ."""
+        by_line = [dict(zip(choice.lines, choice.rows, strict=True)) for choice in self.choices]
+
+        def rank(line: int) -> tuple[int, int]:
+            variants = [rows[line] for rows in by_line if line in rows]
+            return -len(variants), -len(set(variants))
+
+        return [[rows[line] for line in sorted(sorted(rows, key=rank)[:_SAMPLE_ROWS])] for rows in by_line]
 
 
 def parse_price_list(data: bytes) -> PriceList:
@@ -78,6 +86,8 @@ def parse_price_list(data: bytes) -> PriceList:
                     reading.price_basis,
                     reading.taxed,
                     [_format_article(row, reading, currency) for row in reading.articles],
+                    [row.line for row in reading.articles],
+                    reading.skipped_lines,
                 )
                 for reading in readings
             ]

@@ -163,10 +163,11 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListInterpreta
     readings = list(_match_price_columns(articles, amounts, prices))
     if prices == ["price"] and not any(row["unit"] or row["many"] for _, row, _ in articles):
         readings = readings[:1]  # Each row describes a pack, so its price is that of a pack.
-    # A price in a column that is not used would leave the article free of charge.
-    unpriced = {line for line, row, _ in articles if not any(_parse_price(amounts, row[kind]) for kind, _ in readings)}
-    articles = [article for article in articles if article[0] not in unpriced]
-    skipped = sorted([*skipped, *unpriced])
+    # A gap in the chosen column would leave the article free of charge.
+    unpriced = {
+        kind: {line for line, row, _ in articles if not _parse_price(amounts, row[kind])} for kind, _ in readings
+    }
+    articles = [article for article in articles if any(article[0] not in lines for lines in unpriced.values())]
     header = rows[header_index][1]
     discount_heading = header[columns["discount"]] if "discount" in columns else ""
     price_headings = [header[columns[kind]] for kind in prices]
@@ -181,9 +182,11 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListInterpreta
     interpretations: list[ListInterpretation] = []
     for discount, surcharge, taxed, (price, basis) in product(discounts, surcharges, tax_choices, readings):
         priced = [
-            _build_priced_article(amounts, *article, price, basis, taxed, discount, surcharge) for article in articles
+            _build_priced_article(amounts, *article, price, basis, taxed, discount, surcharge)
+            for article in articles
+            if article[0] not in unpriced[price]
         ]
-        interpretations.append(ListInterpretation(priced, basis, taxed, skipped))
+        interpretations.append(ListInterpretation(priced, basis, taxed, sorted([*skipped, *unpriced[price]])))
     return len(interpretations) == 1, interpretations
 
 

@@ -1,5 +1,7 @@
 """Tests of price lists as people copy them and wholesalers send them. The articles and prices are made up."""
 
+from random import Random
+
 import pytest
 
 from node.features.order.articles import ArticleInput, parse_articles
@@ -275,3 +277,16 @@ def test_an_article_without_a_pack_price_is_reported_instead_of_free() -> None:
     )
     assert [row.name for row in parsed.rows] == ["Pasta"]
     assert parsed.skipped_lines == [3]
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_a_gap_in_the_chosen_column_is_reported_instead_of_free(seed: int) -> None:
+    prices = ["1.50;", ";9.00", *Random(seed).choices(["1.50;", ";9.00", "2.00;12.00"], k=seed)]
+    rows = "".join(f"Pasta {line};6 x 500 g;{cells}\n" for line, cells in enumerate(prices, 2))
+    parsed = parse_price_list(f"Item;Pack size;Unit price;Price\n{rows}".encode())
+    gaps = {tuple(line for line, cells in enumerate(prices, 2) if cells == gap) for gap in prices[:2]}
+    assert {tuple(choice.skipped_lines) for choice in parsed.choices} == gaps
+    for choice, sample in zip(parsed.choices, parsed.list_samples(), strict=True):
+        assert all(float(row.price) for row in choice.rows)
+        assert len(choice.rows) + len(choice.skipped_lines) == len(prices)
+        assert set() < set(sample) <= set(choice.rows)
