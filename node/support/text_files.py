@@ -143,12 +143,12 @@ def _decode_by_line(data: bytes) -> tuple[str, tuple[str, ...]]:
 class LineError(Malformed):
     """Raised when a line of a file cannot be parsed.
 
-    line: its number, counted from 1.
+    line: its number, counted from 1; 0 if no single line is at fault.
     cell: the cell with the problem, if it is a single one.
     """
 
     def __init__(self, line: int, rule: str, message: str, cell: str = "") -> None:
-        super().__init__(rule, f"Line {line}: {message}")
+        super().__init__(rule, f"Line {line}: {message}" if line else message[:1].upper() + message[1:])
         self.line = line
         self.cell = cell
 

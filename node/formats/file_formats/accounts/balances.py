@@ -1,6 +1,7 @@
 """Compute each person's exact balance (given minus received) from an imported list of shared expenses or hours."""
 
 import re
+import unicodedata
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping
 from fractions import Fraction
@@ -9,7 +10,8 @@ from typing import Final
 from node.formats.file_formats.accounts.expense_headings import EVERYBODY_WORDS
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.formats.i18n.currencies import CURRENCY_SIGNS
-from node.support.text_files import raise_file_error, shorten_text
+from node.support.text_files import LineError, raise_file_error, shorten_text
+from node.support.unicode_forms import normalize
 from protocol.council.units import MINUTES, get_decimal_places
 from protocol.errors import Malformed
 
@@ -50,12 +52,24 @@ class RunningBalances:
         self._balances = defaultdict[str, defaultdict[str, Fraction]](lambda: defaultdict(Fraction))
 
     def resolve_name(self, cell: str) -> str:
-        """Return the name under which a person is listed: the first spelling of the name that was found in the file."""
+        """Return the name under which a person is listed: the first spelling of the name that was found in the file.
+
+        Raises `Malformed` for a second spelling with other accents, unless these tell two members apart. It can be a
+        slip or another person, and everyone's share depends on which.
+        """
         spelling = " ".join(cell.split())
         key = _normalize_name(cell)
         if self._member_counts[key] > 1:  # Only accents or punctuation tell these members apart.
             key = spelling.casefold()
-        return self._names.setdefault(key, spelling)
+        first = self._names.setdefault(key, spelling)
+        if first != spelling and _keep_letters(first) != _keep_letters(spelling):
+            raise LineError(
+                0,
+                "brought.accents",
+                f"It is unclear whether two people are called '{shorten_text(first)}' and '{shorten_text(spelling)}'. If so, add a surname to one of them. If not, write '{shorten_text(first)}' everywhere.",
+                shorten_text(first),
+            )
+        return first
 
     def is_known(self, cell: str) -> bool:
         """Return whether a cell is the name of a current member."""
@@ -123,6 +137,12 @@ class RunningBalances:
 def _normalize_name(name: str) -> str:
     """Normalize a name, so that `Zoë.` and `ZOE` are the same."""
     return normalize_words(name) or " ".join(name.split())
+
+
+def _keep_letters(name: str) -> str:
+    """Return the letters and accents of a name in lower case. The Turkish `ı` and `İ` count as `i`."""
+    folded = normalize("NFKD", name.replace("İ", "i").replace("ı", "i")).casefold()
+    return "".join(char for char in folded if char.isalpha() or unicodedata.combining(char))
 
 
 def _round_balances(balances: Mapping[str, Fraction], unit: str) -> dict[str, int]:

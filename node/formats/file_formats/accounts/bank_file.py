@@ -15,6 +15,7 @@ from zipfile import ZipFile
 
 from node.formats.file_formats.accounts.bank_headings import COLUMN_HEADINGS
 from node.formats.file_formats.accounts.bank_statement import Payment, PaymentBatch, Statement, add_closing_balance
+from node.formats.file_formats.accounts.cut_files import COMPARED_ROWS, check_last_row
 from node.formats.file_formats.accounts.qif import is_qif, qif_rows
 from node.formats.file_formats.accounts.unknown_tables import read_tables, split_by_delimiter
 from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
@@ -98,6 +99,9 @@ def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: 
         lines, is_uncertain = decode_lines(data)
         if not any(map(str.strip, lines)):
             raise Malformed("file.empty", "The file is empty. Download it from your bank again.")
+        if lines[-1] and not is_qif(lines):
+            for last_rows in split_by_delimiter(lines[-COMPARED_ROWS:]):
+                check_last_row(last_rows)
         statement = read_tables(
             [qif_rows(lines)] if is_qif(lines) else split_by_delimiter(lines), unit, layout_text, now
         )

@@ -11,6 +11,7 @@ from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
 from node.formats.file_formats.spreadsheets.text_tables import Row, parse_rows
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
 from node.support.text_files import raise_file_error, shorten_text
+from protocol.council.accounting.accounts import normalize_name
 from protocol.errors import Malformed
 
 _HOUSEHOLD_HEADINGS: Final = parse_phrases("""
@@ -46,6 +47,7 @@ def read_contributions(data: bytes, unit: str | None) -> tuple[str, dict[str, in
     name_column, amount_column = _find_columns(rows)
     reader = AmountReader(row[amount_column] for _, row in rows if amount_column < len(row))
     contributions: dict[str, int] = {}
+    seen = set[str]()
     for line, row in rows:
         name = " ".join(row[name_column].split()) if name_column < len(row) else ""
         if not name or normalize_words(name) in TOTAL_WORDS or len(row) <= amount_column or not row[amount_column]:
@@ -59,8 +61,9 @@ def read_contributions(data: bytes, unit: str | None) -> tuple[str, dict[str, in
                 "homes.amount",
                 f"'{shorten_text(row[amount_column])}' is not an amount that a household can contribute. Correct it.",
             )
-        if name in contributions:
+        if normalize_name(name) in seen:
             raise_file_error(line, "homes.twice", f"{shorten_text(name)} is listed twice. Delete one of the rows.")
+        seen.add(normalize_name(name))
         contributions[name] = to_smallest_unit(amount, unit, line)
     return unit, contributions
 

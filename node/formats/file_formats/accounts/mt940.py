@@ -1,6 +1,7 @@
 """Read MT940, an older format for statements: `:61:` begins a payment, `:86:` has the other side and the purpose."""
 
 import re
+from calendar import monthrange
 from collections.abc import Iterator, Sequence
 from datetime import date
 from fractions import Fraction
@@ -14,6 +15,7 @@ from node.formats.file_formats.accounts.bank_statement import (
     add_closing_balance,
     to_smallest_unit,
 )
+from node.formats.file_formats.accounts.cut_files import raise_cut_file, share_cents_format
 from node.support.text_files import raise_file_error
 
 _FIELD: Final = re.compile(r":(\d\d[A-Z]?):(.*)")
@@ -25,6 +27,8 @@ _PAYMENT_FIELD: Final = re.compile(
 
 Some add details in the next line.
 """
+_CUT_PAYMENT: Final = re.compile(r"[\d ]*(?:[A-Z]{1,3}[\d,.]*)?")
+"""The beginning of a payment, without the type of transaction that follows every amount."""
 _DETAIL_SEPARATOR: Final = re.compile(r"\d{3} ?([?>^~<])\d\d")
 """A character that begins each part of the details. German banks use `?`, others another one."""
 _DUTCH_DETAILS: Final = re.compile(r"/(NAME|REMI)/(.*?)(?=/[A-Z]{3,5}/|$)")
@@ -44,12 +48,15 @@ def read_mt940(lines: Sequence[str], default_currency: str | None = None) -> Sta
 
     default_currency: the currency to assume if the file names none before the payments.
     """
+    fields = list(_list_fields(lines))
+    if _is_cut(fields, lines):
+        raise_cut_file()
     payments = list[Payment]()
     unit = default_currency or ""
     expects_details = False
     account = ""
     balances = list[StatedBalance]()
-    for number, field, text in _list_fields(lines):
+    for number, field, text in fields:
         if field == "25":
             account = "".join(text.split())
         elif field in ("60F", "60M", "62F", "62M") and (match := _BALANCE.fullmatch(text)):
@@ -71,7 +78,31 @@ def read_mt940(lines: Sequence[str], default_currency: str | None = None) -> Sta
             if name or purpose:
                 payments[-1] = payments[-1]._replace(who=name or purpose, text=purpose if name else "")
             expects_details = False
-    return add_closing_balance(Statement([payment for payment in payments if payment.amount]), balances)
+    statement = add_closing_balance(Statement([payment for payment in payments if payment.amount]), balances)
+    if statement.missing and lines[-1].startswith(":62") and not share_cents_format(lines[-1:]):
+        raise_cut_file()  # The closing balance has lost digits.
+    return statement
+
+
+def _is_cut(fields: Sequence[tuple[int, str, str]], lines: Sequence[str]) -> bool:
+    """Return whether a file ends inside an amount, or before the closing balance of a statement that it began.
+
+    Interim reports have no balances. Whole lines that were copied from a statement, without its `:20:`, need none.
+    """
+    if not fields:
+        return False
+    start, last_tag, last_text = fields[-1]
+    if any(line.strip() == "-" or line.startswith("-}") for line in lines[start:]):
+        return False
+    if last_tag == "61" and _CUT_PAYMENT.fullmatch(last_text.strip()):
+        return True
+    is_open = False
+    for _, tag, text in fields:
+        if tag == "20" or (tag.startswith("60") and lines[-1]):
+            is_open = True
+        elif tag == "34F" or (tag.startswith("62") and (_BALANCE.match(text) or "\n" in text or tag != last_tag)):
+            is_open = False
+    return is_open and any(tag.startswith("60") for _, tag, _ in fields)
 
 
 def _list_fields(lines: Sequence[str]) -> Iterator[tuple[int, str, str]]:
@@ -108,10 +139,7 @@ def _parse_payment(number: int, text: str, unit: str) -> Payment:
         )
     year, month, day, booked, reversal, sign, digits, details = match.groups()
     try:
-        # Some banks give February 30 days.
-        value_date = date(
-            2000 + int(year), int(month), min(int(day), 28) if int(month) == 2 and int(day) <= 30 else int(day)
-        )
+        value_date = _build_date(2000 + int(year), int(month), int(day))
         booking_date = (
             _find_booking_day(value_date, int(booked[:2]), int(booked[2:])) if booked and booked.strip() else value_date
         )
@@ -122,15 +150,20 @@ def _parse_payment(number: int, text: str, unit: str) -> Payment:
     return Payment(booking_date.isoformat(), unit, amount if is_incoming else -amount, " ".join(details.split()), "")
 
 
+def _build_date(year: int, month: int, day: int) -> date:
+    """Return a date, or raise `ValueError`. Some banks give February 30 days: the extra ones become its last day."""
+    if month == 2 and day <= 30:
+        day = min(day, monthrange(year, month)[1])
+    return date(year, month, day)
+
+
 def _find_booking_day(value_date: date, month: int, day: int) -> date:
     """Return the booking date with this month and day that is closest to the value date.
 
     The file gives no year for it.
     """
-    if (month, day) == (2, 29):  # The years before and after a leap year have no such day.
-        return date(value_date.year, month, day)
     return min(
-        (date(value_date.year + offset, month, day) for offset in (-1, 0, 1)),
+        (_build_date(value_date.year + offset, month, day) for offset in (-1, 0, 1)),
         key=lambda candidate: abs((candidate - value_date).days),
     )
 

@@ -15,6 +15,7 @@ from node.formats.file_formats.accounts.bank_statement import (
     add_closing_balance,
     to_smallest_unit,
 )
+from node.formats.file_formats.accounts.cut_files import raise_cut_file
 from node.formats.file_formats.spreadsheets.amounts import AmountReader
 from node.support.text_files import raise_file_error, shorten_text
 from protocol.errors import Malformed
@@ -48,6 +49,8 @@ def read_ofx(lines: Sequence[str], default_currency: str | None) -> Statement:
 
     default_currency: the currency, if the file names none.
     """
+    if not any("</OFX" in line.upper() for line in reversed(lines)):
+        raise_cut_file()
     records = list(_list_records(lines, default_currency))
     booked = [record for record in records if record.name == "STMTTRN"]
     if not booked and all(record.name != "BANKTRANLIST" for record in records):

@@ -4,6 +4,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from node.formats.file_formats.accounts.cut_files import raise_cut_file, share_cents_format
 from node.formats.file_formats.accounts.payment_grid import is_amount
 from node.formats.file_formats.spreadsheets.text_tables import Row
 
@@ -25,7 +26,8 @@ def is_qif(lines: Sequence[str]) -> bool:
 def qif_rows(lines: Sequence[str]) -> list[Row]:
     """Convert the lines of a QIF file to a table with a row of headings and one row for each payment.
 
-    Dates and amounts stay text, because QIF does not define the date order or the decimal separator.
+    Dates and amounts stay text, because QIF does not define the date order or the decimal separator. Raises
+    `Malformed` if the file ends before the date and the amount of its last payment do.
     """
     rows = [(0, _HEADINGS)]
     kind = ""
@@ -33,6 +35,8 @@ def qif_rows(lines: Sequence[str]) -> list[Row]:
     fields = dict[str, str]()
     for number, line in enumerate([*lines, "!"], 1):
         line = line.strip()
+        if number > len(lines) and kind in _PAYMENT_SECTIONS and _is_cut(fields, lines[-1], rows[1:]):
+            raise_cut_file()
         if line.startswith(("^", "!")):
             is_payment = line.startswith("^") or _has_date_and_amount(fields)  # The last one may lack its `^`.
             if kind in _PAYMENT_SECTIONS and fields and is_payment:
@@ -48,6 +52,21 @@ def qif_rows(lines: Sequence[str]) -> list[Row]:
             text = line[1:].strip()
             fields.setdefault("T" if code == "U" else code, _YEAR_SEPARATOR.sub("/", text) if code == "D" else text)
     return rows
+
+
+def _is_cut(fields: Mapping[str, str], last_line: str, earlier: Sequence[Row]) -> bool:
+    """Return whether the fields after the last `^` are a payment whose date or amount may be incomplete.
+
+    last_line: empty if the file ends with a line break.
+    """
+    amount = fields.get("T", "")
+    if not _has_date_and_amount(fields):
+        return fields.get("D", "")[:1].isdecimal() or amount.lstrip("+-")[:1].isdecimal()
+    letter = last_line.strip()[:1].upper()
+    if letter in ("T", "U"):
+        # Without another amount to compare, `1,23` can be the beginning of `1,234.50`.
+        return not earlier or not share_cents_format([earlier[-1][1][-1], amount])
+    return letter == "D"
 
 
 def _has_date_and_amount(fields: Mapping[str, str]) -> bool:

@@ -16,7 +16,9 @@ from node.formats.file_formats.accounts.bank_headings import (
     AMBIGUOUS_TOTAL_WORDS,
     BOOKING_DATE_HEADINGS,
     COLUMN_HEADINGS,
+    INCOMING_WORDS,
     NON_PAYMENT_WORDS,
+    OUTGOING_WORDS,
     PENDING_WORDS,
     is_balance,
 )
@@ -80,6 +82,7 @@ _CURRENCIES_BY_SIGN: Final = {
 """Currency signs that several countries share, or that are words -> the possible currencies."""
 _NAME_HEADINGS: Final = parse_phrases("name | nom | naam | nombre | nome | název | nazwa | namn | navn | nimi | adı")
 """Headings of names, if one column has the account and another the name."""
+_NAME_KINDS: Final = ("who", "payer", "payee", "called")
 _CENTS: Final = re.compile(r"\d[.,]\d\d?(?!\d)")
 _MIN_ROWS: Final = 3
 _MIN_LETTERS: Final = 3
@@ -481,25 +484,46 @@ def _has_few_letters(cells: Sequence[str]) -> bool:
     return sum(sum(map(str.isalpha, cell)) for cell in cells) < _MIN_LETTERS * sum(map(bool, cells))
 
 
+def _list_direction_columns(grid: PaymentGrid) -> set[int]:
+    """Return those of `grid.signs` that hold no names or purposes. A column with only two payers looks the same."""
+    named = {index for index in range(len(grid.header)) if any(grid.has_heading(index, kind) for kind in _NAME_KINDS)}
+    described = {
+        index for index in range(len(grid.header)) if grid.has_heading(index, "text") or grid.has_heading(index, "more")
+    }
+    columns = set[int]()
+    for index, words in grid.signs.items():
+        known = [word in INCOMING_WORDS or word in OUTGOING_WORDS for word in set(words)]
+        if index in named:
+            is_direction = all(known)
+        elif index in described:
+            is_direction = any(known)
+        else:
+            is_direction = any(known) or bool(named or described) or _has_few_letters(words)
+        if is_direction:
+            columns.add(index)
+    return columns
+
+
 def _find_text_columns(grid: PaymentGrid) -> tuple[tuple[list[int], list[int]], list[int], list[int]]:
     """Return the indexes of the columns of a bank's table that may have the counterparty and the purpose of a payment.
 
     The result is `((counterparty if outgoing, counterparty if incoming), purpose, all columns with text)`, each a list
     with the most likely column first. Headings decide first, then how varied the cells are and the number of letters.
     """
+    directions = _list_direction_columns(grid)
 
     def find_columns(*kinds: str) -> list[int]:
         return [
             index
             for kind in kinds
             for index in range(len(grid.header))
-            if grid.has_heading(index, kind) and index not in grid.signs
+            if grid.has_heading(index, kind) and index not in directions
         ]
 
     others = [
         index
         for index in range(max(len(row) for _, row in grid.rows))
-        if index not in grid.figures and index not in grid.signs and index not in grid.day_columns
+        if index not in grid.figures and index not in directions and index not in grid.day_columns
     ]
     cells = {index: [row[index] for _, row in grid.rows if index < len(row)] for index in others}
     # A column with the same text in most rows, such as `transfer`, is neither the counterparty nor the purpose.

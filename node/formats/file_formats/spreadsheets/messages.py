@@ -24,6 +24,7 @@ _MISSING_CURRENCY: Final = gettext_noop("The file does not say which currency th
 ERROR_TEXTS: Final = {
     "bank.amount": _INVALID_AMOUNT,
     "bank.camt": _DAMAGED,
+    "bank.cut": gettext_noop("The file seems to be cut off before its end. Download it from your bank again."),
     "bank.day": gettext_noop("“%(cell)s” is not a date. Correct it."),
     "bank.empty": gettext_noop("There are no payments in this file. Choose a longer period at your bank."),
     "bank.headings": gettext_noop(
@@ -36,6 +37,9 @@ ERROR_TEXTS: Final = {
     "bank.unit": _MISSING_CURRENCY,
     "bank.zip": gettext_noop(
         "Unzip this file, and choose the files in it one at a time, so that you can check each of them."
+    ),
+    "brought.accents": gettext_noop(
+        "The name “%(cell)s” also appears with different accents. If these are two people, add a surname to one of them. If not, write “%(cell)s” everywhere."
     ),
     "brought.amount": _INVALID_AMOUNT,
     "brought.groups": gettext_noop("Another group starts here. Save each group in its own file."),
