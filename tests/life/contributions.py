@@ -5,7 +5,7 @@ from typing import ClassVar
 
 from msgspec import to_builtins
 
-from node.features.year.pledges_queries import get_next_contributions, list_pledges
+from node.features.year.pledges_queries import get_next_contributions, list_pledges, list_waiting_households
 from node.features.year.queries import find_request_to_repeat, get_last_contributions
 from node.formats.parsing.pledges import build_pledge_question
 from node.views.messages.people import PeopleNames
@@ -61,9 +61,10 @@ def ask_promised(c: Commune, who: str, _: bytes, how: int) -> bytes:
 def ask_as_before(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """asks each household for this month's contribution, as last time"""
     asked = get_next_contributions(c.council, PeopleNames(c.shelf, c.council))
-    if find_request_to_repeat(c.council, c.day) is None:
+    waiting = list_waiting_households(c.council, PeopleNames(c.shelf, c.council), c.day)
+    if not waiting:
         raise ImpossibleAction("they were asked this month")
-    return _ask(c, who, asked.unit or "", asked.towards, [(one.name, one.amount) for one in asked.homes])
+    return _ask(c, who, asked.unit or "", asked.towards, [(one.name, one.amount) for one in waiting])
 
 
 class ContributionsFeature(Feature):

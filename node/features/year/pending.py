@@ -11,7 +11,7 @@ from typing import Final
 from node.features.accounts.currency_queries import find_usual_currency
 from node.features.year.duplicates_queries import list_duplicates
 from node.features.year.messages import DUPLICATES_WARNING
-from node.features.year.pledges_queries import get_next_contributions, list_contributors, list_pledges
+from node.features.year.pledges_queries import list_contributors, list_pledges, list_waiting_households
 from node.features.year.queries import find_request_to_repeat, get_last_contributions
 from node.formats.i18n.languages import gettext_noop
 from node.formats.parsing.dates import day_start
@@ -64,7 +64,7 @@ def _list_contribution_items(snapshot: CouncilSnapshot, treasurers: MemberSet) -
         )
         yield PendingItem(pledge.ballot, requests, pledge.title, can=can, is_optional=not requests)
     last = find_request_to_repeat(snapshot.council, snapshot.day)
-    if last is not None and get_next_contributions(snapshot.council, snapshot.names).homes:
+    if last is not None and list_waiting_households(snapshot.council, snapshot.names, snapshot.day):
         first = snapshot.day.replace(day=1)
         # If a whole month was skipped, assume that the treasurers have stopped asking for contributions.
         is_recent = last.body.day >= (first - timedelta(days=1)).replace(day=1).isoformat()

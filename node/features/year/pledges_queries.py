@@ -5,6 +5,7 @@ then asked for the whole sum, and payments for it are recorded without names.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
+from datetime import date
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -12,9 +13,15 @@ from msgspec.structs import replace
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.payment_matching import CounterAccount
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
-from node.features.accounts.schemas import DueAnswer
+from node.features.accounts.schemas import SumAnswer
 from node.features.till.contributions_queries import get_household_name, shorten_account_name
-from node.features.year.queries import get_last_contributions, list_contribution_requests, list_monthly_requests
+from node.features.year.queries import (
+    get_last_contributions,
+    list_contribution_requests,
+    list_households,
+    list_monthly_requests,
+)
+from node.features.year.schemas import NextDueAnswer
 from node.formats.file_formats.accounts.bank_statement import Payment
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.views.messages.people import PeopleNames
@@ -113,7 +120,7 @@ def _sum_pledges_by_household(
     return sums
 
 
-def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
+def get_next_contributions(council: Council, names: PeopleNames) -> NextDueAnswer:
     """Return the amount to ask each household to pay the council next: the same as in the latest request.
 
     A household is left out if it pledged its amount in a ballot, and all of its members have left the council.
@@ -123,11 +130,17 @@ def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
     departed = {get_household_name(names, member) for member in _list_pledgers(council) - members}
     if departed:
         departed -= {get_household_name(names, member) for member in members}
-    return (
-        replace(last, homes=[household for household in last.homes if household.name not in departed])
-        if departed
-        else last
+    return replace(
+        last,
+        homes=[household for household in last.homes if household.name not in departed],
+        waiting=[name for name in last.waiting if name not in departed],
     )
+
+
+def list_waiting_households(council: Council, names: PeopleNames, day: date) -> list[SumAnswer]:
+    """Return those households of `get_next_contributions` that have yet to be asked in the month of `day`."""
+    waiting = {one.name for one in list_households(council) if one.is_waiting(day.isoformat())}
+    return [household for household in get_next_contributions(council, names).homes if household.name in waiting]
 
 
 def list_contributors(council: Council, names: PeopleNames) -> Iterator[tuple[Membership, int]]:

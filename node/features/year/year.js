@@ -5,6 +5,7 @@ import { parseOperation, unhex } from "./ids.js";
 import { call } from "./submit_operation.js";
 
 const toBytes = (text) => new TextEncoder().encode(text);
+const foldCase = (text) => text.toUpperCase().normalize();
 
 // Charge all households with one entry: each goes down, and the common fund goes up.
 export function due(context, { day, unit, towards }, formData) {
@@ -44,10 +45,14 @@ function chargeHouseholds({ say }, { day, unit, towards }, homes) {
   return say("book.entry", body);
 }
 
-// The first time, charge each household separately.
+// Add one household to those that contribute each month, or change its amount.
 export async function dueOf({ say, path }, { day, towards }, formData) {
   const { amount, unit } = await call(`${path}/till/amount`, { amount: formData.get("amount"), unit: formData.get("unit") });
-  const lines = [["home", toBytes(formData.get("home").trim()), -amount], ["ours", toBytes(towards), amount]];
+  const name = formData.get("home").trim();
+  const waiting = [...document.querySelectorAll("#due [name=homes]")].map(({ value }) => foldCase(value));
+  // This entry would equal the one that unticking all others makes, and so end their contributions.
+  if (waiting.length > 1 && waiting.includes(foldCase(`${amount} ${name}`))) throw new Error("listed");
+  const lines = [["home", toBytes(name), -amount], ["ours", toBytes(towards), amount]];
   await say("book.entry", { day, unit, lines, heading: "contributions" });
 }
 

@@ -115,8 +115,8 @@ async def test_separately_billed_households_are_billed_together_next_month(house
         )
     await house.hears()
     asked = get_last_contributions(house.node.service.get_council(house.world.council.id))
-    assert [(one.name, one.amount) for one in asked.homes] == [("flat 08", 6050), ("flat 09", 4500)]
-    assert "2 households are asked for €105.50 in total" in unescape(await house.page(ADA, "/year"))
+    assert [(one.name, one.amount) for one in asked.homes] == [("Flat 07", 5000), ("flat 08", 6050), ("flat 09", 4500)]
+    assert "3 households are asked for €155.50 in total" in unescape(await house.page(ADA, "/year"))
 
 
 async def test_the_treasurer_can_ask_for_contributions_again_next_month(house: PageClient) -> None:
