@@ -115,6 +115,8 @@ def find_movement(body: Entry) -> FundMovement | None:
     member = names_by_kind.get(MEMBER_ACCOUNT)
     pot = names_by_kind.get(COMMON_ACCOUNT, b"").decode()
     if body.heading == COUNT_HEADING and kind in ("in", "out"):
+        if body.mark is not None:  # This bank payment explains what an earlier count found.
+            return FundMovement("other", None, amount, place=place)
         return FundMovement("counted", None, amount if kind == "in" else -amount, place=place)
     return FundMovement(kind, member, amount, pot, place)
 

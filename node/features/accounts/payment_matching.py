@@ -5,27 +5,33 @@ payment's text is generally only a guess, which the user has to confirm.
 """
 
 from collections import defaultdict
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from itertools import accumulate
 from types import MappingProxyType
-from typing import Final, NamedTuple
+from typing import Final, Literal, NamedTuple
 
+from node.features.accounts.pairing import pair_off
 from node.formats.file_formats.accounts.bank_headings import INCOMING_WORDS, OUTGOING_WORDS
 from node.formats.file_formats.accounts.bank_statement import Payment
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
 
 _MAX_DAYS_APART: Final = 10
 """The greatest difference, in days, between the date of an entry that was written by hand and the bank's date."""
-_BY_HAND: Final = "(by hand)"
-_IMPORTED: Final = "(imported)"
+_MAX_DAYS_TO_PAY: Final = 35
+"""The same for spending, since an invoice is often recorded weeks before it is paid."""
 _HOME_WORDS: Final = parse_phrases("""
     flat | apartment | apt | unit | home | household | house | plot | wohnung | whg | we | haus | haushalt | parzelle | top | appartement |
     appt | logement | lot | maison | piso | vivienda | puerta | apto | casa | daire | hane | interno | woning | mieszkanie | شقة | الشقة | منزل
 """)
 """Words that show that the word after them is the name of a household."""
 _NUMBER_WORDS: Final = parse_phrases("no | nr | n | num | number | nummer | numéro | رقم")
+
+
+Evidence = Literal["name", "amount", "hand"]
+"""Why a payment was paired with an entry: the same day, amount and name (or a total that the bank states), only the
+same day and amount, or the amount of an entry that was written by hand at about that time."""
 
 
 class CounterAccount(NamedTuple):
@@ -47,6 +53,7 @@ class BankEntry(NamedTuple):
     amount: positive for incoming money, negative for outgoing.
     who: the counterparty, as spelled in the statement from which the entry was imported; empty if it was entered by
         hand. Other file formats may spell it differently.
+    text: what else the entry says about the payment.
     """
 
     entry: str
@@ -54,6 +61,7 @@ class BankEntry(NamedTuple):
     unit: str
     amount: int
     who: str = ""
+    text: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +71,7 @@ class MatchedPayment:
     If both `entry` and `side` are None, the user has to choose an account.
 
     mark: a hash that identifies the payment.
-    entry: the id of an accounting entry that already records the payment.
+    entry: the id of an accounting entry that seems to record the payment, judging by `evidence`.
     side: the council's account to book it to, such as a household's.
     guess: a likely account, for the user to confirm.
     """
@@ -73,6 +81,7 @@ class MatchedPayment:
     entry: str | None = None
     side: CounterAccount | None = None
     guess: CounterAccount | None = None
+    evidence: Evidence | None = None
 
 
 def match_payments(
@@ -83,7 +92,7 @@ def match_payments(
     sums: Mapping[bytes, int] = MappingProxyType({}),
     due: Mapping[str, int] = MappingProxyType({}),
 ) -> list[MatchedPayment]:
-    """Match each bank payment with the accounting entry that already records it, or with an account to book it to.
+    """Match each bank payment with the accounting entry that seems to record it, and with an account to book it to.
 
     The keys of `payers`, `accounts` and `due` are as `normalize_words` returns them.
 
@@ -96,15 +105,10 @@ def match_payments(
         amount counts as that household's.
     """
     lines = list(lines)
-    entry_ids = _match_entries([payment for payment, _ in lines], bank_entries)
-    used = set(entry_ids.values())
-    entry_ids |= _match_sums(lines, [entry for entry in bank_entries if entry.entry not in used], sums)
+    pairs = _match_entries(lines, bank_entries, sums)
     name_starts = {start for name in accounts for start in accumulate(name.split(), "{} {}".format)}
     matches = []
     for index, (payment, mark) in enumerate(lines):
-        if index in entry_ids:
-            matches.append(MatchedPayment(payment, mark, entry=entry_ids[index]))
-            continue
         counterparty = normalize_words(payment.who)
         # Some banks write `CREDIT` in place of the counterparty, no matter who paid.
         chosen = payers.get(counterparty) if counterparty not in INCOMING_WORDS | OUTGOING_WORDS else None
@@ -117,94 +121,105 @@ def match_payments(
             chosen = named
             has_conflict = False
         is_sure = chosen is not None and not has_conflict
-        matches.append(
-            MatchedPayment(payment, mark, side=chosen if is_sure else None, guess=None if is_sure else named or chosen)
-        )
+        side = chosen if is_sure else None
+        guess = None if is_sure else named or chosen
+        entry, evidence = pairs.get(index, (None, None))
+        matches.append(MatchedPayment(payment, mark, entry, side, guess, evidence))
     return matches
 
 
-def _match_sums(
+def split_words(*texts: str) -> frozenset[str]:
+    """Return the normalized words of some texts."""
+    return frozenset(normalize_words(" ".join(texts)).split())
+
+
+def has_same_name(payment: Payment, entry: BankEntry) -> bool:
+    """Return whether one of the two has the other's whole name. Some formats put the name into the text."""
+    paid = split_words(payment.who)
+    recorded = split_words(entry.who)
+    if recorded and recorded <= split_words(payment.who, payment.text):
+        return True
+    return bool(paid) and paid <= split_words(entry.who, entry.text)
+
+
+def list_nearby_days(payments: Mapping[int, Payment]) -> Iterator[tuple[int, tuple[str, int, int]]]:
+    """Yield each payment's index with every `get_day_key` that a typed entry for it can have, the nearest first."""
+    for distance in range(_MAX_DAYS_TO_PAY + 1):
+        for index, payment in payments.items():
+            if payment.amount < 0 or distance <= _MAX_DAYS_APART:
+                unit, amount, day = get_day_key(payment)
+                yield index, (unit, amount, day - distance)
+                yield index, (unit, amount, day + distance)
+
+
+def get_day_key(record: Payment | BankEntry) -> tuple[str, int, int]:
+    """Return the currency, the amount and the number of the day."""
+    return record.unit, record.amount, date.fromisoformat(record.day).toordinal()
+
+
+def _match_entries(
     lines: Sequence[tuple[Payment, bytes]], bank_entries: Sequence[BankEntry], sums: Mapping[bytes, int]
-) -> dict[int, str]:
+) -> dict[int, tuple[str, Evidence]]:
+    """Map the index of each payment that seems to be recorded to the id of its entry, and the evidence.
+
+    The most similar pairs are matched first, so that of two similar payments the right one counts as new.
+    """
+    amounts = {entry.amount for entry in bank_entries}
+    days = {payment.day for payment, _ in lines}
+    payments = {index: payment for index, (payment, _) in enumerate(lines) if payment.amount in amounts}
+    imported = sorted(entry for entry in bank_entries if entry.who and entry.day in days)
+    pairs = dict[int, BankEntry]()
+
+    def pair_imported(list_labels: Callable[[Payment | BankEntry], Iterable[object]], *, by_name: bool) -> list[int]:
+        return pair_off(
+            pairs,
+            ((index, (get_day_key(one), label)) for index, one in payments.items() for label in list_labels(one)),
+            ((one, (get_day_key(one), label)) for one in imported for label in list_labels(one)),
+            lambda index, entry: not by_name or has_same_name(payments[index], entry),
+        )
+
+    named = pair_imported(lambda one: [split_words(one.who, one.text)], by_name=True)
+    named += pair_imported(lambda one: [split_words(one.who)], by_name=True)
+    named += pair_imported(lambda one: sorted(split_words(one.who, one.text)), by_name=True)
+    pair_imported(lambda one: sorted(split_words(one.who)), by_name=False)
+    by_hand = [(entry, get_day_key(entry)) for entry in sorted(bank_entries) if not entry.who]
+    typed = pair_off(pairs, list_nearby_days(payments), by_hand) if by_hand else []
+    pair_imported(lambda _: [None], by_name=False)
+    used = set(pairs.values())
+    unpaired = {index: line for index, line in enumerate(lines) if index not in pairs}
+    found = _match_sums(unpaired, [entry for entry in imported if entry not in used], sums)
+    found.update({index: (entry.entry, "amount") for index, entry in pairs.items()})
+    found.update({index: (pairs[index].entry, "name") for index in named})
+    found.update({index: (pairs[index].entry, "hand") for index in typed})
+    return found
+
+
+def _match_sums(
+    lines: Mapping[int, tuple[Payment, bytes]], imported: Sequence[BankEntry], sums: Mapping[bytes, int]
+) -> dict[int, tuple[str, Evidence]]:
     """Match bank payments with accounting entries that record them as part of a total, or split into parts.
 
     Banks offer a statement with totals and a file with the single payments, and either may have been imported before.
-    Return payment index -> entry id.
 
-    lines: the payments, each with its hash.
     sums: hash of a payment -> the total that the bank booked for it and others.
     """
     by_amount = dict[tuple[str, str, int | None], str]()
     by_direction = defaultdict[tuple[str, str, bool], list[BankEntry]](list)
-    for entry in bank_entries:
-        if entry.who:
-            by_amount.setdefault((entry.day, entry.unit, entry.amount), entry.entry)
-            by_direction[entry.day, entry.unit, entry.amount > 0].append(entry)
+    for entry in imported:
+        by_amount.setdefault((entry.day, entry.unit, entry.amount), entry.entry)
+        by_direction[entry.day, entry.unit, entry.amount > 0].append(entry)
     by_total = {
         (day, unit, sum(part.amount for part in parts)): parts[0].entry
         for (day, unit, _), parts in by_direction.items()
         if len(parts) > 1
     }
-    entry_ids = dict[int, str]()
-    for index, (payment, mark) in enumerate(lines):
-        total_entry = by_amount.get((payment.day, payment.unit, sums.get(mark)))
-        if entry_id := total_entry or by_total.get((payment.day, payment.unit, payment.amount)):
-            entry_ids[index] = entry_id
-    return entry_ids
-
-
-def _match_entries(payments: Sequence[Payment], bank_entries: Sequence[BankEntry]) -> dict[int, str]:
-    """Match payments with the accounting entries that already record them, and return payment index -> entry id.
-
-    The most similar pairs are matched first, so that of two similar payments the right one counts as new. Those are
-    entries of the same day that share a word with the payment, and those written by hand, the nearest first. Other
-    imported entries of the same day come last.
-    """
-    unused = _UnusedEntries(bank_entries)
-    amounts = {entry.amount for entry in bank_entries}
-    left = {index: payment for index, payment in enumerate(payments) if payment.amount in amounts}
-    entry_ids = dict[int, str]()
-    for distance in range(_MAX_DAYS_APART + 1):
-        for index, payment in list(left.items()):
-            words = [] if distance else normalize_words(f"{payment.who} {payment.text}").split()
-            if entry_id := unused.take(payment, distance, [_BY_HAND, *words]):
-                entry_ids[index] = entry_id
-                del left[index]
-    for index, payment in left.items():
-        if entry_id := unused.take(payment, 0, [_IMPORTED]):
-            entry_ids[index] = entry_id
-    return entry_ids
-
-
-class _UnusedEntries:
-    """The entries that no payment has matched yet, indexed so that many similar ones do not slow down a search."""
-
-    def __init__(self, entries: Iterable[BankEntry]) -> None:
-        self._used = set[str]()
-        self._stacks = defaultdict[tuple[str, int, int, str], list[str]](list)
-        for entry in sorted(entries, reverse=True):
-            day = date.fromisoformat(entry.day).toordinal()
-            labels = {_IMPORTED, *normalize_words(entry.who).split()} if entry.who else {_BY_HAND}
-            for label in labels:
-                self._stacks[entry.unit, entry.amount, day, label].append(entry.entry)
-
-    def take(self, payment: Payment, distance: int, labels: Sequence[str]) -> str | None:
-        """Use up an entry with the payment's amount that is `distance` days before or else after it. Return its id.
-
-        labels: the entry needs one of them: `_BY_HAND`, `_IMPORTED`, or a word of its counterparty.
-        """
-        paid = date.fromisoformat(payment.day).toordinal()
-        for day in sorted({paid - distance, paid + distance}):
-            found = list[str]()
-            for label in labels:
-                stack = self._stacks.get((payment.unit, payment.amount, day, label), [])
-                while stack and stack[-1] in self._used:
-                    stack.pop()
-                found += stack[-1:]
-            if found:
-                self._used.add(min(found))
-                return min(found)
-        return None
+    found = dict[int, tuple[str, Evidence]]()
+    for index, (payment, mark) in lines.items():
+        if total := by_amount.get((payment.day, payment.unit, sums.get(mark))):
+            found[index] = (total, "name")
+        elif first_part := by_total.pop((payment.day, payment.unit, payment.amount), None):
+            found[index] = (first_part, "amount")
+    return found
 
 
 def _find_named_account(

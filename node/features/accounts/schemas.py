@@ -1,6 +1,6 @@
 """The API's response types for bookkeeping: imported bank statements, financial reports, closed periods and audits."""
 
-from typing import Final
+from typing import Final, Literal
 
 import msgspec
 
@@ -72,6 +72,47 @@ class BankLineAnswer(Answer, frozen=True):
     """The account that the payment may belong to, judging by a name in it. Someone has to confirm this."""
     confirms: str = ""
     """If `waits` is true, the entry's other accounts with their amounts. Show this before confirming the entry."""
+    like: str | None = None
+    """The id of an entry that may already record this payment. Record nothing until a treasurer has decided."""
+    doubt: "BankDoubtAnswer | None" = None
+    """What a treasurer needs to know about the entry in `like`."""
+    early: bool = False
+    """True if the opening balance may include this payment. Record it only after moving that balance."""
+    counted: bool = False
+    """True if the cash box was counted since. Its side of the payment then goes to `ours`, with the heading `count`."""
+
+
+class BankDoubtAnswer(Answer, frozen=True):
+    """An accounting entry that may or may not be the same payment as a line of a bank statement."""
+
+    reason: Literal["cash", "similar", "elsewhere", "skipped"]
+    """The entry is in the cash box, in this bank account, in another one, or also stands for another line.
+
+    If it is the same payment, sign `book.mark`. For `cash`, book the line against the cash box instead, with the
+    entry's id in `on`.
+    """
+    day: str
+    amount: int
+    text: str
+    accounts: str
+    """The entry's accounts with their amounts, except this bank account and the cash box."""
+    waits: bool
+    """True if no treasurer has signed the entry. If it is the same payment, confirm it."""
+    secret: bool
+    """True if the entry pays a secret pledge. If it is the same payment, leave out the payer and the text."""
+    usual: "BankSideAnswer | None"
+    """The account to which the line belongs if it is another payment; null if that is not known."""
+
+
+class BankOpeningAnswer(Answer, frozen=True):
+    """The opening balance that is recorded for a bank account."""
+
+    day: str
+    amount: int
+    entries: list[tuple[str, str, list[tuple[str, str, int]]]]
+    """Its entries, each as `[id, day, lines of its reversal]`. The names in the lines are in hex."""
+    stated: int | None
+    """The balance before the file's first line, if the file has it and nothing older is recorded."""
 
 
 class BankSideAnswer(Answer, frozen=True):
@@ -123,7 +164,10 @@ class BankAnswer(Answer, frozen=True, omit_defaults=True):
     before: int | None
     """The balance before the first line, if it is in the statement and not yet in the accounts."""
     first: str | None
-    """The day of the first line, if the accounts do not have the balance before it yet."""
+    """The day of the first line, if the accounts do not have the balance before it yet.
+
+    If there is an `opening`, reverse its entries before recording the earlier balance.
+    """
     lone: list[LoneAnswer]
     """Accounting entries in the period of the file that were recorded by hand, and that the bank does not have."""
     said: bool
@@ -146,6 +190,14 @@ class BankAnswer(Answer, frozen=True, omit_defaults=True):
 
     Left out if there are none.
     """
+    opening: BankOpeningAnswer | None = None
+    """The recorded opening balance. Left out if there is none."""
+    start: int | None = None
+    """The balance before the first line in the council's accounts. Left out if the file has no lines."""
+    others: list[str] = msgspec.field(default_factory=list)
+    """The council's bank accounts, if this file would start a further one. Otherwise left out."""
+    resembles: str | None = None
+    """Another bank account that seems to be meant, judging by its name, balance or payments. Otherwise left out."""
 
 
 class SumAnswer(Answer, frozen=True):

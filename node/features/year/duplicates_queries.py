@@ -1,10 +1,15 @@
 """Find payments or contributions that two treasurers both recorded while their computers were not connected."""
 
 from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import combinations
 from typing import Final
 
+from node.features.accounts.common_fund import COUNT_HEADING
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry
+from node.features.accounts.opening_balances import find_bank_account, is_opening_balance
+from node.features.accounts.pairing import pair_off
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING, reverse_lines
 from node.features.accounts.queries import cached_by_book
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, Account
@@ -21,7 +26,8 @@ _MONTH: Final = slice(7)
 def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
     """Return the accounting entries that duplicate another, in the log's order. Undoing them all leaves one of each.
 
-    Duplicates record the same bank payment (even from different files), ask the same households for the same month's
+    Duplicates record the same bank payment (even from different files), opening balance or count, ask
+    the same households for the same month's
     contribution, or reverse the same entry. Only entries that are included in the balances and were not undone are
     considered.
     """
@@ -31,23 +37,30 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
     def is_in_force(entry: SignedEntry[Entry]) -> bool:
         return entry.id not in corrected and book.counts(entry.id)
 
+    repeatable = _select_repeatable_entry(council)
+    aliases = _map_account_aliases([entry for entry in repeatable if book.counts(entry.id)])
     duplicates = dict[bytes, SignedEntry[Entry]]()
     for mark, marked in book.marks().items():
         entries = marked | {mark} if book.entry(mark) else marked  # The copy of a cash payment has its id as a mark.
         if len(entries) > 1:
-            copies = sorted(
-                (entry for entry in map(book.entry, entries) if entry is not None and is_in_force(entry)),
-                key=get_log_position,
-            )
-            duplicates |= {entry.id: entry for entry in copies[1:]}
+            originals = dict[Account | None, bytes]()  # Two bank accounts can be charged the same fee.
+            for entry in sorted(filter(is_in_force, filter(None, map(book.entry, entries))), key=get_log_position):
+                if originals.setdefault(_find_account(entry, aliases), entry.id) != entry.id:
+                    duplicates[entry.id] = entry
     requests = defaultdict[tuple[str, str], list[SignedEntry[Entry]]](list)
     imports = defaultdict[tuple[object, ...], list[SignedEntry[Entry]]](list)
-    for entry in filter(is_in_force, _select_repeatable_entry(council)):
-        if _is_contribution_request(entry):
-            requests[entry.body.day[_MONTH], entry.body.unit].append(entry)
-        elif entry.body.mark is not None:
-            if book.entry(entry.body.mark) is None:
+    for entry in repeatable:
+        if _is_import_or_count(entry) and not _is_contribution_request(entry):
+            if (
+                book.counts(entry.id)
+                and book.entry(entry.body.mark or b"") is None
+                and not is_opening_balance(entry.body)
+            ):
                 imports[entry.body.day, entry.body.unit, *entry.body.lines].append(entry)
+        elif not is_in_force(entry):
+            continue
+        elif _is_contribution_request(entry):
+            requests[entry.body.day[_MONTH], entry.body.unit].append(entry)
         elif corrected.get(entry.body.on or b"", entry.id) != entry.id:  # Another reversal came first.
             duplicates[entry.id] = entry
     for group in requests.values():
@@ -58,27 +71,103 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
                 if other.id not in duplicates and _are_concurrent(council, entry, other)
             ):
                 duplicates[entry.id] = entry
-    # The same payment gets different hashes (marks) from a bank's table and from its statement.
     for group in imports.values():
-        for index, entry in enumerate(group):
-            if entry.id not in duplicates and any(
-                entry.author != other.author and _are_concurrent(council, entry, other)
-                for other in group[:index]
-                if other.id not in duplicates
-            ):
-                duplicates[entry.id] = entry
+        if len({entry.author for entry in group}) > 1:
+            duplicates |= {entry.id: entry for entry in _list_repeated_imports(council, group)}
+    standing = [entry for entry in repeatable if _is_import_or_count(entry) and is_in_force(entry)]
+    duplicates |= {entry.id: entry for entry in _list_later_openings(council, standing, aliases)}
     return sorted(duplicates.values(), key=get_log_position)
+
+
+def _list_repeated_imports(council: Council, group: Sequence[SignedEntry[Entry]]) -> Iterator[SignedEntry[Entry]]:
+    """Yield those of several equal entries that repeat another treasurer's under another mark, as from another format.
+
+    Duplicates that were undone keep their partners, which would otherwise claim the next equal payment.
+    """
+    corrected = list_corrected_entries(council)
+    payments = dict[bytes, SignedEntry[Entry]]()
+    authors = defaultdict[bytes, set[bytes]](set)
+    for entry in group:
+        mark = entry.body.mark or entry.id
+        authors[mark].add(entry.author)
+        if mark not in payments or payments[mark].id in corrected:
+            payments[mark] = entry
+
+    def was_standing(entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
+        return entry.id not in corrected or council.dag.builds_on(corrected[entry.id], [other.id])
+
+    def can_repeat(mark: bytes, original: bytes) -> bool:
+        entry = payments[mark]
+        other = payments[original]
+        is_independent = authors[mark].isdisjoint(authors[original]) and _are_concurrent(council, entry, other)
+        return is_independent and was_standing(entry, other) and was_standing(other, entry)
+
+    kept = list[bytes]()
+    for author in dict.fromkeys(entry.author for entry in group):
+        own = [mark for mark, entry in payments.items() if entry.author == author]
+        # Those that were undone come first, so that removing any one of the equal entries settles a pair.
+        own.sort(key=lambda mark: payments[mark].id not in corrected)
+        undone = [mark for mark in kept if payments[mark].id in corrected]
+        standing = [mark for mark in kept if payments[mark].id not in corrected]
+        pairs = dict[bytes, bytes]()
+        pair_off(
+            pairs,
+            ((mark, None) for mark in own if payments[mark].id not in corrected),
+            ((mark, None) for mark in undone),
+            can_repeat,
+        )
+        pair_off(pairs, ((mark, None) for mark in own), ((mark, None) for mark in standing), can_repeat)
+        kept += [mark for mark in own if mark not in pairs]
+        for mark, original in pairs.items():
+            authors[original] |= authors[mark]
+            if payments[original].id in corrected:
+                payments[original] = payments[mark]
+            elif payments[mark].id not in corrected:
+                yield payments[mark]
+
+
+def _list_later_openings(
+    council: Council, entries: Sequence[SignedEntry[Entry]], aliases: Mapping[Account, Account]
+) -> Iterator[SignedEntry[Entry]]:
+    """Yield the opening balances whose authors did not know that the account begins earlier, or already has one."""
+    beginnings = dict[tuple[Account | None, str], SignedEntry[Entry]]()
+    for entry in sorted(entries, key=lambda one: (one.body.day, not is_opening_balance(one.body))):
+        first = beginnings.setdefault((_find_account(entry, aliases), entry.body.unit), entry)
+        if is_opening_balance(entry.body) and _are_concurrent(council, entry, first):
+            yield entry
+
+
+def _map_account_aliases(entries: Sequence[SignedEntry[Entry]]) -> dict[Account, Account]:
+    """Map a bank account to an earlier one if they share most lines, as when two treasurers chose different names."""
+    marks = defaultdict[Account, set[bytes]](set)
+    for entry in entries:
+        if entry.body.mark is not None and (account := find_bank_account(entry.body)):
+            marks[account].add(entry.body.mark)
+    aliases = dict[Account, Account]()
+    for one, other in combinations(marks, 2):
+        if len(marks[one] & marks[other]) > max(2, len(marks[one]), len(marks[other])) // 2:
+            aliases.setdefault(other, one)
+    return aliases
+
+
+def _find_account(entry: SignedEntry[Entry], aliases: Mapping[Account, Account]) -> Account | None:
+    account = find_bank_account(entry.body)
+    return None if account is None else aliases.get(account, account)
+
+
+def _is_import_or_count(entry: SignedEntry[Entry]) -> bool:
+    return entry.body.mark is not None or entry.body.heading == COUNT_HEADING
 
 
 @cached_by_entry
 def _select_repeatable_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
     """Return the entry itself if it is of a kind that two treasurers could both record, otherwise None.
 
-    These kinds are requests for contributions, reversals, and lines of bank statements.
+    These kinds are requests for contributions, reversals, counts, and lines of bank statements.
     """
     other = book.entry(entry.body.on or b"")
     is_reversal = other is not None and sorted(entry.body.lines) == reverse_lines(other.body.lines)
-    return entry if is_reversal or _is_contribution_request(entry) or entry.body.mark is not None else None
+    return entry if is_reversal or _is_contribution_request(entry) or _is_import_or_count(entry) else None
 
 
 def _are_concurrent(council: Council, entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:

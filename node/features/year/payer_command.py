@@ -37,6 +37,9 @@ class LineShare(NamedTuple):
     amount: int | None = None
 
 
+CASH_BOX: Final = LineShare("place", "till")
+"""The account for cash that was taken to the bank, or from it."""
+
 PayerAccounts = Mapping[tuple[str, str], Sequence[LineShare]]
 """A payer, or a day and a payer -> the accounts to which the payments belong. There are none for `later`.
 
@@ -81,16 +84,23 @@ def _list_keys(payment: BankLineAnswer) -> tuple[tuple[str, str], tuple[str, str
     return (payment.day, payer), ("", payer)
 
 
+def find_dated_choice(payment: BankLineAnswer, accounts: PayerAccounts) -> Sequence[LineShare] | None:
+    """Return the accounts that the user chose for this payment's day and payer, or None."""
+    return accounts.get(_list_keys(payment)[0])
+
+
 def _parse_share(signer: Signer, typed: str, unit: str) -> LineShare:
     account, _, size = typed.strip().partition("=")
     amount = parse_typed_amount(signer, size, unit)[0] if size else None
     kind, colon, name = account.partition(":")
     if not colon:
         return LineShare("member", pick_member(signer.client, signer.council.council, account).membership, amount)
+    if (kind, name) == CASH_BOX[:2]:
+        return CASH_BOX._replace(amount=amount)
     if kind not in _ACCOUNT_KINDS or not (name.strip() or kind == "ours"):
         raise Refused(
             "bank-account",
-            f"{clean_text(account)} is not an account. Write home:NAME, ours:NAME, held:NAME, shares:NAME or a member's name.",
+            f"{clean_text(account)} is not an account. Write home:NAME, ours:NAME, held:NAME, shares:NAME, place:till or a member's name.",
         )
     if kind == SHARES:
         return LineShare(SHARES, pick_member(signer.client, signer.council.council, name.strip()).membership, amount)
@@ -107,6 +117,8 @@ def split_bank_line(payment: BankLineAnswer, accounts: PayerAccounts, *, by_name
     """
     parts = next((accounts[key] for key in _list_keys(payment) if key in accounts), None)
     if parts is None:
+        if payment.doubt is not None and (usual := payment.doubt.usual) is not None:
+            return [LineShare(usual.sort, usual.account, payment.amount)]
         guess = payment.guess if by_name and payment.sort is None else None
         if guess is not None:
             return [LineShare(guess.sort, guess.account, payment.amount)]

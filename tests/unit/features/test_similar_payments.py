@@ -45,7 +45,7 @@ async def test_a_similar_payment_is_new_if_the_balance_lacks_it(
     async with open_pages(tmp_path, world) as hall:
         record(world, "bank", await compare(hall, "bank", "Novak", 1500))
         repeated = await compare(hall, place, payer, 1500)  # under a wrong name, or in another format
-        assert all(line.entry for line in repeated.lines)
+        assert all(line.entry or line.like for line in repeated.lines)
 
         answer = await compare(hall, place, payer, balance)
         assert ([line.entry for line in answer.lines], answer.known, answer.book) == ([None], 0, balance)

@@ -1,0 +1,339 @@
+"""Read what the accounts say about one bank account: its entries, its balance and its usual payers."""
+
+from collections import Counter, defaultdict
+from collections.abc import Collection
+from dataclasses import replace
+from typing import Final, Literal, NamedTuple
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.features.accounts.common_fund import COUNT_HEADING, TILL
+from node.features.accounts.corrected_entries_queries import cached_by_standing_entry, list_corrected_entries
+from node.features.accounts.deposits import find_deposit_owner
+from node.features.accounts.opening_balances import find_bank_account, is_opening_balance
+from node.features.accounts.payment_matching import BankEntry, CounterAccount, MatchedPayment
+from node.features.accounts.period_totals import SHARES_HEADING
+from node.features.accounts.schemas import BankDoubtAnswer, BankLineAnswer, BankSideAnswer, LoneAnswer
+from node.features.till.contributions_queries import list_open_contributions
+from node.features.year.bank_messages import format_account
+from node.features.year.pledges_queries import list_anonymous_accounts
+from node.features.year.queries import get_last_contributions
+from node.formats.file_formats.accounts.bank_statement import Balance, Payment
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words
+from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.people import PeopleNames
+from protocol.council.accounting.accounts import (
+    COMMON_ACCOUNT,
+    HOUSEHOLD_ACCOUNT,
+    MEMBER_ACCOUNT,
+    PLACE_ACCOUNT,
+    Account,
+)
+from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
+from protocol.council.council import Council
+from protocol.council.operations.accounts import Entry
+from protocol.council.units import is_money
+from protocol.ids import Membership, format_operation_id, parse_operation_id
+
+_CASH_BOX: Final = Account.of(PLACE_ACCOUNT, TILL)
+_RECENT_PAYMENTS: Final = 3
+"""The number of a payer's latest payments that are used to guess the account of the next one.
+
+Most of them must have the same account, so that `rent` is not treated as a payer even if a bank gives no other name.
+"""
+
+
+class Doubt(NamedTuple):
+    """An entry that may already record a line of a statement. `BankDoubtAnswer` explains the reasons."""
+
+    reason: Literal["cash", "similar", "elsewhere", "skipped"]
+    entry: str
+
+
+def sum_moved(body: Entry, place: Account | None) -> int:
+    """Return an entry's effect on a bank account or the cash box; negative for a withdrawal."""
+    return -sum(
+        amount for kind, name, amount in body.lines if kind == PLACE_ACCOUNT and Account.of(kind, name) == place
+    )
+
+
+def is_deposit_account(kind: str, name: bytes) -> bool:
+    """Return whether an account holds money for someone."""
+    return kind == HOUSEHOLD_ACCOUNT and bool(find_deposit_owner(kind, name.decode()))
+
+
+@cached_by_standing_entry
+def _list_money_entries(entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
+    return entry if is_money(entry.body.unit) else None
+
+
+class BankBook:
+    """The accounts, as a statement of the bank account `place` is compared with them.
+
+    marks: the hashes of the statement's lines.
+    """
+
+    def __init__(
+        self, service: CouncilSource, council: Council, names: PeopleNames, place: Account, marks: Collection[bytes]
+    ) -> None:
+        self._service = service
+        self._council = council
+        self._names = names
+        self.place = place
+        corrected = list_corrected_entries(council)
+        self._cancelled = frozenset((*corrected, *corrected.values()))
+        self._importers = {
+            entry.author
+            for entry in _list_money_entries(council)
+            if entry.body.mark is not None and self._get_amount_moved(entry.body) and council.book.counts(entry.id)
+        }
+        self._marks = marks
+        self._entries = [entry for entry in _list_money_entries(council) if self.is_accepted(entry.id)]
+        self.own = [entry for entry in self._entries if self._get_amount_moved(entry.body)]
+        """The accepted entries of this bank account."""
+        self._cash_counts = [
+            entry for entry in self._entries if entry.body.heading == COUNT_HEADING and sum_moved(entry.body, _CASH_BOX)
+        ]
+
+    def get_entry(self, id: str) -> SignedEntry[Entry]:
+        """Return an entry whose id came from this book."""
+        entry = self._council.book.entry(parse_operation_id(id))
+        assert entry is not None
+        return entry
+
+    def is_accepted(self, entry: bytes) -> bool:
+        """Return whether an entry counts or has a treasurer's signature. Any member can write the others."""
+        return self._council.book.counts(entry) or self._council.book.is_signed_by_treasurer(entry)
+
+    def _can_match(self, entry: SignedEntry[Entry]) -> bool:
+        """Return whether an entry may stand for a line of the statement.
+
+        Unless it is accepted, it has to be an import that moves no other money, and that no treasurer disputes. Marks
+        depend on the file's format, so any will do if the author's earlier imports count, as a former treasurer's do.
+        """
+        if self.is_accepted(entry.id):
+            return True
+        book = self._council.book
+        body = entry.body
+        is_import = body.mark is not None and (body.mark in self._marks or entry.author in self._importers)
+        is_plain = sum(amount for _, _, amount in body.lines if amount > 0) == abs(self._get_amount_moved(body))
+        return is_import and is_plain and book.keepers().isdisjoint(book.said(entry.id, no=True))
+
+    def _describe_accounts(self, entry: SignedEntry[Entry]) -> str:
+        """List the accounts of an entry with their amounts, except this bank account and the cash box."""
+        language = self._names.language
+        parts = []
+        for kind, name, amount in entry.body.lines:
+            if Account.of(kind, name) not in (self.place, _CASH_BOX):
+                account = format_account(kind, self._build_side(CounterAccount(kind, name)).name, language)
+                parts.append(f"{account} ({language.money(amount, entry.body.unit)})")
+        return language.join_parts(parts)
+
+    def guess_payers(self, imported: dict[bytes, set[bytes]]) -> dict[str, CounterAccount]:
+        """Map each payer to the account to which most of their recent payments were booked.
+
+        The payer is the first line of an accounting entry's text, as the bank wrote it.
+
+        imported: the hash of each imported payment -> the ids of its entries.
+        """
+        ids = set().union(*imported.values())
+        by_payer = defaultdict[str, list[CounterAccount]](list)
+        for entry in _list_money_entries(self._council):
+            if entry.id in ids and entry.body.heading != COUNT_HEADING:
+                text = attachment_text(self._service, self._council, entry.id, entry.body.text) or ""
+                sides = [(kind, name) for kind, name, _ in entry.body.lines if kind != PLACE_ACCOUNT]
+                # Deposits and shares are paid only once, so the payer's next payment is for something else.
+                is_shares = entry.body.heading == SHARES_HEADING
+                if text and len(sides) == 1 and not is_deposit_account(*sides[0]) and not is_shares:
+                    by_payer[normalize_words(text.partition("\n")[0])].append(
+                        CounterAccount(*sides[0], entry.body.heading)
+                    )
+        recent = {payer: accounts[-_RECENT_PAYMENTS:] for payer, accounts in by_payer.items()}
+        most_common = {payer: Counter(accounts).most_common(1)[0] for payer, accounts in recent.items()}
+        return {payer: side for payer, (side, count) in most_common.items() if count * 2 > len(recent[payer])}
+
+    def map_names(self) -> dict[str, CounterAccount]:
+        """Map normalized names to the accounts of members, households and reserves, for matching payers by name.
+
+        If a household and a member have the same name, the household wins.
+        """
+        people = {
+            member: normalize_words(self._names.person(member).name)
+            for member, state in self._council.head.members.items()
+            if state.seat is None
+        }
+        names = list(people.values())
+        accounts = {
+            name: CounterAccount(MEMBER_ACCOUNT, member) for member, name in people.items() if names.count(name) == 1
+        }
+        lines = [line for entry in _list_money_entries(self._council) for line in entry.body.lines]
+        for kind in (COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT):
+            for line_kind, name, _ in lines:
+                if line_kind == kind and name and not is_deposit_account(kind, name):
+                    accounts[normalize_words(name.decode())] = CounterAccount(kind, name)
+        return accounts
+
+    def get_expected_amounts(self) -> dict[str, int]:
+        """Map each household's normalized name to its monthly contribution, or else to one that is due."""
+        due = list_open_contributions(self._service, self._council, self._names)
+        return {normalize_words(one.household): one.due for one in due} | {
+            normalize_words(household.name): household.amount
+            for household in get_last_contributions(self._council).homes
+        }
+
+    def get_balance(self, unit: str, day: str, place: Account | None = None) -> int:
+        """Return the recorded balance of this bank account, or of `place`, at the end of a day.
+
+        The opening balance always counts, since older versions could date it after the first payments.
+        """
+        return sum(
+            sum_moved(entry.body, place or self.place)
+            for entry in self._entries
+            if entry.body.unit == unit and (entry.body.day <= day or is_opening_balance(entry.body))
+        )
+
+    def list_unmatched_entries(
+        self, first: str, balance: Balance, imported: dict[bytes, set[bytes]]
+    ) -> list[LoneAnswer]:
+        """Return the accounting entries for this bank account in a period that appear in no imported bank statement.
+
+        first: the first day of the period.
+        balance: the bank's closing balance, whose date ends the period.
+        imported: the hash of each imported payment -> the ids of its entries.
+        """
+        imported_ids = set().union(*imported.values())
+        unmatched = [
+            entry for entry in self._entries if entry.id not in imported_ids and entry.body.heading != COUNT_HEADING
+        ]
+        in_period = [entry for entry in unmatched if first <= entry.body.day <= balance.day]
+        answers: list[LoneAnswer] = []
+        for entry in in_period:
+            body = entry.body
+            if body.unit != balance.unit:
+                continue
+            moved = self._get_amount_moved(body)
+            if moved:
+                text = attachment_text(self._service, self._council, entry.id, body.text) or ""
+                answers.append(LoneAnswer(entry=format_operation_id(entry.id), day=body.day, amount=moved, text=text))
+        return answers
+
+    def _get_amount_moved(self, body: Entry) -> int:
+        return sum_moved(body, self.place)
+
+    def list_known_movements(self, imported: dict[bytes, set[bytes]], matched: Collection[bytes]) -> list[BankEntry]:
+        """Return the valid entries that moved money to or from this bank account, except the opening balance.
+
+        imported: the hash of each imported payment -> the ids of its entries.
+        matched: the ids of the entries that match a line of the current statement, which are left out too.
+        """
+        imported_ids = set().union(*imported.values())
+        movements = []
+        for entry in filter(self._can_match, _list_money_entries(self._council)):
+            body = entry.body
+            if entry.id not in matched and not is_opening_balance(body) and self._get_amount_moved(body):
+                movement = self.build_movement(entry)
+                movements.append(movement if entry.id in imported_ids else movement._replace(who=""))
+        return movements
+
+    def build_movement(self, entry: SignedEntry[Entry]) -> BankEntry:
+        """Describe an imported entry for comparison. Its payer is `?` if it names none."""
+        body = entry.body
+        payer, _, text = self._get_text(entry).partition("\n")
+        return BankEntry(
+            format_operation_id(entry.id), body.day, body.unit, self._get_amount_moved(body), payer or "?", text
+        )
+
+    def list_cash_payments(self, amounts: Collection[int]) -> list[BankEntry]:
+        """Return the cash entries with one of these amounts that no bank payment has been identified with yet.
+
+        Their `text` includes the names of their accounts and, for income, of their author.
+        """
+        book = self._council.book
+        identified = {entry.body.on for entry in self._entries if entry.body.on and find_bank_account(entry.body)}
+        payments = []
+        for entry in _list_money_entries(self._council):
+            body = entry.body
+            moved = sum_moved(body, _CASH_BOX)
+            if not moved or moved not in amounts or body.heading == COUNT_HEADING or find_bank_account(body):
+                continue
+            if entry.id in identified or body.mark in identified:  # A copy has the original's id as its mark.
+                continue
+            if self.is_accepted(entry.id) or (len(body.lines) == 2 and not book.said(entry.id, no=True)):
+                names = [
+                    self._build_side(CounterAccount(kind, name)).name
+                    for kind, name, _ in body.lines
+                    if kind in (MEMBER_ACCOUNT, HOUSEHOLD_ACCOUNT)
+                ]
+                if moved > 0:
+                    names.append(self._names.person(entry.author).name)
+                text = " ".join([self._get_text(entry), *names])
+                payments.append(BankEntry(format_operation_id(entry.id), body.day, body.unit, moved, text=text))
+        return payments
+
+    def _get_text(self, entry: SignedEntry[Entry]) -> str:
+        return attachment_text(self._service, self._council, entry.id, entry.body.text) or ""
+
+    def _is_counted_since(self, payment: Payment, doubt: Doubt | None) -> bool:
+        """Return whether a count has already corrected the cash box for a payment, or for its cash entry."""
+        counts = [count for count in self._cash_counts if count.body.unit == payment.unit]
+        if doubt is None or doubt.reason != "cash":
+            return any(count.body.day > payment.day for count in counts)
+        entry = self.get_entry(doubt.entry)
+        confirmed = self._council.book.confirmed_at(entry.id)
+        return self.is_accepted(entry.id) and any(
+            count.time >= confirmed and self._council.dag.builds_on(count.id, [entry.id]) for count in counts
+        )
+
+    def _describe_doubt(self, doubt: Doubt, usual: BankSideAnswer | None) -> BankDoubtAnswer:
+        entry = self.get_entry(doubt.entry)
+        return BankDoubtAnswer(
+            reason=doubt.reason,
+            day=entry.body.day,
+            amount=sum_moved(entry.body, find_bank_account(entry.body) or _CASH_BOX),
+            text=self._get_text(entry),
+            accounts=self._describe_accounts(entry),
+            waits=not self.is_accepted(entry.id),
+            secret=any(
+                kind == HOUSEHOLD_ACCOUNT and name.decode() in list_anonymous_accounts(self._council)
+                for kind, name, _ in entry.body.lines
+            ),
+            usual=usual,
+        )
+
+    def list_uncorrected_entries(self, entries: Collection[bytes]) -> list[str]:
+        """Return those of these accounting entries that no one has corrected, as the text forms of their ids."""
+        standing = filter(None, (self._council.book.entry(one) for one in entries if one not in self._cancelled))
+        # Of duplicates, the first is kept, which has to be the one that `list_duplicates` keeps.
+        return [format_operation_id(entry.id) for entry in sorted(standing, key=get_log_position)]
+
+    def answer(self, one: MatchedPayment, doubt: Doubt | None = None, *, is_early: bool = False) -> BankLineAnswer:
+        """Describe a new line. A doubtful one gets neither an entry nor an account, so that no program records it."""
+        if doubt is not None:
+            one = replace(one, entry=None)
+        elif one.entry is not None:
+            one = replace(one, side=None, guess=None)
+        usual = None if one.side is None else self._build_side(one.side)
+        side = usual if doubt is None else None
+        entry = None if one.entry is None else self._council.book.entry(parse_operation_id(one.entry))
+        waits = entry is not None and not self._council.book.counts(entry.id)
+        return BankLineAnswer(
+            **one.payment._asdict(),
+            mark=one.mark.hex(),
+            entry=one.entry,
+            waits=waits,
+            confirms=self._describe_accounts(entry) if entry is not None and waits else "",
+            sort=None if side is None else side.sort,
+            account=None if side is None else side.account,
+            name=None if side is None else side.name,
+            heading=None if one.side is None else one.side.heading,
+            guess=None if one.guess is None else self._build_side(one.guess),
+            like=None if doubt is None else doubt.entry,
+            doubt=None if doubt is None else self._describe_doubt(doubt, usual),
+            early=is_early and one.entry is None,
+            counted=self._is_counted_since(one.payment, doubt),
+        )
+
+    def _build_side(self, side: CounterAccount) -> BankSideAnswer:
+        if side.sort == MEMBER_ACCOUNT:
+            member = Membership(side.name)
+            return BankSideAnswer(side.sort, format_operation_id(member), self._names.person(member).name)
+        return BankSideAnswer(side.sort, side.name.decode(), side.name.decode())

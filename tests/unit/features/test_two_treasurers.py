@@ -1,0 +1,102 @@
+"""Tests of two treasurers who import statements while their computers are apart, and then remove the duplicates."""
+
+from collections.abc import Sequence
+
+import pytest
+
+from node.features.year.queries import build_closing
+from protocol.ids import format_operation_id
+from tests.attacks.councils import membership
+from tests.pages.halls import admit_member
+from tests.support.accounts.bank_files import Line, write_statement
+from tests.support.accounts.desks import ADA, NOVAK, POWER, WATER, Desk, bring, places
+from tests.support.councils.account_entries import account_balances
+from tests.support.councils.small_councils import Person, World
+
+BEN = Person("Ben")
+FEES = [Line("2025-02-03", 2000, f"Member {letter}", "fee", "ours:fees") for letter in "abcdefghijkl"]
+
+
+def build_council() -> World:
+    world = World(named=True)
+    admit_member(world, BEN, [ADA])
+    office = sorted(membership(world, who) for who in (ADA, BEN))
+    world.assent(BEN, world.move(ADA, {"kind": "office", "office": "treasurer", "members": office}))
+    world.epoch()
+    return world
+
+
+def import_apart(kinds: tuple[str, str], lines: Sequence[Line], before: int) -> int:
+    """Return what is at the bank after both have imported, their computers have met, and the duplicates are gone."""
+    ada = Desk(build_council(), ADA)
+    ben = Desk(build_council(), BEN)
+    shared = len(ben.world.said)
+    for desk, kind in zip((ada, ben), kinds, strict=True):
+        desk.write(write_statement(kind, lines, before), *(f"--is={line.who}={line.account}" for line in lines))
+    for envelope in ben.world.said[shared:]:
+        ada.world.insert(envelope)
+    for entry in build_closing(ada.service, ada.world.council).twice:
+        ada.undo(entry)
+    assert build_closing(ada.service, ada.world.council).twice == []
+    return -account_balances(ada.world, unit="EUR")["place bank"]
+
+
+def test_removing_duplicates_keeps_every_payment() -> None:
+    assert import_apart(("camt", "mt940"), FEES, 0) == 24000
+    assert import_apart(("camt", "camt"), FEES, 0) == 24000
+
+
+def test_removing_duplicates_leaves_one_opening_balance() -> None:
+    assert import_apart(("camt", "camt"), FEES[:1], 300000) == 302000
+
+
+def test_a_duplicate_is_found_after_one_treasurer_recorded_the_payment_anew() -> None:
+    ada = Desk(build_council(), ADA)
+    ben = Desk(build_council(), BEN)
+    shared = len(ben.world.said)
+    bring(ada, "camt", [WATER])
+    ada.undo(format_operation_id(ada.world.said[-1].operation.id))
+    bring(ada, "camt", [WATER])
+    bring(ben, "mt940", [WATER])
+    for envelope in ben.world.said[shared:]:
+        ada.world.insert(envelope)
+    for entry in build_closing(ada.service, ada.world.council).twice:
+        ada.undo(entry)
+    assert places(ada) == {"bank": -3100}
+
+
+def test_two_treasurers_whose_files_begin_on_different_days_keep_one_opening_balance() -> None:
+    ada = Desk(build_council(), ADA)
+    ben = Desk(build_council(), BEN)
+    shared = len(ben.world.said)
+    bring(ada, "camt", [WATER, NOVAK, POWER], 303100)
+    bring(ben, "camt", [NOVAK, POWER], 300000)
+    for envelope in ben.world.said[shared:]:
+        ada.world.insert(envelope)
+    for entry in build_closing(ada.service, ada.world.council).twice:
+        ada.undo(entry)
+    assert places(ada) == {"bank": 300600}
+
+
+@pytest.mark.parametrize(
+    ("kind", "lines", "before", "place", "total"),
+    [
+        ("mt940", FEES[:5], 0, "bank", 20900),
+        ("camt", [WATER], 24000, "bank", 20900),
+        ("camt", [*FEES, WATER], 0, "current", 20900),
+        ("camt", [WATER, POWER], 10000, "savings", 23400),
+    ],
+)
+def test_different_files_lose_only_what_they_share(
+    kind: str, lines: list[Line], before: int, place: str, total: int
+) -> None:
+    ada = Desk(build_council(), ADA)
+    ben = Desk(build_council(), BEN)
+    shared = len(ben.world.said)
+    bring(ada, "camt", [*FEES, WATER])
+    bring(ben, kind, lines, before, place=place)
+    for envelope in ben.world.said[shared:]:
+        ada.world.insert(envelope)
+    while duplicates := build_closing(ada.service, ada.world.council).twice:
+        ada.undo(duplicates[-1])
+    assert sum(places(ada).values()) == total
