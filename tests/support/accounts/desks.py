@@ -8,9 +8,8 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from node.errors import Refused
-from tests.support.accounts.bank_files import Line, write_statement
 from node.cli.terminal.context import CommandContext
+from node.errors import Refused
 from node.features.accounts.schemas import BankAnswer
 from node.features.year import bank_command
 from node.features.year.bank_queries import compare_statement
@@ -20,6 +19,7 @@ from node.views.messages.people import PeopleNames
 from protocol.codec import decode
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import MemoryService
+from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.councils.small_councils import Person, World
 
 ADA = Person("Ada")
@@ -49,7 +49,9 @@ class Desk:
             layout = statement.choices[0].layout_text if statement.choices else None
             self._statements[data] = read_bank_file(data, "EUR", layout) if layout else statement
         council = self.world.council
-        return compare_statement(self.service, council, PeopleNames(self.service, council), self._statements[data], place)
+        return compare_statement(
+            self.service, council, PeopleNames(self.service, council), self._statements[data], place
+        )
 
     def send(self, _path: str, body: bytes, _type: type) -> BankAnswer:
         data, _, place = decode(body, 1 << 22)
@@ -70,7 +72,7 @@ class Desk:
     def write(self, data: bytes, *options: str) -> None:
         with (
             tempfile.TemporaryDirectory() as folder,
-            mock.patch.object(bank_command, "unlock_signer", lambda *_, **__: self),
+            mock.patch.object(bank_command, "unlock_signer", return_value=self),
             contextlib.redirect_stdout(io.StringIO()),
         ):
             (file := Path(folder) / "statement").write_bytes(data)
@@ -94,7 +96,9 @@ def bring(desk, kind, lines, before=0, *options, place="bank") -> None:
 
 
 def type_cash(desk, day, amount, account=("ours", b""), **fields) -> str:
-    return desk.sign("book.entry", day=day, unit="EUR", lines=[(*account, amount), ("place", b"till", -amount)], **fields)
+    return desk.sign(
+        "book.entry", day=day, unit="EUR", lines=[(*account, amount), ("place", b"till", -amount)], **fields
+    )
 
 
 def places(desk) -> dict[str, int]:

@@ -1,0 +1,76 @@
+"""Play a co-op's years with three treasurers, and list the broken laws."""
+
+import argparse
+import gc
+import sys
+from collections import Counter
+from pathlib import Path
+
+from tests.support.harness.libsodium_cache import cache_libsodium
+
+from .co_op import CoOp
+from .history import HABITS, draw_habits, invent_history
+from .releases import check_book, run_release, save_book
+from .treasurers import TREASURERS
+from .years import Outcome, play_year
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog=f"python -m {__package__}", description=__doc__)
+    parser.add_argument("--first", type=int, default=0, help="the first seed")
+    parser.add_argument("--years", type=int, default=20)
+    parser.add_argument("--treasurers", nargs="+", choices=TREASURERS, default=list(TREASURERS))
+    parser.add_argument("--habits", nargs="*", choices=HABITS, help="by default, the seed decides")
+    parser.add_argument("--verbose", action="store_true", help="print each step and its output")
+    parser.add_argument("--release", metavar="COMMIT", help="play with the program of this commit")
+    parser.add_argument("--save", type=Path, metavar="FOLDER", help="save each book that ends right")
+    parser.add_argument("--again", type=Path, metavar="FOLDER", help="only import the files of saved books again")
+    options = parser.parse_args()
+    if options.release:
+        return run_release(options.release, [*sys.argv[1:], "--release="])
+    gc.freeze()
+    with cache_libsodium():
+        return _check_books(options.again) if options.again else _play_years(options)
+
+
+def _check_books(folder: Path) -> int:
+    files = sorted(folder.glob("*.json"))
+    changed = 0
+    for file in files:
+        if broken := check_book(file):
+            changed += 1
+            print(file.name, broken, flush=True)
+    print(f"{changed} of {len(files)} right books changed")
+    return int(changed > 0 or not files)
+
+
+def _play_years(options: argparse.Namespace) -> int:
+    outcomes = {manner: list[Outcome]() for manner in options.treasurers}
+    for seed in range(options.first, options.first + options.years):
+        history = invent_history(seed, draw_habits(seed) if options.habits is None else options.habits)
+        comparisons = {}
+        for manner, years in outcomes.items():
+            co_op = CoOp(comparisons)
+            outcome = play_year(history, manner, co_op)
+            if options.verbose:
+                print(*outcome.diary, sep="\n\n")
+            years.append(outcome)
+            if outcome.broken:
+                print(seed, manner, *sorted(history.habits), outcome.broken, flush=True)
+            if options.save and not outcome.error:
+                save_book(options.save, seed, history, co_op)
+    for manner, years in outcomes.items():
+        print(f"{manner}: {_summarize(years)}")
+    return int(any(year.broken for years in outcomes.values() for year in years))
+
+
+def _summarize(years: list[Outcome]) -> str:
+    right = sum(not year.error for year in years)
+    questions = sum(year.questions for year in years)
+    left_open = sum(year.left_open for year in years)
+    broken = dict(Counter(law for year in years for law in year.broken))
+    return f"{right} of {len(years)} years right, {questions} questions, {left_open} lines left open, broken: {broken}"
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,54 @@
+"""Faults that are planted in the real code, to show that the laws find them. Each lasts for a `with` block."""
+
+from contextlib import AbstractContextManager
+from unittest.mock import patch
+
+from msgspec.structs import replace
+
+from node.features.year import bank_command, bank_doubts_queries, bank_messages
+from node.features.year.bank_book_queries import BankBook
+
+
+def overlook_cash_entries() -> AbstractContextManager:
+    return patch.object(bank_doubts_queries, "_find_cash_entries", lambda *_: {})
+
+
+def leave_transfers_in_the_cash_box() -> AbstractContextManager:
+    """The fund's total stays right."""
+    return patch.object(bank_command, "_sign_same_payment", lambda *_: None)
+
+
+def confuse_two_households() -> AbstractContextManager:
+    """The cash box and both bank accounts stay right."""
+    split = bank_command.split_bank_line
+
+    def split_wrongly(*args, **options):
+        return [share._replace(name=share.name.replace("03", "01")) for share in split(*args, **options)]
+
+    return patch.object(bank_command, "split_bank_line", split_wrongly)
+
+
+def keep_stderr_empty() -> AbstractContextManager:
+    return patch.object(bank_command, "print_notes", lambda *_: None)
+
+
+def keep_the_later_opening_balance() -> AbstractContextManager:
+    sign = bank_command._sign_opening_balance
+
+    def sign_another(signer, place, statement, amount):
+        sign(signer, place, replace(statement, opening=None), amount)
+
+    return patch.object(bank_command, "_sign_opening_balance", sign_another)
+
+
+def count_open_lines_as_recorded() -> AbstractContextManager:
+    describe = bank_messages.describe_balances
+
+    def describe_without_lines(answer, *args):
+        return describe(replace(answer, lines=[]), *args)
+
+    return patch.object(bank_messages, "describe_balances", describe_without_lines)
+
+
+def forget_payers() -> AbstractContextManager:
+    return patch.object(BankBook, "guess_payers", lambda *_: {})
