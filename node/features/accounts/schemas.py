@@ -308,6 +308,8 @@ class DueAnswer(Answer, frozen=True):
     towards: str
     """The purpose of the contributions; empty if they are for the council as a whole."""
     homes: list[SumAnswer]
+    waiting: list[str] = msgspec.field(default_factory=list)
+    """The names of those of `homes` that were not asked in the month of `day`, as when only a new household was."""
 
 
 class SampledAnswer(Answer, frozen=True):

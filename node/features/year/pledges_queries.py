@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.payment_matching import CounterAccount
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
-from node.features.accounts.schemas import SumAnswer
+from node.features.accounts.schemas import DueAnswer, SumAnswer
 from node.features.till.contributions_queries import get_household_name, shorten_account_name
 from node.features.year.queries import (
     get_last_contributions,
@@ -21,7 +21,6 @@ from node.features.year.queries import (
     list_households,
     list_monthly_requests,
 )
-from node.features.year.schemas import NextDueAnswer
 from node.formats.file_formats.accounts.bank_statement import Payment
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.views.messages.people import PeopleNames
@@ -120,7 +119,7 @@ def _sum_pledges_by_household(
     return sums
 
 
-def get_next_contributions(council: Council, names: PeopleNames) -> NextDueAnswer:
+def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
     """Return the amount to ask each household to pay the council next: the same as in the latest request.
 
     A household is left out if it pledged its amount in a ballot, and all of its members have left the council.

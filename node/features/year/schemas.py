@@ -1,17 +1,7 @@
 """The API's answers for treasurers who request contributions, or undo or replace an entry."""
 
-import msgspec
-
-from node.features.accounts.schemas import DueAnswer
 from node.features.till.schemas import ContributionAnswer
 from node.views.schemas.base import Answer
-
-
-class NextDueAnswer(DueAnswer, frozen=True):
-    """The households that contribute each month, with the amounts that they were last asked to pay."""
-
-    waiting: list[str] = msgspec.field(default_factory=list)
-    """The names of those that were not asked in the month of `day`, as when only a new household was."""
 
 
 class UndoAnswer(Answer, frozen=True):
