@@ -110,6 +110,12 @@ def test_a_terminal_says_which_entries_are_cash(mill: Treasury, monkeypatch: pyt
 
 
 @pytest.mark.long
+def test_an_undo_that_does_not_count_yet_says_so(mill: Treasury) -> None:
+    entry = run(mill, "cleo money got 6EUR ana --json").json["entry"]
+    assert "wrong after all: ana gave you €6.00. It counts" in run(mill, f"cleo money undo {entry}").err
+
+
+@pytest.mark.long
 def test_two_members_who_each_give_five_euros_get_no_warning(mill: Treasury) -> None:
     assert [run(mill, f"{who} till put 5EUR").err for who in ("ben", "cleo")] == ["", ""]
 
