@@ -43,6 +43,24 @@ function buildKnownRow(summary, name) {
   return line;
 }
 
+// Build the question whether a line is a payment that is already recorded. Only another payment needs an account.
+function buildDoubt({ words, entry, line }) {
+  const group = document.getElementById("doubt").content.firstElementChild.cloneNode(true);
+  group.setAttribute("aria-label", words);
+  group.querySelector("strong").textContent = words;
+  group.querySelector(".fine").textContent = entry;
+  for (const radio of group.querySelectorAll("input")) radio.name = line.mark;
+  const question = document.getElementById("ask").content.firstElementChild.cloneNode(true);
+  question.querySelector("label").textContent = group.dataset.as;
+  question.classList.remove("panel");
+  question.hidden = true;
+  group.append(fillAccounts(question, line.doubt.usual ?? line.guess));
+  group.addEventListener("change", () => {
+    question.hidden = !group.querySelector("[value=another]").checked;
+  });
+  return group;
+}
+
 // Return the chosen accounts and the share of each: an empty list if the payment was postponed, or null if the account
 // is unchanged.
 function readAccounts(question, missingName) {
@@ -82,15 +100,27 @@ document.addEventListener("click", ({ target }) => {
 
 let preview = null;
 let previewedPlace = "";  // The field can be edited after the preview.
-function show(form) {
-  const { asked, first, shown, told, twice, lines } = preview, toRecord = [...asked, ...lines, ...twice], newLines = lines.filter(({ entry }) => !entry);
+function show(form, isRecorded) {
+  const { asked, doubts, first, opening, shown, told, twice, lines, warnings } = preview;
+  const hasLines = [asked, doubts, lines, twice].some((items) => items.length);
+  const newLines = lines.filter(({ entry }) => !entry);
   change(() => {
     document.getElementById("told").replaceChildren(...told.map((text) => element("p", text)));
     document.getElementById("asked").replaceChildren(...asked.map(buildQuestion));
     document.getElementById("shown").replaceChildren(...shown.map((summary, index) => buildKnownRow(summary, newLines[index].name)));
     form.elements.before.value = preview.before;
+    // Older payments are part of the recorded opening balance, and would count twice unless it moves.
+    form.elements.before.required = Boolean(first && opening && (first < opening.day || preview.before));
+    form.querySelector("#first .hint").hidden = form.elements.before.required;
+    document.getElementById("doubts").replaceChildren(...doubts.map(buildDoubt));
+    document.getElementById("warnings").textContent = warnings.join(" ");
+    form.elements.rightPlace.checked = false;
+    form.elements.rightPlace.required = warnings.length > 0;
     document.getElementById("anew").hidden = !preview.said;
-    for (const [id, items] of Object.entries({ whose: asked, known: shown, twice, press: toRecord, first })) document.getElementById(id).hidden = !items.length;
+    for (const [id, items] of Object.entries({ whose: asked, known: shown, twice, doubtful: doubts, "check-place": warnings, first })) document.getElementById(id).hidden = !items.length;
+    // After recording, the button stays only for what is left open.
+    if (isRecorded && !hasLines) document.getElementById("first").hidden = true;
+    document.getElementById("press").hidden = !hasLines && document.getElementById("first").hidden;
     form.hidden = false;
   });
 }
@@ -110,7 +140,7 @@ function showChoices(choiceForm) {
   });
 }
 
-async function loadPreview({ path }, fileForm) {
+async function loadPreview({ path }, fileForm, isRecorded = false) {
   const { unit, place } = fileForm.elements, choiceForm = document.getElementById("means");
   const name = place.value.trim();
   preview = await call(`${path}/year/bank`, encode([await bytesOf(fileForm), unit.value, name, ...columnChoice]), "application/cbor");
@@ -118,7 +148,7 @@ async function loadPreview({ path }, fileForm) {
   afresh();
   if (preview.choices.length) return showChoices(choiceForm);
   choiceForm.hidden = true;
-  show(document.getElementById("lines"));
+  show(document.getElementById("lines"), isRecorded);
 }
 
 export async function bankMeans(context, _, formData) {
@@ -145,33 +175,54 @@ function buildOperations(payment, place, shares) {
   }
   const body = { day: payment.day, unit: payment.unit, lines: [[...account("place", place), -payment.amount], ...shares].sort(compareLines), text: 0, mark };
   if (payment.heading) body.heading = payment.heading;
+  const needs = payment.on ? [payment.on] : [];
+  if (payment.on) body.on = parseOperation(payment.on);
   // What people give in a secret bidding round is private.
   const isPrivate = preview.nameless.some((name) => shares.some(([kind, other]) => kind === "home" && new TextDecoder().decode(other) === name));
-  if (isPrivate) {
+  if (isPrivate || (payment.on && payment.doubt.secret)) {
     delete body.text;
-    return [payment.mark, ["book.entry", body]];
+    return [payment.mark, ["book.entry", body, { needs }]];
   }
-  return [payment.mark, ["book.entry", body, { texts: [[...`${payment.who}\n${payment.text}`].slice(0, 200).join("")] }]];
+  return [payment.mark, ["book.entry", body, { needs, texts: [[...`${payment.who}\n${payment.text}`].slice(0, 200).join("")] }]];
+}
+
+// Book a payment against the cash box or, if a count has corrected the cash box since, against what that count found.
+function buildCashTransfer(payment, place) {
+  if (payment.counted) return buildOperations({ ...payment, heading: "count" }, place, [[...account("ours", ""), payment.amount]]);
+  return buildOperations({ ...payment, heading: null }, place, [[...account("place", "till"), payment.amount]]);
+}
+
+// Link a line to the entry that records it. If that is a cash entry, move its money to the bank account.
+function buildSamePayment(payment, place) {
+  const { like, doubt } = payment;
+  const item = doubt.reason === "cash" ? buildCashTransfer({ ...payment, on: like }, place) : buildOperations({ ...payment, entry: like }, place, []);
+  if (doubt.waits) item.push(["book.sign", { entries: [parseOperation(like)] }, { needs: [like] }]);
+  return item;
 }
 
 // Build the operations for a payment from the accounts that were chosen for it.
 async function assignPayment(context, payment, place, rows, errorMessage) {
+  if (rows.length === 1 && rows[0][0] === "place") return buildCashTransfer(payment, place);
   if (!rows.some(([kind]) => kind === "shares")) return buildOperations(payment, place, await splitPayment(context, payment, rows, errorMessage));
   if (rows.length > 1) throw new Error("whole");
   const [[, holder]] = rows;
   return buildOperations({ ...payment, heading: SHARES_HEADING }, place, [[...account("member", holder), payment.amount]]);
 }
 
-// Record the balance of the account before its first payment in the book.
-async function buildOpeningBalance({ path }, place, typed) {
-  const { amount, unit } = await call(`${path}/till/amount`, { amount: typed, unit: preview.unit });
-  return [`before ${place}`, ["book.entry", { day: preview.first, unit, lines: lines(account("ours", ""), account("place", place), amount), heading: "count" }]];
-}
-
 const buildReversal = ({ entry, unit, lines }, day) => {
   const reversed = lines.map(([kind, name, amount]) => [kind, unhex(name), amount]);
   return [entry, ["book.entry", { day, unit, lines: reversed, on: parseOperation(entry) }, { needs: [entry] }]];
 };
+
+// Record the balance before the file's first payment, in place of a later opening balance. Zero needs no entry.
+async function buildOpeningBalance({ path }, place, typed) {
+  const { first, opening, unit } = preview;
+  const { amount } = await call(`${path}/year/bank/balance`, { amount: typed, unit });
+  if (opening?.day === first && opening.amount === amount) return [];
+  const items = (opening?.entries ?? []).map(([entry, day, reversed]) => buildReversal({ entry, unit, lines: reversed }, day));
+  if (amount) items.push([`before ${place}`, ["book.entry", { day: first, unit, lines: lines(account("ours", ""), account("place", place), amount), heading: "count" }]]);
+  return items;
+}
 
 export async function bankWrite(context, { called, wrong }, _, form) {
   const fileForm = document.getElementById("file"), place = fileForm.elements.place.value.trim(), items = [];
@@ -184,10 +235,17 @@ export async function bankWrite(context, { called, wrong }, _, form) {
   const answers = [...form.querySelectorAll("#asked > *")].map((question) => readAccounts(question, called));
   for (const [index, { lines: payments }] of preview.asked.entries())
     for (const payment of answers[index]?.length ? payments : []) items.push(await assignPayment(context, payment, place, answers[index], wrong));
+  for (const [index, { line }] of preview.doubts.entries()) {
+    const group = document.getElementById("doubts").children[index];
+    const answer = group.querySelector("input:checked").value;
+    if (answer === "same") items.push(buildSamePayment(line, place));
+    const accounts = answer === "another" ? readAccounts(group, called) : null;
+    if (accounts) items.push(await assignPayment(context, line, place, accounts, wrong));
+  }
   const reversals = preview.twice.map((entry) => buildReversal(entry, preview.day));
-  const opening = preview.first && form.elements.before.value.trim() ? [await buildOpeningBalance(context, place, form.elements.before.value)] : [];
+  const opening = preview.first && form.elements.before.value.trim() ? await buildOpeningBalance(context, place, form.elements.before.value) : [];
   await sayMany(context, [...opening, ...reversals, ...items]);
-  await loadPreview(context, fileForm);  // show what is left, and that the rest is in the book
+  await loadPreview(context, fileForm, true);  // show what is left, and that the rest is in the book
   return { stay: true };
 }
 

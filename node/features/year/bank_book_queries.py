@@ -154,7 +154,8 @@ class BankBook:
     def map_names(self) -> dict[str, CounterAccount]:
         """Map normalized names to the accounts of members, households and reserves, for matching payers by name.
 
-        If a household and a member have the same name, the household wins.
+        If a household and a member have the same name, the household wins. A name that fits two households, such as
+        René and Rene, is left out.
         """
         people = {
             member: normalize_words(self._names.person(member).name)
@@ -167,9 +168,15 @@ class BankBook:
         }
         lines = [line for entry in _list_money_entries(self._council) for line in entry.body.lines]
         for kind in (COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT):
+            by_words = defaultdict[str, dict[Account, bytes]](dict)
             for line_kind, name, _ in lines:
                 if line_kind == kind and name and not is_deposit_account(kind, name):
-                    accounts[normalize_words(name.decode())] = CounterAccount(kind, name)
+                    by_words[normalize_words(name.decode())][Account.of(kind, name)] = name
+            for words, spellings in by_words.items():
+                if len(spellings) == 1:
+                    accounts[words] = CounterAccount(kind, next(iter(spellings.values())))
+                else:
+                    accounts.pop(words, None)
         return accounts
 
     def get_expected_amounts(self) -> dict[str, int]:

@@ -4,24 +4,25 @@ from typing import Any
 
 import msgspec
 from litestar import Response, get, post
-from litestar.params import RawBody
+from litestar.params import JSONBody, RawBody
 
-from node.features.accounts.amounts import format_amount, guess_currency, list_currencies
-from node.features.accounts.common_fund import TILL
+from node.features.accounts.amounts import UnclearAmount, format_amount, guess_currency, list_currencies
+from node.features.accounts.amounts_messages import describe_amount_error
 from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.deposits import find_deposit_owner
+from node.features.accounts.opening_balances import parse_balance
 from node.features.accounts.period_totals import reverse_lines
-from node.features.accounts.schemas import MAX_BANK_FILE_SIZE, BankAnswer, BankLineAnswer
+from node.features.accounts.schemas import MAX_BANK_FILE_SIZE, BankAnswer, BankLineAnswer, BankOpeningAnswer
 from node.features.accounts.shares_queries import sum_stakes
 from node.features.year import bank_messages as words
-from node.features.year.bank_queries import list_account_names
+from node.features.year.bank_queries import list_account_names, list_bank_accounts
 from node.features.year.routes import compare_bank_file
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.parsing.dates import today
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT
+from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT
 from protocol.errors import Malformed
 from protocol.ids import parse_operation_id
 
@@ -34,6 +35,21 @@ class NewPayer(msgspec.Struct, frozen=True):
 
     words: str
     lines: list[BankLineAnswer]
+
+
+class DoubtfulLine(msgspec.Struct, frozen=True):
+    """A payment that may already be recorded. `words` describes it, and `entry` what it may repeat."""
+
+    words: str
+    entry: str
+    line: BankLineAnswer
+
+
+class TypedBalance(msgspec.Struct, frozen=True):
+    """An opening balance as a treasurer typed it, and the currency of the file."""
+
+    amount: str
+    unit: str
 
 
 class InterpretationOption(msgspec.Struct, frozen=True):
@@ -76,6 +92,10 @@ class StatementPreview(msgspec.Struct, frozen=True):
     lines: list[BankLineAnswer]
     shown: list[str]
     asked: list[NewPayer]
+    doubts: list[DoubtfulLine]
+    warnings: list[str]
+    """Reasons to check the name of the bank account before recording."""
+    opening: BankOpeningAnswer | None
     told: list[str]
     day: str
     twice: list[DuplicateEntry]
@@ -83,7 +103,7 @@ class StatementPreview(msgspec.Struct, frozen=True):
     ours: list[str]
     held: list[str]
     first: str
-    """The day of the first payment if the accounts contain no opening balance yet, otherwise empty."""
+    """The day of the first payment if the file sets or moves the opening balance, otherwise empty."""
     before: str
     """The opening balance as someone would type it, if the file contains it."""
     nameless: list[str]
@@ -103,7 +123,6 @@ def show_bank_import(visit: VisitDependency) -> Response[str]:
     """Show a treasurer the page for importing a bank statement."""
     if visit.me not in visit.council.book.keepers():
         raise AccessDenied
-    banks = [name for name in list_account_names(visit.council, PLACE_ACCOUNT) if name.encode() != TILL]
     holders = {member for unit in visit.council.book.units() for member in sum_stakes(visit.council, unit)}
     return render_page(
         visit,
@@ -111,7 +130,7 @@ def show_bank_import(visit: VisitDependency) -> Response[str]:
         "us",
         members=visit.people,
         former_holders=[visit.names.person(id) for id in sorted(holders.difference(visit.council.head.members))],
-        banks=banks,
+        banks=list_bank_accounts(visit.council),
         currencies=list_currencies(visit.names.language.code),
         usual=find_usual_currency(visit.council) or guess_currency(visit.browser.headers.get("accept-language", "")),
     )
@@ -137,29 +156,52 @@ async def read_file(visit: VisitDependency, body: RawBody) -> Response[Any]:
     return Response(_build_statement(visit, comparison))
 
 
+@post("/c/{council:str}/year/bank/balance", status_code=200, sync_to_thread=False)
+def parse_opening_balance(visit: VisitDependency, data: JSONBody[TypedBalance]) -> Response[Any]:
+    """Return a typed balance in the smallest coin. Respond with 400 if it is unclear."""
+    parsed = parse_balance(data.amount, data.unit)
+    if isinstance(parsed, UnclearAmount):
+        return Response(
+            {"rule": "amount", "message": describe_amount_error(parsed, get_reader(visit).language)}, status_code=400
+        )
+    return Response({"amount": parsed})
+
+
 def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
     reader = get_reader(visit)
     language = reader.language
     known = [line for line in comparison.lines if line.entry is not None or line.sort is not None]
-    new_payers = words.group_by_payer(line for line in comparison.lines if line.entry is None and line.sort is None)
+    new_payers = words.group_by_payer(line for line in comparison.lines if not (line.entry or line.sort or line.like))
+    before = comparison.before if comparison.opening is None else comparison.opening.stated
 
-    def format_day(line: BankLineAnswer) -> str:
-        return language.format_calendar_day(line.day, reader.now)
+    def format_day(day: str) -> str:
+        return language.format_calendar_day(day, reader.now)
 
     return StatementPreview(
         lines=known,
         shown=[
             words.describe_line(
-                line, line.name or words.format_account(line.sort, "", language), format_day(line), language
+                line, line.name or words.format_account(line.sort, "", language), format_day(line.day), language
             )
             for line in known
             if line.sort
         ],
         asked=[
-            NewPayer(words.describe_new_payer(payments, format_day(payments[0]), language), payments)
+            NewPayer(words.describe_new_payer(payments, format_day(payments[0].day), language), payments)
             for payments in new_payers
         ],
-        told=words.describe_statement(comparison, language, lambda day: language.format_calendar_day(day, reader.now)),
+        doubts=[
+            DoubtfulLine(
+                words.describe_new_payer([line], format_day(line.day), language),
+                words.describe_doubt(line.doubt, line.unit, language, format_day),
+                line,
+            )
+            for line in comparison.lines
+            if line.doubt is not None
+        ],
+        warnings=words.describe_place(comparison, language),
+        opening=comparison.opening,
+        told=words.describe_statement(comparison, language, format_day),
         day=today(reader.now, language.zone).isoformat(),
         twice=[_build_duplicate(visit, entry) for entries in comparison.twice for entry in entries[1:]],
         homes=[
@@ -170,14 +212,14 @@ def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
         held=list_account_names(visit.council, "held"),
         ours=list_account_names(visit.council, COMMON_ACCOUNT),
         first=comparison.first or "",
-        before="" if comparison.before is None else format_amount(comparison.before, comparison.unit or ""),
+        before="" if before is None else format_amount(before, comparison.unit or ""),
         nameless=comparison.nameless,
         said=comparison.said,
         unit=comparison.unit or "",
         choices=[
             InterpretationOption(
                 choice.meant,
-                " ".join(words.describe_payment(line, format_day(line), language) for line in choice.first),
+                " ".join(words.describe_payment(line, format_day(line.day), language) for line in choice.first),
             )
             for choice in comparison.choices
         ],
@@ -191,4 +233,4 @@ def _build_duplicate(visit: Visit, id: str) -> DuplicateEntry:
     return DuplicateEntry(id, entry.body.unit, lines)
 
 
-ROUTES = hooks.page_routes.provide([show_bank_import, read_file])
+ROUTES = hooks.page_routes.provide([show_bank_import, read_file, parse_opening_balance])

@@ -1,0 +1,72 @@
+"""Test of the questions in a bank import: a refund that was recorded as cash, older months, and a further account."""
+
+from collections.abc import Sequence
+from datetime import UTC, datetime
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, Page, expect
+
+from tests.pages.halls import ADA, BEN, find_barriers
+from tests.pages.test_bank_import import preview_file
+from tests.pages.valleys import found_commune, press_button, run_hall
+from tests.support.accounts.bank_files import Line, write_statement
+from tests.support.councils.account_entries import write_entry
+from tests.support.harness.clocks import use_clock
+from tests.warm_moot import PreloadedMoot
+
+
+def preview(page: Page, lines: Sequence[Line], before: int) -> None:
+    preview_file(page, write_statement("camt", lines, before).decode())
+
+
+@pytest.mark.long
+def test_a_refund_by_transfer_counts_once(tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot) -> None:
+    world = found_commune("Mill House", ADA, BEN)
+    cash = ("place", "till")
+    today = datetime.fromtimestamp(world.clock / 1000, UTC).date().isoformat()
+    write_entry(world, ADA, (cash, -20000), (None, 20000), unit="EUR", heading="count", day="2025-01-01")
+    write_entry(world, ADA, (cash, 700), (None, -700), unit="EUR", day=today)
+    write_entry(world, BEN, (BEN, 4310), (None, -4310), unit="EUR", day=today)
+    with use_clock(warm_moot.clock), run_hall(tmp_path, warm_moot, browser, world) as place:
+        place.phones.copies = 0
+        page = place.open(ADA, "/till")
+        path = page.url.removesuffix("/till")
+        page.get_by_role("button", name="I paid it back").click()
+        expect(page.get_by_text("The common fund paid Ben €43.10.").first).to_be_visible()
+
+        page.goto(f"{path}/year/bank")
+        lines = [
+            Line(today, -4310, "Ben Roth", "flour"),
+            Line(today, -700, "Valley Bank", "fee"),
+            Line(today, 10000, "Counter", "cash"),
+        ]
+        preview(page, lines, -1250)
+        before = page.get_by_label("How much was there before these payments?")
+        expect(before).to_have_value("-12.50")
+        refund = page.get_by_role("group", name="Ben Roth")
+        expect(refund.get_by_role("radio", name="Later")).to_be_checked()
+        refund.get_by_label("The same payment").check()
+        fee = page.get_by_role("group", name="Valley Bank")
+        fee.get_by_label("Another payment").check()
+        fee.get_by_label("Whose is this?").select_option("General")
+        page.get_by_label("Counter cash").select_option("Cash taken to or from the bank")
+        assert find_barriers(page) == []
+        press_button(page, "Record it")
+        expect(page.get_by_text("both the bank and our accounts show €37.40.")).to_be_visible()
+
+        older = [Line("2025-02-03", -1250, "Valley Bank", "fee")]
+        preview(page, older, 0)
+        expect(page.get_by_text("€0.00 replaces the opening balance")).to_be_visible()
+        press_button(page, "Record it")
+        expect(page.get_by_text("both the bank and our accounts show -€12.50.")).to_be_visible()
+
+        page.get_by_text("Several accounts, or another currency?").click()
+        page.get_by_label("What do we call this account?").fill("bnak")
+        preview(page, lines[:1], -1250)
+        expect(page.get_by_text("This file starts a further bank account")).to_be_visible()
+        expect(page.get_by_label("I have checked the name of the account")).to_have_attribute("required", "")
+
+        page.goto(f"{path}/year")
+        expect(page.get_by_text("bank: €37.40", exact=True)).to_be_visible()
+        expect(page.get_by_text(": €93.00").first).to_be_visible()
