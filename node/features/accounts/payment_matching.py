@@ -182,6 +182,9 @@ def _match_entries(
     named += pair_imported(lambda one: [split_words(one.who)], by_name=True)
     named += pair_imported(lambda one: sorted(split_words(one.who, one.text)), by_name=True)
     pair_imported(lambda one: sorted(split_words(one.who)), by_name=False)
+    shifted = _pair_leap_days(pairs, payments, bank_entries)
+    # Only a file that has the whole 28th shows that the entry is not a further payment of that day.
+    named += [index for index in shifted if min(days) < pairs[index].day]
     by_hand = [(entry, get_day_key(entry)) for entry in sorted(bank_entries) if not entry.who]
     typed = pair_off(pairs, list_nearby_days(payments), by_hand) if by_hand else []
     pair_imported(lambda _: [None], by_name=False)
@@ -192,6 +195,22 @@ def _match_entries(
     found.update({index: (pairs[index].entry, "name") for index in named})
     found.update({index: (pairs[index].entry, "hand") for index in typed})
     return found
+
+
+def _pair_leap_days(
+    pairs: dict[int, BankEntry], payments: Mapping[int, Payment], entries: Sequence[BankEntry]
+) -> list[int]:
+    """Add payments of 29 February to `pairs` that version 0.4.0 recorded for the 28th, and return their indexes."""
+    return pair_off(
+        pairs,
+        ((index, (one.unit, one.amount, one.day[:4])) for index, one in payments.items() if one.day.endswith("02-29")),
+        (
+            (one, (one.unit, one.amount, one.day[:4]))
+            for one in sorted(entries)
+            if one.who and one.day.endswith("02-28")
+        ),
+        lambda index, entry: has_same_name(payments[index], entry),
+    )
 
 
 def _match_sums(

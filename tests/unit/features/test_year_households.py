@@ -14,6 +14,8 @@ from node.client.signer import MemberSigner
 from node.engine.home.keystore import Keystore
 from node.features.year.queries import find_request_to_repeat, get_last_contributions
 from node.formats.parsing.dates import today
+from tests.support.accounts.bank_files import Line
+from tests.support.accounts.desks import list_open, new_desk
 from tests.support.accounts.treasury import Treasury
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.small_councils import Person, World
@@ -77,6 +79,13 @@ def test_households_stay_until_they_are_unticked(seed: int) -> None:
             listed = get_last_contributions(world.council).homes
             assert sorted((one.name.lower(), one.amount) for one in listed) == sorted(amounts.items())
             assert (find_request_to_repeat(world.council, day) is not None) == bool(waiting)
+
+
+def test_a_payment_is_not_credited_by_a_name_that_fits_two_households() -> None:
+    desk = new_desk()
+    ask(desk.world, date(2025, 5, 1), {"René Roux": 5000, "Rene Roux": 5000, "Zoë Kurz": 5000})
+    lines = [Line("2025-05-14", 5000, who, "rent") for who in ("Rene Roux", "Zoe Kurz")]
+    assert [line.name for line in list_open(desk, "camt", lines)] == [None, "Zoë Kurz"]
 
 
 @pytest.fixture
