@@ -118,14 +118,16 @@ class BankBook:
         is_plain = sum(amount for _, _, amount in body.lines if amount > 0) == abs(self._get_amount_moved(body))
         return is_import and is_plain and book.keepers().isdisjoint(book.said(entry.id, no=True))
 
-    def _describe_accounts(self, entry: SignedEntry[Entry]) -> str:
-        """List the accounts of an entry with their amounts, except this bank account and the cash box."""
+    def _describe_accounts(self, entry: SignedEntry[Entry], place: Account) -> str:
+        """List the accounts of an entry with their amounts, except `place`."""
         language = self._names.language
         parts = []
         for kind, name, amount in entry.body.lines:
-            if Account.of(kind, name) not in (self.place, _CASH_BOX):
+            if Account.of(kind, name) != place:
                 account = format_account(kind, self._build_side(CounterAccount(kind, name)).name, language)
-                parts.append(f"{account} ({language.money(amount, entry.body.unit)})")
+                is_bank = kind == PLACE_ACCOUNT and name != TILL
+                shown = -amount if is_bank else amount  # As its own statement shows it.
+                parts.append(f"{account} ({language.money(shown, entry.body.unit)})")
         return language.join_parts(parts)
 
     def guess_payers(self, imported: dict[bytes, set[bytes]]) -> dict[str, CounterAccount]:
@@ -297,7 +299,7 @@ class BankBook:
             day=entry.body.day,
             amount=sum_moved(entry.body, find_bank_account(entry.body) or _CASH_BOX),
             text=self._get_text(entry),
-            accounts=self._describe_accounts(entry),
+            accounts=self._describe_accounts(entry, _CASH_BOX if doubt.reason == "cash" else self.place),
             waits=not self.is_accepted(entry.id),
             secret=any(
                 kind == HOUSEHOLD_ACCOUNT and name.decode() in list_anonymous_accounts(self._council)
@@ -327,7 +329,7 @@ class BankBook:
             mark=one.mark.hex(),
             entry=one.entry,
             waits=waits,
-            confirms=self._describe_accounts(entry) if entry is not None and waits else "",
+            confirms=self._describe_accounts(entry, self.place) if entry is not None and waits else "",
             sort=None if side is None else side.sort,
             account=None if side is None else side.account,
             name=None if side is None else side.name,

@@ -130,7 +130,8 @@ def _is_unsure(book: BankBook, match: MatchedPayment, outer_days: Collection[str
     movement = book.build_movement(entry)
     paid = split_words(match.payment.who, match.payment.text)
     recorded = split_words(movement.who, movement.text)
-    return bool(gap) and movement.amount == match.payment.amount and not (paid <= recorded or recorded <= paid)
+    may_be_missing = gap is not None and gap * movement.amount > 0 and gap % movement.amount == 0
+    return may_be_missing and movement.amount == match.payment.amount and not (paid <= recorded or recorded <= paid)
 
 
 def _find_rivals(matches: Sequence[MatchedPayment], doubts: Collection[bytes]) -> dict[bytes, Doubt]:

@@ -185,3 +185,11 @@ def test_cash_that_is_taken_to_the_bank_leaves_the_cash_box_once(is_counted: boo
         type_cash(desk, "2025-05-31", -15000, heading="count")
     bring(desk, "camt", [Line("2025-05-02", 15000, "Deposit", "cash", "place:till")], 100000)
     assert places(desk) == {"till": 5000, "bank": 115000}
+
+
+def test_the_rest_of_a_divided_day_hides_no_missing_fee() -> None:
+    desk = new_desk()
+    bring(desk, "camt", [Line("2025-04-01", 5000, "Pia Quist", "fee", "later")], 100000)
+    bring(desk, "camt", [WATER, NOVAK, OHM], 105000)
+    answer = desk.compare(write_statement("camt", [WATER, NOVAK], 105000), "bank")
+    assert (answer.balance, answer.book) == (106900, 101900)
