@@ -7,7 +7,7 @@ import pytest
 
 from node.features.year.queries import get_period_sums
 from node.views.messages.people import PeopleNames
-from tests.support.accounts.bank_files import Line
+from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.accounts.desks import bring, new_desk, places
 from tests.support.accounts.treasury import Treasury
 from tests.support.nodes.homes import run_in_thread
@@ -98,3 +98,12 @@ def test_a_wrong_name_starts_no_further_account(kind: str, place: str) -> None:
     assert places(desk) == {"bank": 136900}
     bring(desk, kind, FEBRUARY, 136900, "--new-place", place=place)
     assert place in places(desk)
+
+
+def test_a_monthly_fee_that_both_accounts_pay_does_not_suggest_the_wrong_account() -> None:
+    desk = new_desk()
+    fees = [Line(f"2026-0{month}-26", -590, "Valley Bank", "account fee") for month in (1, 2, 3)]
+    bring(desk, "camt", [*JANUARY, *fees], 100000)
+    gift = Line("2026-01-08", 2500, "Solar club", "gift")
+    assert desk.compare(write_statement("camt", [gift, *fees], 7000), "savings").resembles is None
+    assert desk.compare(write_statement("camt", [*JANUARY, *fees], 7000), "savings").resembles == "bank"
