@@ -102,6 +102,8 @@ class BankDoubtAnswer(Answer, frozen=True):
     """True if the entry pays a secret pledge. If it is the same payment, leave out the payer and the text."""
     usual: "BankSideAnswer | None"
     """The account to which the line belongs if it is another payment; null if that is not known."""
+    counted: bool
+    """True if the cash box was counted since the entry. For the same payment, this replaces the line's `counted`."""
 
 
 class BankOpeningAnswer(Answer, frozen=True):

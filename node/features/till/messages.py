@@ -194,7 +194,7 @@ def describe_entry_state(answer: MoveAnswer, reader: Reader) -> str:
             return language.gettext("%(name)s undid this.", name=answer.author.name)
         case "no":
             return language.gettext("Someone says this was wrong.")
-        case "waits" if answer.shares == "payment" and answer.undone:
+        case "waits" if answer.cancelled or (answer.shares == "payment" and answer.undone):
             return language.gettext("Part of a correction, so it changes nothing.")
         case "waits" if answer.silence is not None:
             return describe_objection_time(answer.silence, answer.who, reader)

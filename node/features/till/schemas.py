@@ -73,6 +73,8 @@ class MoveAnswer(Answer, frozen=True, kw_only=True, omit_defaults=True):
     """How long members can object, if the entry counts without being confirmed. Left out otherwise."""
     undone: bool = False
     """True if the entry was corrected, or corrects another one. Left out if false."""
+    cancelled: bool = False
+    """True if the entry is unconfirmed, and a reversal that counts has already undone it. Left out if false."""
     twice: bool = False
     """True if the entry has to be confirmed, and another one may record the same payment. Left out if false."""
     given_back: Literal["owed", "given", "done"] | None

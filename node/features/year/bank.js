@@ -195,7 +195,7 @@ function buildCashTransfer(payment, place) {
 // Link a line to the entry that records it. If that is a cash entry, move its money to the bank account.
 function buildSamePayment(payment, place) {
   const { like, doubt } = payment;
-  const item = doubt.reason === "cash" ? buildCashTransfer({ ...payment, on: like }, place) : buildOperations({ ...payment, entry: like }, place, []);
+  const item = doubt.reason === "cash" ? buildCashTransfer({ ...payment, on: like, counted: doubt.counted }, place) : buildOperations({ ...payment, entry: like }, place, []);
   if (doubt.waits) item.push(["book.sign", { entries: [parseOperation(like)] }, { needs: [like] }]);
   return item;
 }

@@ -281,12 +281,13 @@ class BankBook:
     def _get_text(self, entry: SignedEntry[Entry]) -> str:
         return attachment_text(self._service, self._council, entry.id, entry.body.text) or ""
 
-    def _is_counted_since(self, payment: Payment, doubt: Doubt | None) -> bool:
-        """Return whether a count has already corrected the cash box for a payment, or for its cash entry."""
-        counts = [count for count in self._cash_counts if count.body.unit == payment.unit]
-        if doubt is None or doubt.reason != "cash":
-            return any(count.body.day > payment.day for count in counts)
-        entry = self.get_entry(doubt.entry)
+    def _is_counted_after(self, payment: Payment) -> bool:
+        """Return whether a count has corrected the cash box on a later day than a payment's."""
+        return any(count.body.unit == payment.unit and count.body.day > payment.day for count in self._cash_counts)
+
+    def _is_counted_since(self, entry: SignedEntry[Entry]) -> bool:
+        """Return whether a count has corrected the cash box since an entry was accepted."""
+        counts = [count for count in self._cash_counts if count.body.unit == entry.body.unit]
         confirmed = self._council.book.confirmed_at(entry.id)
         return self.is_accepted(entry.id) and any(
             count.time >= confirmed and self._council.dag.builds_on(count.id, [entry.id]) for count in counts
@@ -306,6 +307,7 @@ class BankBook:
                 for kind, name, _ in entry.body.lines
             ),
             usual=usual,
+            counted=doubt.reason == "cash" and self._is_counted_since(entry),
         )
 
     def list_uncorrected_entries(self, entries: Collection[bytes]) -> list[str]:
@@ -338,7 +340,7 @@ class BankBook:
             like=None if doubt is None else doubt.entry,
             doubt=None if doubt is None else self._describe_doubt(doubt, usual),
             early=is_early and one.entry is None,
-            counted=self._is_counted_since(one.payment, doubt),
+            counted=self._is_counted_after(one.payment),
         )
 
     def _build_side(self, side: CounterAccount) -> BankSideAnswer:

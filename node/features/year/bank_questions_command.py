@@ -56,6 +56,8 @@ def collect_answers(
     for line in doubtful:
         if line.mark not in answers:
             answers[line.mark] = _find_answer(line, accounts, can_ask=can_ask)
+        elif answers[line.mark] == SAME and line.doubt is not None and line.doubt.waits:
+            print_notes([format_line(line), *_describe_doubt(line)])  # The option names only the line.
     return answers
 
 
@@ -63,7 +65,10 @@ def _find_answer(line: BankLineAnswer, accounts: PayerAccounts, *, can_ask: bool
     assert line.doubt is not None
     chosen = find_dated_choice(line, accounts)
     if chosen == [CASH_BOX] and line.doubt.reason == "cash":
-        return SAME
+        if not line.doubt.waits and line.doubt.counted == line.counted:
+            return SAME
+        # This may be cash that was taken to the bank, which confirms no entry and explains no earlier count.
+        chosen = None
     if chosen is not None and not chosen:
         return LATER
     if can_ask:

@@ -12,7 +12,7 @@ from node.features.accounts.opening_balances import find_bank_account, is_openin
 from node.features.accounts.pairing import pair_off
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING, reverse_lines
 from node.features.accounts.queries import cached_by_book
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, Account
+from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account
 from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
 from protocol.council.council import Council
@@ -140,12 +140,19 @@ def _list_later_openings(
 def _map_account_aliases(entries: Sequence[SignedEntry[Entry]]) -> dict[Account, Account]:
     """Map a bank account to an earlier one if they share most lines, as when two treasurers chose different names."""
     marks = defaultdict[Account, set[bytes]](set)
+    charges = dict[bytes, int]()
     for entry in entries:
         if entry.body.mark is not None and (account := find_bank_account(entry.body)):
             marks[account].add(entry.body.mark)
+            charges[entry.body.mark] = sum(amount for kind, _, amount in entry.body.lines if kind == PLACE_ACCOUNT)
+
+    def count_lines(lines: set[bytes]) -> int:
+        # A fee that both accounts pay each month counts once.
+        return len({charges[mark] if charges[mark] > 0 else mark for mark in lines})
+
     aliases = dict[Account, Account]()
     for one, other in combinations(marks, 2):
-        if len(marks[one] & marks[other]) > max(2, len(marks[one]), len(marks[other])) // 2:
+        if count_lines(marks[one] & marks[other]) > max(2, count_lines(marks[one]), count_lines(marks[other])) // 2:
             aliases.setdefault(other, one)
     return aliases
 

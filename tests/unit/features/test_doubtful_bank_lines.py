@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -193,3 +194,44 @@ def test_the_rest_of_a_divided_day_hides_no_missing_fee() -> None:
     bring(desk, "camt", [WATER, NOVAK, OHM], 105000)
     answer = desk.compare(write_statement("camt", [WATER, NOVAK], 105000), "bank")
     assert (answer.balance, answer.book) == (106900, 101900)
+
+
+def test_takings_that_were_counted_and_then_taken_to_the_bank_count_once() -> None:
+    desk = new_desk()
+    type_cash(desk, "2025-05-01", 15000, text="fair")
+    type_cash(desk, "2025-05-02", 150, heading="count")
+    deposit = Line("2025-05-04", 15000, "Deposit", "cash", "place:till")
+    bring(desk, "camt", [deposit], 0, "--is=2025-05-04 Deposit=place:till")
+    assert places(desk) == {"till": 15150}
+    (line,) = list_open(desk, "camt", [deposit])
+    bring(desk, "camt", [deposit], 0, "--another", line.mark)
+    assert places(desk) == {"till": 150, "bank": 15000}
+
+
+def test_only_the_answer_same_confirms_a_members_entry_and_names_it(mill: Treasury) -> None:
+    mill.moot("till", "count", "200EUR")
+    mill.moot("till", "put", "150", who="cleo")
+
+    def read_claim() -> Any:
+        moves = mill.home.moot("--as", "ana", "till", "list", "--json").json["moves"]
+        return next(move for move in moves if move["author"]["name"] == "cleo")
+
+    day = read_claim()["day"]
+    file = mill.save("camt", [Line(day, 15000, "Deposit")])
+    done = mill.moot("year", "bank", file, f"--is={day} Deposit=place:till", "--write")
+    assert read_claim()["state"] == "waits"
+    assert "Left open" in done.err
+    (line,) = mill.list_open(file)
+    assert "also confirms it" in mill.moot("year", "bank", file, "--same", line["mark"], "--write").err
+    assert read_claim()["state"] == "counts"
+    assert mill.places() == {"till": 20000, "bank": 15000}
+
+
+def test_an_unconfirmed_transfer_that_was_undone_is_not_said_to_count_soon(mill: Treasury) -> None:
+    mill.bring("camt", [Line("2025-05-04", -4310, "Cleo Roth", "flour", "cleo")], 100000)
+    listing = ("--as", "ana", "till", "list")
+    assert "It counts" in mill.home.moot(*listing).out
+    mill.moot("year", "undo", mill.home.moot(*listing, "--json").json["moves"][0]["entry"])
+    shown = mill.home.moot(*listing).out
+    assert "It counts" not in shown
+    assert shown.count("Part of a correction") == 2

@@ -5,12 +5,16 @@ from pathlib import Path
 
 import pytest
 
+from node.features.accounts.schemas import YearAnswer
 from node.features.year.queries import get_period_sums
 from node.views.messages.people import PeopleNames
+from protocol.council.accounting.closed_periods import compute_balances_digest
+from protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, write_statement
-from tests.support.accounts.desks import bring, new_desk, places
+from tests.support.accounts.desks import ADA, bring, new_desk, places
 from tests.support.accounts.treasury import Treasury
 from tests.support.nodes.homes import run_in_thread
+from tests.vectors.council_histories import decide
 
 JANUARY = [Line("2026-01-05", 40000, "Town grant", "first part"), Line("2026-01-20", -3100, "Waterworks", "water")]
 FEBRUARY = [Line("2026-02-05", 25000, "Town grant", "second part"), Line("2026-02-20", -2700, "Waterworks", "water")]
@@ -107,3 +111,26 @@ def test_a_monthly_fee_that_both_accounts_pay_does_not_suggest_the_wrong_account
     gift = Line("2026-01-08", 2500, "Solar club", "gift")
     assert desk.compare(write_statement("camt", [gift, *fees], 7000), "savings").resembles is None
     assert desk.compare(write_statement("camt", [*JANUARY, *fees], 7000), "savings").resembles == "bank"
+
+
+@pytest.mark.parametrize("change", ["older month", "undone", "left out"])
+def test_the_next_report_begins_where_the_closed_year_ended(change: str) -> None:
+    desk = new_desk()
+    world = desk.world
+
+    def build_report() -> YearAnswer:
+        return get_period_sums(desk.service, world.council, PeopleNames(desk.service, world.council), "EUR", None)
+
+    bring(desk, "csv-plain" if change == "left out" else "camt", FEBRUARY, 136900)
+    closed = build_report()
+    text = world.proposal(ADA)
+    balances = compute_balances_digest(world.council.book.closing().balances)
+    world.say(ADA, "book.close", {"on": text, "balances": balances}, (text,))
+    decide(world, [ADA], {"kind": "adopt", "proposal": text, "version": text}, (text,))
+    world.epoch()
+    assert len(world.council.book.periods()) == 1
+    if change == "undone":
+        desk.undo(format_operation_id(world.council.book.entries()[0].id))
+    bring(desk, "camt", JANUARY, 100000)
+    report = build_report()
+    assert (report.start, report.end) == (closed.end, 159200)

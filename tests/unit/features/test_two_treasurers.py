@@ -100,3 +100,15 @@ def test_different_files_lose_only_what_they_share(
     while duplicates := build_closing(ada.service, ada.world.council).twice:
         ada.undo(duplicates[-1])
     assert sum(places(ada).values()) == total
+
+
+def test_two_quiet_accounts_with_the_same_monthly_fee_have_no_duplicates() -> None:
+    ada = Desk(build_council(), ADA)
+    ben = Desk(build_council(), BEN)
+    shared = len(ben.world.said)
+    fees = [Line(f"2025-0{month}-26", -590, "Valley Bank", "account fee") for month in (1, 2, 3)]
+    bring(ada, "camt", [*fees, WATER], 100000)
+    bring(ben, "camt", fees, 700000, place="savings")
+    for envelope in ben.world.said[shared:]:
+        ada.world.insert(envelope)
+    assert build_closing(ada.service, ada.world.council).twice == []
