@@ -99,7 +99,7 @@ def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: 
         lines, is_uncertain = decode_lines(data)
         if not any(map(str.strip, lines)):
             raise Malformed("file.empty", "The file is empty. Download it from your bank again.")
-        if lines[-1] and not is_qif(lines):
+        if lines[-1] and not lines[-1].endswith('"') and not is_qif(lines):
             for last_rows in split_by_delimiter(lines[-COMPARED_ROWS:]):
                 check_last_row(last_rows)
         statement = read_tables(

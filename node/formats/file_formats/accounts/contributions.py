@@ -11,8 +11,8 @@ from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
 from node.formats.file_formats.spreadsheets.text_tables import Row, parse_rows
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
 from node.support.text_files import raise_file_error, shorten_text
-from protocol.council.accounting.accounts import normalize_name
 from protocol.errors import Malformed
+from protocol.text import compose, fold_case
 
 _HOUSEHOLD_HEADINGS: Final = parse_phrases("""
     home | homes | flat | apartment | household | house | unit | wohnung | haushalt | einheit | zimmer | appartement | logement | foyer | lot | maison |
@@ -61,9 +61,10 @@ def read_contributions(data: bytes, unit: str | None) -> tuple[str, dict[str, in
                 "homes.amount",
                 f"'{shorten_text(row[amount_column])}' is not an amount that a household can contribute. Correct it.",
             )
-        if normalize_name(name) in seen:
+        key = compose(fold_case(compose(name)))  # The accounts compare names in this form.
+        if key in seen:
             raise_file_error(line, "homes.twice", f"{shorten_text(name)} is listed twice. Delete one of the rows.")
-        seen.add(normalize_name(name))
+        seen.add(key)
         contributions[name] = to_smallest_unit(amount, unit, line)
     return unit, contributions
 

@@ -24,7 +24,9 @@ _MISSING_CURRENCY: Final = gettext_noop("The file does not say which currency th
 ERROR_TEXTS: Final = {
     "bank.amount": _INVALID_AMOUNT,
     "bank.camt": _DAMAGED,
-    "bank.cut": gettext_noop("The file seems to be cut off before its end. Download it from your bank again."),
+    "bank.cut": gettext_noop(
+        "The file seems to be cut off before its end. Download it from your bank again. If it is a CSV or QIF file and nothing is missing, add an empty line at its end."
+    ),
     "bank.day": gettext_noop("“%(cell)s” is not a date. Correct it."),
     "bank.empty": gettext_noop("There are no payments in this file. Choose a longer period at your bank."),
     "bank.headings": gettext_noop(

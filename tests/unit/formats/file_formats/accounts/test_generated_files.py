@@ -116,3 +116,22 @@ def test_names_with_different_accents_are_never_merged(seed: int) -> None:
 def test_capitals_and_punctuation_make_no_second_person(first: str, second: str) -> None:
     data = f"who,how much,for whom\n{first},1,Ada\n{second},2,Ada\n".encode()
     assert read_expense_file(data, "EUR").balances == {"EUR": {first: 300, "Ada": -300}}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        'Date,Name,Amount\n2026-05-13,Otto,"12.34"\n2026-05-14,Maria,"56.78"\n2026-05-15,Li,"50"',
+        "Date,Name,Amount,Balance\n2026-05-13,Otto,12.5,112.55\n2026-05-14,Maria,1.21,113.76\n2026-05-15,Li,1.24,115",
+    ],
+    ids=["quoted", "no trailing zeros"],
+)
+def test_a_whole_table_can_end_with_a_round_amount(text: str) -> None:
+    assert read_bank_file(text.encode(), "EUR") == read_bank_file(f"{text}\n".encode(), "EUR")
+
+
+def test_a_table_that_only_looks_cut_is_read_after_following_the_advice() -> None:
+    data = b"Date,Name,Amount\n2026-05-13,Otto,12.34\n2026-05-14,Maria,56.78\n2026-05-15,Li,50"
+    with pytest.raises(Malformed, match="add an empty line"):
+        read_bank_file(data, "EUR")
+    assert read_bank_file(data + b"\n", "EUR").payments[-1].amount == 5000
