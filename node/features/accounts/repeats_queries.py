@@ -4,9 +4,9 @@ Only the people involved can tell, so the results are warnings, and change no ba
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from datetime import date
-from itertools import islice
+from itertools import chain, islice
 from typing import Final, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -36,6 +36,7 @@ MAX_DAYS_APART: Final = 3
 """The most days between two typed entries that may be about the same payment or help."""
 _MAX_DAYS_FROM_TRANSFER: Final = 35
 """The most days between an invoice and the transfer that pays it."""
+_AT_BANK: Final = "bank"
 _RECENT_MS: Final = 3 * DAY_MS
 _MAX_RECENT: Final = 20
 """How many of a member's latest entries and bills a page checks, since anyone can record any number."""
@@ -50,7 +51,10 @@ class _Key(NamedTuple):
 
 
 class _Index(NamedTuple):
-    by_key: dict[_Key, list[SignedEntry[Entry]]]
+    """The entries that stand. `by_key` is divided into groups, since a bill can have a thousand equal shares."""
+
+    ids: set[bytes]
+    by_key: dict[tuple[_Key, Hashable], list[SignedEntry[Entry]]]
     by_author: dict[Membership, list[SignedEntry[Entry]]]
 
 
@@ -64,39 +68,60 @@ def _make_key(body: Entry) -> _Key:
 
 
 @cached_by_standing_entry
-def _select_entry(entry: SignedEntry[Entry]) -> tuple[_Key, SignedEntry[Entry]] | None:
+def _select_entry(entry: SignedEntry[Entry]) -> tuple[_Key, list[Hashable], SignedEntry[Entry]] | None:
     body = entry.body
     is_request = body.heading == CONTRIBUTIONS_HEADING and not _sum_spent(body)
     if find_movement(body) and (is_request or body.heading == COUNT_HEADING):
         return None
-    return (_make_key(body), entry) if body.unit == MINUTES or is_money(body.unit) else None
+    groups: list[Hashable] = [frozenset(_map_parties(body))]
+    if _is_at_bank(body):
+        groups.append(_AT_BANK)
+    elif body.heading == CONTRIBUTIONS_HEADING:
+        groups.append(CONTRIBUTIONS_HEADING)
+    return (_make_key(body), groups, entry) if body.unit == MINUTES or is_money(body.unit) else None
 
 
 @cached_sum(_select_entry)
-def _index_entries(entries: list[tuple[_Key, SignedEntry[Entry]]]) -> _Index:
-    index = _Index(defaultdict(list), defaultdict(list))
-    for key, entry in entries:
-        index.by_key[key].append(entry)
+def _index_entries(entries: list[tuple[_Key, list[Hashable], SignedEntry[Entry]]]) -> _Index:
+    index = _Index(set(), defaultdict(list), defaultdict(list))
+    for key, groups, entry in entries:
+        index.ids.add(entry.id)
+        for group in groups:
+            index.by_key[key, group].append(entry)
         index.by_author[entry.author].append(entry)
     return index
 
 
 def has_equal_entry(council: Council, entry: SignedEntry[Entry]) -> bool:
-    """Return whether an earlier or later entry may record the same. Whoever has to confirm `entry` is told so."""
-    return any(_list_equal_entries(council, entry))
+    """Return whether an earlier or later entry may record the same. Whoever has to confirm `entry` is told so.
+
+    They are advised to reject it, so a transfer that has only the amount in common is not enough.
+    """
+    parties = _map_parties(entry.body)
+    return any(
+        not _is_at_bank(other.body) or _map_parties(other.body) == parties
+        for other in _list_equal_entries(council, entry)
+    )
 
 
 def _list_equal_entries(council: Council, entry: SignedEntry[Entry]) -> Iterator[SignedEntry[Entry]]:
     """Yield the entries that may record the same, the nearest day first. Undone and rejected entries equal none."""
     book = council.book
-    by_key = _index_entries(council).by_key
+    index = _index_entries(council)
     key = _make_key(entry.body)
-    if _is_rejected(book, entry) or all(other.id != entry.id for other in by_key.get(key, ())):
+    if _is_rejected(book, entry) or entry.id not in index.ids:
         return
     is_cash_expense = _sum_spent(entry.body) > 0 and not _is_at_bank(entry.body)
     reach = _MAX_DAYS_FROM_TRANSFER if is_cash_expense else MAX_DAYS_APART
+    parties = frozenset(_map_parties(entry.body))
+    groups: list[Hashable] = [parties]
+    if is_cash_expense:
+        groups.append(_AT_BANK)
+    if all(account.sort == COMMON_ACCOUNT for account in parties):
+        groups.append(CONTRIBUTIONS_HEADING)
     for gap in sorted(range(-reach, reach + 1), key=abs):
-        for other in by_key.get(key._replace(day=key.day + gap), ()):
+        nearby = key._replace(day=key.day + gap)
+        for other in chain.from_iterable(index.by_key.get((nearby, group), ()) for group in groups):
             is_transfer = is_cash_expense and _is_at_bank(other.body) and _sum_spent(other.body) > 0
             is_equal = is_transfer or (abs(gap) <= MAX_DAYS_APART and _are_equal(book, entry, other))
             if is_equal and not _is_rejected(book, other):

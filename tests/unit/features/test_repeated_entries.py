@@ -2,11 +2,13 @@
 
 from collections.abc import Iterator
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 
 from node.client import Client
-from node.features.accounts.repeats_queries import list_repeats
+from node.features.accounts import repeats_queries
+from node.features.accounts.repeats_queries import has_equal_entry, list_repeats
 from node.views.messages.people import PeopleNames
 from protocol.ids import parse_operation_id
 from tests.support.accounts.bank_files import Line
@@ -174,3 +176,23 @@ def test_a_contribution_that_is_typed_again_as_income_is_a_repeat() -> None:
     type_cash(desk, "2025-05-01", 5000, ("home", b"flat 01"), heading="contributions")
     assert not is_warned(desk, type_cash(desk, "2025-05-01", 5000, ("home", b"flat 02"), heading="contributions"))
     assert is_warned(desk, type_cash(desk, "2025-05-01", 5000))
+
+
+@pytest.mark.parametrize(("account", "expected"), [(("ours", b""), False), (("home", b"flat 01"), True)])
+def test_an_unrelated_transfer_is_no_reason_to_reject_a_refund(account: tuple[str, bytes], expected: bool) -> None:
+    desk = new_desk()
+    lines = [(*account, -300), ("place", b"bank", 300)]
+    desk.sign("book.entry", day="2025-05-01", unit="EUR", lines=lines, mark=bytes(32))
+    refund = type_cash(desk, "2025-05-20", -300, ("home", b"flat 01"))
+    entry = desk.world.council.book.entry(parse_operation_id(refund))
+    assert entry is not None
+    assert has_equal_entry(desk.world.council, entry) == expected
+    assert is_warned(desk, refund)
+
+
+def test_equal_amounts_of_different_people_are_not_all_compared() -> None:
+    desk = new_desk()
+    entries = [type_cash(desk, "2025-05-01", -300, ("home", b"flat %d" % number)) for number in range(20)]
+    with patch.object(repeats_queries, "_are_equal", wraps=repeats_queries._are_equal) as compare:
+        assert not any(is_warned(desk, entry) for entry in entries)
+    assert compare.call_count <= len(entries)
