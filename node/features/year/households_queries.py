@@ -41,7 +41,7 @@ def collect_households(requests: Sequence[SignedEntry[Entry]]) -> list[Household
         }
         waiting = {key: one for key, one in listed.items() if one.is_waiting(body.day)}
         is_round = body.on is not None
-        if is_round or _is_full_request(body, asked, waiting):
+        if is_round or _is_full_request(body, asked, waiting, listed):
             # Those who were added this month stay, unless the whole month is being asked for a second time.
             replaced = waiting if waiting or is_round else listed
             listed = {key: one for key, one in listed.items() if key not in replaced}
@@ -49,12 +49,17 @@ def collect_households(requests: Sequence[SignedEntry[Entry]]) -> list[Household
     return sorted(listed.values(), key=lambda one: one.name)
 
 
-def _is_full_request(body: Entry, asked: Mapping[str, Household], waiting: Mapping[str, Household]) -> bool:
+def _is_full_request(
+    body: Entry, asked: Mapping[str, Household], waiting: Mapping[str, Household], listed: Mapping[str, Household]
+) -> bool:
     """Return whether a request ends the contributions of those whom it leaves out.
 
     One for a single household does so only if it repeats that household's amount, as when all others were unticked, or
-    if it has a text, in which `moot year due` names those who stop.
+    if it has a text, in which `moot year due` names those who stop. Programs also write texts, so once no one waits,
+    a new household is always an addition.
     """
-    if len(asked) > 1 or body.text is not None:
+    if len(asked) > 1:
         return True
+    if body.text is not None:
+        return bool(waiting) or asked.keys() <= listed.keys()
     return any(key in waiting and waiting[key].amount == one.amount for key, one in asked.items())

@@ -99,13 +99,13 @@ def ana(tmp_path: Path) -> Iterator[Treasury]:
         yield treasury
 
 
-def sign_request(ana: Treasury, day: date, *names: str) -> None:
+def sign_request(ana: Treasury, day: date, *names: str, text: str | None = None) -> None:
     lines = [*(("home", name.encode(), -5000) for name in names), ("ours", b"", 5000 * len(names))]
     client = ana.home.client()
     council = pick_council(client, None)
     secrets = Keystore(ana.home.config.keys_dir).unlock("ana", PASSPHRASE.encode())
     signer = MemberSigner(client, council, pick_member(client, council.council, "ana"), "ana", lambda: secrets)
-    signer.sign("book.entry", day=f"{day}", unit="EUR", lines=lines, heading="contributions")
+    signer.sign("book.entry", day=f"{day}", unit="EUR", lines=lines, heading="contributions", text=text)
 
 
 def run_due(ana: Treasury, *options: str) -> dict[str, int]:
@@ -129,3 +129,16 @@ def test_the_command_asks_the_others_after_a_household_was_added(ana: Treasury) 
     assert list(run_due(ana, "--write")) == ["flat 07", "flat 08"]
     assert ana.report()["owing"] == 5 * 5000
     assert list(run_due(ana)) == ["flat 07", "flat 08", "flat 09"]
+
+
+def test_a_program_can_ask_each_household_with_a_note(ana: Treasury) -> None:
+    names = ["flat 07", "flat 08", "flat 09"]
+    for name in names:
+        sign_request(ana, today(now_ms()), name, text="rent")
+    assert list(run_due(ana)) == names
+
+
+def test_the_command_names_households_that_were_not_asked_last_time(ana: Treasury) -> None:
+    assert ana.moot("year", "due", "--json").err == ""
+    sign_request(ana, today(now_ms()), "flat 09")
+    assert "still on the list: flat 08." in ana.moot("year", "due", "--gone", "flat 07", "--json").err
