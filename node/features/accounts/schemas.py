@@ -166,10 +166,7 @@ class BankAnswer(Answer, frozen=True, omit_defaults=True):
     before: int | None
     """The balance before the first line, if it is in the statement and not yet in the accounts."""
     first: str | None
-    """The day of the first line, if the accounts do not have the balance before it yet.
-
-    If there is an `opening`, reverse its entries before recording the earlier balance.
-    """
+    """The day of the first line, if the accounts have no opening balance yet, and this file can give one."""
     lone: list[LoneAnswer]
     """Accounting entries in the period of the file that were recorded by hand, and that the bank does not have."""
     said: bool
@@ -200,6 +197,16 @@ class BankAnswer(Answer, frozen=True, omit_defaults=True):
     """The council's bank accounts, if this file would start a further one. Otherwise left out."""
     resembles: str | None = None
     """Another bank account that seems to be meant, judging by its name, balance or payments. Otherwise left out."""
+    moves_to: str | None = None
+    """The day of the first line, if the recorded `opening` can move there. Otherwise left out.
+
+    Reverse the entries of `opening` before recording the earlier balance.
+    """
+
+    @property
+    def opening_day(self) -> str | None:
+        """The day for a new or moved opening balance, or None if this file can give neither."""
+        return self.first or self.moves_to
 
 
 class SumAnswer(Answer, frozen=True):

@@ -211,7 +211,7 @@ def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
         ],
         held=list_account_names(visit.council, "held"),
         ours=list_account_names(visit.council, COMMON_ACCOUNT),
-        first=comparison.first or "",
+        first=comparison.opening_day or "",
         before="" if before is None else format_amount(before, comparison.unit or ""),
         nameless=comparison.nameless,
         said=comparison.said,

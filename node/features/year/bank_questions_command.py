@@ -39,7 +39,7 @@ def collect_answers(
     """Map the mark of each doubtful line to `SAME`, `ANOTHER` or `LATER`.
 
     typed: `SAME` and `ANOTHER` -> the values of the option with that name.
-    accounts: the values of `--is`. Only one with a date is an answer, since the others are about a payer.
+    accounts: the values of `--is`. A category is no answer, except for `later` and the cash box with a date.
     """
     doubtful = [line for line in lines if line.like is not None]
     answers = dict[str, str]()
@@ -75,11 +75,6 @@ def _find_answer(line: BankLineAnswer, accounts: PayerAccounts, *, can_ask: bool
         print_notes([format_line(line), *_describe_doubt(line)])
         choices = click.Choice([SAME, ANOTHER, LATER], case_sensitive=False)
         return str(ask("Same payment, another one, or later?", type=choices, default=LATER))
-    if chosen:
-        print_notes(
-            [f"Taken as another payment, since --is names its day: {format_line(line)}", *_describe_doubt(line)]
-        )
-        return ANOTHER
     return LATER
 
 

@@ -51,7 +51,7 @@ class Treasurer:
         self._marked |= {(download.place, mark): payment for mark, payment in payments.items()}
         asked = [line for line in preview.lines if line.entry is None and line.sort is None]
         questions = sum(bool(_get_like(line)) or payments[line.mark].who in self._payers for line in asked)
-        questions += download.place in self._places and preview.first is not None and preview.balance is None
+        questions += download.place in self._places and asks_for_opening(preview) and preview.balance is None
         options = self._choose_options(preview, download)
         for line in asked:
             if payments[line.mark].who not in download.postponed:
@@ -72,7 +72,7 @@ class Treasurer:
             options.append("--new-place")
         if self._manner == "script":
             options.append("--json")
-        gives_balance = {"truthful": preview.first is not None, "defaults": is_first, "script": True}[self._manner]
+        gives_balance = {"truthful": asks_for_opening(preview), "defaults": is_first, "script": True}[self._manner]
         if gives_balance and preview.balance is None and (_CAN_ASK or download.before >= 0):
             options.append(f"--before={format_cents(download.before)}")
         return options
@@ -105,3 +105,8 @@ def _identify(line: BankLineAnswer, download: Download) -> Line:
     equal = [payment for payment in download.lines if (payment.day, payment.amount) == (line.day, line.amount)]
     (payment,) = [one for one in equal if one.who.casefold() in f"{line.who} {line.text}".casefold()] or equal
     return payment
+
+
+def asks_for_opening(preview) -> bool:
+    """Return whether the program would use `--before`. Version 0.4.0 cannot move an opening balance."""
+    return bool(preview.first or getattr(preview, "moves_to", None))

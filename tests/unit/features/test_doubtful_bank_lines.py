@@ -126,6 +126,14 @@ def test_a_skipped_payment_that_was_recorded_by_hand_is_not_added_again() -> Non
     assert sum(places(desk).values()) == 107500
 
 
+def test_a_category_for_a_day_does_not_double_a_typed_payment() -> None:
+    desk = new_desk()
+    bring(desk, "camt", [WATER], 103100)
+    type_cash(desk, POWER.day, POWER.amount, text="power")
+    bring(desk, "camt", [POWER], 100000, f"--is={POWER.day} {POWER.who}={POWER.account}")
+    assert places(desk) == {"till": POWER.amount, "bank": 100000}
+
+
 def test_the_same_payers_in_another_format_are_not_offered_again() -> None:
     desk = new_desk()
     bring(desk, "mt940", [WATER, NOVAK, OHM], 100000)
