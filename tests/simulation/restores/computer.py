@@ -197,6 +197,8 @@ class Computer:
         self.restore_file(self.get_folder(self.label), self.stick / f"{self.label}.backup")
 
     def restore_older(self) -> None:
+        if not self.get_folder(self.label).exists():
+            self.is_calm = False  # A deleted council returns without what its last backup had added.
         self.restore_file(self.get_folder(self.label), self.root / "older" / f"{self.label}.backup")
 
     def restore_file(self, folder: Path, file: Path) -> None:
