@@ -5,7 +5,9 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.pages.halls import ADA, Phones, RunningHall, find_barriers
+from tests.pages.halls import ADA, BEN, CLEO, find_barriers
+from tests.pages.valleys import found_commune, run_hall
+from tests.support.harness.clocks import use_clock
 
 
 def record_twice_and_undo(page: Page, act: str, fill: Callable[[Locator], None]) -> None:
@@ -27,7 +29,7 @@ def record_twice_and_undo(page: Page, act: str, fill: Callable[[Locator], None])
 
 
 @pytest.mark.long
-def test_a_repeated_entry_gets_a_warning_whose_button_undoes_it(hall: RunningHall, phones: Phones) -> None:
+def test_a_repeated_entry_gets_a_warning_whose_button_undoes_it(tmp_path, browser, warm_moot) -> None:
     def fill_amount(form: Locator) -> None:
         form.get_by_label("How much?").fill("33 CHF")
 
@@ -39,13 +41,17 @@ def test_a_repeated_entry_gets_a_warning_whose_button_undoes_it(hall: RunningHal
         form.get_by_label("Someone helped me").check()
         form.get_by_label("Who was it?").select_option(label="Ben")
 
-    ada = phones.of(ADA)
-    ada.goto(f"{hall.path}/money")
-    record_twice_and_undo(ada, "paid", fill_amount)
-    expect(ada.locator("#owed")).to_contain_text("22.00")
-    ada.goto(f"{hall.path}/till")
-    record_twice_and_undo(ada, "bought", fill_cash)
-    expect(ada.locator("#there")).to_contain_text("33.00")
-    ada.goto(f"{hall.path}/hours")
-    record_twice_and_undo(ada, "hours", fill_hours)
-    expect(ada.locator("#entries")).to_contain_text("wrong after all")
+    # Other tests check the balances of the shared hall.
+    world = found_commune("Mill House", ADA, BEN, CLEO)
+    with use_clock(warm_moot.clock), run_hall(tmp_path, warm_moot, browser, world) as place:
+        place.phones.copies = 0
+        ada = place.open(ADA, "/money")
+        path = ada.url.removesuffix("/money")
+        record_twice_and_undo(ada, "paid", fill_amount)
+        expect(ada.locator("#owed")).to_contain_text("22.00")
+        ada.goto(f"{path}/till")
+        record_twice_and_undo(ada, "bought", fill_cash)
+        expect(ada.locator("#there")).to_contain_text("33.00")
+        ada.goto(f"{path}/hours")
+        record_twice_and_undo(ada, "hours", fill_hours)
+        expect(ada.locator("#entries")).to_contain_text("wrong after all")

@@ -1,6 +1,7 @@
 """Tests of `moot doctor` on data folders and nodes with real faults; and of the health and metrics of a node."""
 
 import contextlib
+import dataclasses
 import json
 import os
 import re
@@ -29,7 +30,7 @@ from node.formats.i18n.languages import load_language
 from node.runtime.maintenance.council_doctor import examine_teller
 from node.runtime.maintenance.doctor import examine_home
 from node.support.build import COMMIT, COMMIT_FILE, get_version
-from node.testing import give_keys
+from node.testing import QUICK, give_keys
 from node.views.schemas import Outcome, TellerAnswer
 from node.views.schemas.maintenance import Finding
 from node.web.admin.doctor_messages import build_doctor_messages
@@ -280,6 +281,8 @@ def test_health_reports_a_failed_disk(tmp_path: Path, monkeypatch: pytest.Monkey
     monkeypatch.setattr(
         "node.runtime.run._STOP_DELAY", 3600.0
     )  # Otherwise the node ends half a second after the failure.
+    # A round of syncs would meet the failure too, and end the node at once.
+    monkeypatch.setattr("tests.support.nodes.homes.QUICK", dataclasses.replace(QUICK, every=3600.0))
     with run_in_thread(tmp_path / "home") as here:
         here.home.person("ana")
         done = here.home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few", "--json")
