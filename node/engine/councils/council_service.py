@@ -33,6 +33,7 @@ from node.engine.councils.seat_applications import SeatApplications
 from node.engine.councils.signature_pool import JOB_SIZE, SignaturePool
 from node.engine.councils.submission_result import AlreadyStored, Outcome, Rejected
 from node.engine.councils.teller_consent import GROUP_NONCE_PREFIX, RESTORED_FACT, is_open_offer, may_be_lost_in_restore
+from node.engine.councils.teller_key_answers import TellerKeyAnswers
 from node.engine.councils.unlisted_keys import UnlistedKeys
 from node.engine.councils.validation import OperationValidator, ReceiptTimer, UnsavedChange
 from node.engine.storage.metadata import JoinState, PendingJoin
@@ -102,6 +103,7 @@ class CouncilService(CouncilReader):
         self.peer_branches = branch_choice.PeerBranches()
         self.passes = ReadingPasses(store, self._read_clock)
         self.own_passes = OwnPasses(store, self.councils, node, self._read_clock, self.signal_change)
+        self.teller_keys = TellerKeyAnswers(store, node, teller, self.signal_change)
         self.seat_applications = SeatApplications(self.signal_change)
         """Applications for seats in these councils that no member has entered in the log yet."""
         self.list_unlisted_keys: Callable[[Council], Iterable[UnlistedKeys]] = lambda _: ()

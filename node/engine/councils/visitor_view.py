@@ -142,6 +142,7 @@ class VisitorView:
         self.seat_applications: Final = service.seat_applications
         self.signal_change: Final = service.signal_change
         self.subscribe: Final = service.subscribe
+        self.teller_keys: Final = service.teller_keys
 
     def with_home(self, home: bytes) -> "VisitorView":
         """Return this view for all members of the council with this id, and so without the reader's other groups."""
