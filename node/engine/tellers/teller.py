@@ -9,7 +9,7 @@ In each council, the teller is:
     recovering  It has just started or woken, or its database may be outdated. It signs nothing until it has asked.
     stopped     A copy of it seems to run, its clock has leapt, or it had an error. `find_silence_reason` says which.
     astray      Most other tellers' clocks contradict its own. It signs nothing that depends on the time.
-    working     It records when operations arrive (`ArrivalTimes`), and signs whatever `TellerTasks` finds due.
+    working     It records when operations arrive (`TellerTime`), and signs whatever `TellerTasks` finds due.
 
 A vote becomes part of a certificate through these operations:
 
@@ -41,17 +41,14 @@ from node.engine.councils.submission_result import Accepted
 from node.engine.councils.teller_consent import RESTORED_FACT
 from node.engine.storage.database import read_previous_digest
 from node.engine.storage.store import Store
-from node.engine.tellers.arrival_times import ArrivalTimes
 from node.engine.tellers.ballot_key_file import BallotKeyFile
 from node.engine.tellers.clock import Clock
 from node.engine.tellers.contacts import Contacts
-from node.engine.tellers.peer_clocks import PeerClocks
 from node.engine.tellers.relayed_questions import check_relay
 from node.engine.tellers.restored_teller import RUNNING_COPY_TEXT, RecoveryTimeouts, TellerRecovery
-from node.engine.tellers.unset_clock import UnsetClock
+from node.engine.tellers.teller_time import TellerTime
 from node.support.clock_limits import MAX_OFFSET_MS
 from node.support.isolated_tasks import FaultCounter
-from node.support.system.shell import SET_CLOCK
 from protocol.council.charter import UnknownRules
 from protocol.council.council import Council
 from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
@@ -108,7 +105,6 @@ class Teller(OperationObserver):
         self._service = service
         self._store = store
         self._seed = seed
-        self._clock = clock
         self._ballot_keys = ballot_keys
         self._run_clock = run_clock
         self.recovery = TellerRecovery(service, store, patience, run_clock or time.monotonic, asks_parents=asks_parents)
@@ -118,21 +114,24 @@ class Teller(OperationObserver):
         """Adds what a repair or restore has left beside the log, which can be votes and this teller's signatures."""
         self._contacts = Contacts(service, self._request_sync, self.wake)
         self._tellerships: dict[bytes, TellerTasks] = {}
-        self.clocks = PeerClocks(clock, run_clock)
-        self._clock_problems: set[bytes] = set()  # Councils whose clock problem has been logged.
         # Councils whose log came from elsewhere, and that this teller has not served since.
         self._incoming_councils: set[bytes] = set()
-        # Councils in which this teller's own signatures from the future are being saved, until `handle_saved`.
-        self._contradicted_councils: set[bytes] = set()
         self._feed: Subscription | None = None
         self._is_working = True
         self._started_at = service.clock()
-        self._arrivals = ArrivalTimes(store, self.key)
-        self._unset_clock: UnsetClock | None = None
-        if clock is not None and not rests:
-            self._unset_clock = UnsetClock(clock, self.clocks, service.councils.values())
+        self._time = TellerTime(
+            service,
+            store,
+            self.key,
+            clock=clock,
+            run_clock=run_clock,
+            rests=rests,
+            is_concerned=self._is_concerned,
+            has_heard_copy=self._has_heard_copy,
+        )
+        self.clocks = self._time.clocks
         service.set_receipt_timer(self._time_operations)
-        service.earliest_clock = self._get_earliest_time
+        service.earliest_clock = self._time.get_earliest_time
         if restored:
             store.save_fact(RESTORED_FACT, b"%d" % service.clock())
         was_away = clock is not None and clock.downtime > _LONG_DOWNTIME_MS
@@ -169,7 +168,7 @@ class Teller(OperationObserver):
             )
         if council in self._failed_councils:
             return "this program had an error there, so its teller has stopped, and tries again from time to time. The node's log has the details"
-        doubt = None if self._clock is None else self._clock.find_doubt()
+        doubt = self._time.find_doubt()
         return None if doubt is None else f"the teller has stopped, because {doubt}"
 
     def is_waiting_for_administrator(self, council: bytes) -> bool:
@@ -189,6 +188,9 @@ class Teller(OperationObserver):
         """
         fact = self._store.load_fact(_COPY_FACT_PREFIX + council.hex())
         return fact == _COPY_RUNNING or self._count_foreign_epochs(council) > int(fact or b"0")
+
+    def _has_heard_copy(self, council: bytes) -> bool:
+        return self._store.load_fact(_COPY_FACT_PREFIX + council.hex()) == _COPY_RUNNING
 
     def _count_foreign_epochs(self, council: bytes) -> int:
         """Count the epochs of a council that suggest that another copy of this node is running.
@@ -236,10 +238,7 @@ class Teller(OperationObserver):
 
         That means that nothing is missing, no copy of this node is running, and the clock is right.
         """
-        if self._clock is not None:
-            self._clock.accept_time()
-        if self._unset_clock is not None:
-            self._unset_clock.end_wait()
+        self._time.accept_time()
         if self.find_possible_sources(council) is not None:
             self._store.save_fact(NO_NEWER_COPY + council.hex(), b"")
         self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), b"%d" % self._count_foreign_epochs(council))
@@ -261,7 +260,7 @@ class Teller(OperationObserver):
         if self.find_possible_sources(council) is not None:
             self._store.save_fact(NO_NEWER_COPY + council.hex(), b"")
             # Foreign epochs that the restored database already has do not show that a copy is running.
-            if self._store.load_fact(_COPY_FACT_PREFIX + council.hex()) != _COPY_RUNNING:
+            if not self._has_heard_copy(council):
                 self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), b"%d" % self._count_foreign_epochs(council))
             self.recovery.mark_complete(council)
             self._resume()
@@ -282,7 +281,7 @@ class Teller(OperationObserver):
         The teller may have signed operations on that branch which are not on this node.
         """
         self._tellerships.pop(council, None)
-        self._arrivals.forget_order(council)
+        self._time.arrivals.forget_order(council)
         self._store.save_fact(_COPY_FACT_PREFIX + council.hex(), None)
         self._store.save_fact(NO_NEWER_COPY + council.hex(), None)
         # Earlier operations from that branch do not show that a copy is running.
@@ -301,115 +300,20 @@ class Teller(OperationObserver):
         self.wake()
         log.info("The teller no longer waits for the council's other nodes.")
 
-    # --- Time -------------------------------------------------------------------------------------
-
-    def _get_earliest_time(self) -> int:
-        """Return the current time by this node's clock or by most other nodes' clocks, whichever is earlier (ms).
-
-        A clock that runs ahead therefore cannot cut voting short. Other clocks are ignored while the local one is
-        synchronized with a time server, since "most" may be a single node that is wrong or lies.
-        """
-        ahead = self.clocks.find_offset() or 0
-        use_own_clock = ahead >= 0 or (self._clock is not None and self._clock.is_synchronised())
-        return self._service.clock() + (0 if use_own_clock else ahead)
-
     def handle_clock_offset(self, peer: bytes, offset_ms: int) -> None:
         """Record that a peer's clock is ahead of this node's by at least `offset_ms`. Negative if it is behind."""
-        self.clocks.note_offset(peer, offset_ms)
-        for id, council in self._service.councils.items():
-            problem = self.find_clock_problem(id)
-            if problem is not None and id not in self._clock_problems:
-                log.error("The teller abstains: %s.", problem)
-                self._clock_problems.add(id)
-            elif problem is None and id in self._clock_problems:
-                log.info(
-                    "This clock agrees with those of the other tellers again. The teller continues in %s.",
-                    council.charter.name,
-                )
-                self._clock_problems.discard(id)
+        self._time.handle_clock_offset(peer, offset_ms)
 
     def find_clock_problem(self, council: bytes) -> str | None:
-        """Return a clause which says that this teller takes no part in a council's ballots because its clock is wrong.
-
-        Return None if it takes part.
-        """
-        loaded = self._service.councils.get(council)
-        offset = None if loaded is None or not self._is_concerned(loaded) else self._find_clock_offset(loaded)
-        if offset is None:
-            return None
-        direction = "behind" if offset > 0 else "ahead of"
-        return (
-            f"this computer's clock is {abs(offset) // 1000} seconds {direction} those of the other tellers, so its teller takes no "
-            f"part in votes; correct it with '{SET_CLOCK}'"
-        )
-
-    def _find_clock_offset(self, council: Council) -> int | None:
-        """Return how far the other tellers' clocks are ahead of ours (ms), if most differ by more than a minute.
-
-        The result is negative if they are behind, and None if at least half of them agree with ours.
-        """
-        return self.clocks.find_offset(self._list_colleagues(council))
-
-    def _list_colleagues(self, council: Council) -> set[bytes]:
-        """Return the nodes of the tellers with which this one signs epochs or counts a ballot.
-
-        A teller that only has keys left to delete gets those of all others.
-        """
-        head = council.head
-        teams = {tuple(teller.key for teller in head.tellers)}
-        if head.former or not self._is_teller_of(council):
-            teams |= {ballot.tellers for ballot in council.box.running.values() if ballot.accepted()}
-        keys = {key for team in teams if self.key in team for key in team} or head.serving()
-        return set(head.map_teller_nodes(keys - {self.key}).values())
+        """Return a clause which says that a wrong clock keeps this teller out of a council's ballots, or None."""
+        return self._time.find_clock_problem(council)
 
     def _time_operations(self, council: bytes, operations: Sequence[bytes]) -> list[tuple[bytes, int]]:
-        """Return the arrival times to save for new operations of a council, as (operation, ms since 1970).
-
-        Empty if this teller needs none in that council, or if its clock cannot be trusted now.
-        """
         if council in operations and self._store.load_fact(RESTORED_FACT) is not None:
             # The lost database may have had this council, and this teller's signatures in it. Record that before the
             # council is saved.
             self.recovery.mark_incomplete(council)
-        loaded = self._service.councils.get(council)
-        if loaded is None or not self._is_concerned(loaded):
-            self._arrivals.note_gap(council)  # A former teller can be appointed again.
-            return []
-        if self._clock is not None:
-            self._clock.save_time()
-        if self._has_own_future_signature(loaded, operations):
-            self._contradicted_councils.add(council)
-        if council in self._contradicted_councils or not self._is_clock_trusted(loaded):
-            self._arrivals.note_gap(council)
-            return []
-        if self._unset_clock is not None:
-            self._unset_clock.note_arrivals(loaded, operations)
-        now = self._service.clock()
-        return [(operation, now) for operation in operations]
-
-    def _has_own_future_signature(self, council: Council, operations: Sequence[bytes]) -> bool:
-        """Return whether this teller signed one of these operations at a time that its clock has not reached yet."""
-        dag = council.dag
-        limit = self._service.clock() + MAX_OFFSET_MS
-        rows = [row for row in map(dag.rows.get, operations) if row is not None and dag.time[row] > limit]
-        return any(council.standings.all[dag.standing[row]].key == self.key for row in rows)
-
-    def _is_clock_trusted(self, council: Council) -> bool:
-        if self._is_astray(council) or (self._clock is not None and self._clock.find_doubt() is not None):
-            return False
-        # The supposed copy may be this teller before a restore, whose clock is now behind.
-        if self._store.load_fact(_COPY_FACT_PREFIX + council.id.hex()) != _COPY_RUNNING:
-            return True
-        return self._clock is not None and self._clock.is_synchronised()
-
-    def _complete_times(self, council: Council) -> None:
-        if self._unset_clock is not None and (corrections := self._unset_clock.take_corrections(council.id)):
-            self._arrivals.correct(corrections)
-        self._arrivals.complete(council, self._service.clock())
-
-    def _is_astray(self, council: Council) -> bool:
-        """Return whether other clocks contradict this one, so that nothing may be signed that depends on the time."""
-        return self._find_clock_offset(council) is not None
+        return self._time.time_operations(council, operations)
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
         """Check newly saved operations for reasons to stop signing.
@@ -419,7 +323,7 @@ class Teller(OperationObserver):
         nodes have sent what it signed there before.
         """
         for arrival in arrivals:
-            self._contradicted_councils.discard(arrival.council)
+            self._time.handle_saved(arrival.council)
             is_local_founding = arrival.id == arrival.council and arrival.source is None
             if (
                 is_local_founding
@@ -491,7 +395,7 @@ class Teller(OperationObserver):
 
         It is at most `_CHECK_INTERVAL`, so that changes of the clock are noticed.
         """
-        if self._clock_problems or (self._clock is not None and self._clock.find_doubt() is not None):
+        if self._time.has_problem():
             return _CHECK_INTERVAL
         recovery_timeout = self.recovery.finish_expired()
         wakes = [tasks.wake for tasks in self._tellerships.values() if tasks.wake is not None]
@@ -533,15 +437,15 @@ class Teller(OperationObserver):
             self._tellerships[council].wake = None  # A teller that may not sign has no reason to wake up.
         if loaded is None or not self._is_concerned(loaded):
             return None
-        if self._clock is not None and self._clock.has_leapt():
+        if self._time.has_leapt():
             # A machine that was restored from a snapshot, including its memory, can only tell by the clock's jump.
             self.recovery.begin_all(self.list_councils())
         if self.recovery.is_waiting(council) or self.find_silence_reason(council) is not None:
-            if self.has_running_copy(council) and self._is_clock_trusted(loaded):
-                self._complete_times(loaded)  # The administrator may only come after a deadline.
+            if self.has_running_copy(council) and self._time.is_trusted(loaded):
+                self._time.complete_times(loaded)  # The administrator may only come after a deadline.
             return None
-        is_astray = self._is_astray(loaded)
-        if not is_astray and self._arrivals.follow_clock(self._service.clock()):
+        is_astray = self._time.is_astray(loaded)
+        if not is_astray and self._time.arrivals.follow_clock(self._service.clock()):
             self._tellerships.clear()  # Otherwise they would wait until the clock has caught up.
             self._contacts.clear()
         tasks = self._tellerships.get(council)
@@ -558,12 +462,12 @@ class Teller(OperationObserver):
                 has_synced=partial(self._contacts.has_synced, council),
                 stopwatch=self._read_stopwatch,
             )
-            self._arrivals.note_gap(council)
+            self._time.arrivals.note_gap(council)
         tasks.astray = is_astray
-        tasks.certain = None if self._clock is None else self._clock.get_certain_time()
-        tasks.holds_receipts = self._unset_clock is not None and self._unset_clock.is_suspected(council)
+        tasks.certain = self._time.get_certain_time()
+        tasks.holds_receipts = self._time.may_be_unset(council)
         if not is_astray:
-            self._complete_times(loaded)
+            self._time.complete_times(loaded)
         try:
             action = tasks.look(self._service.clock())
         except UnknownRules as error:
@@ -630,7 +534,7 @@ class Teller(OperationObserver):
 
     def received(self, operation: bytes) -> int | None:
         """Return when an operation first arrived on this node, in ms since 1970, or None if that was not recorded."""
-        return self._arrivals.find(operation)
+        return self._time.arrivals.find(operation)
 
     def is_among_others(self, council: Council) -> bool:
         """Return whether this node recently synced a council with a node that is not a teller's.
@@ -642,7 +546,7 @@ class Teller(OperationObserver):
 
     def count_contacts(self, council: Council) -> int:
         """Return with how many of its fellow tellers this node has synced a council in the last ten minutes."""
-        return sum(self._contacts.is_recent(council.id, node) for node in self._list_colleagues(council))
+        return sum(self._contacts.is_recent(council.id, node) for node in self._time.list_colleagues(council))
 
     def has_attachment(self, council: bytes, operation: bytes, index: int) -> bool:
         """Return whether this node has an attachment.

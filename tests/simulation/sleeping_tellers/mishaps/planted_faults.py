@@ -9,6 +9,7 @@ import pytest
 from node.engine.p2p.steady_peers import SteadyPeers
 from node.engine.tellers.arrival_times import ArrivalTimes
 from node.engine.tellers.teller import Teller
+from node.engine.tellers.teller_time import TellerTime
 from node.engine.tellers.unset_clock import UnsetClock
 from node.support.clock_limits import MAX_OFFSET_MS
 from protocol.council.teller_tasks.proposed_closes import CloseStatus
@@ -30,12 +31,12 @@ def _rewrite(patch: pytest.MonkeyPatch, owner: type, name: str, old: str, new: s
 def ignore_own_future_signatures(patch: pytest.MonkeyPatch) -> None:
     """Let a restored teller without a time server work on when it finds its own signatures from the future."""
     is_excused = (
-        "not self._clock.is_synchronised() and self.recovery.is_waiting(arrival.council)"
+        "not self._time._clock.is_synchronised() and self.recovery.is_waiting(arrival.council)"
         " and operation.time > self._service.clock() + MAX_OFFSET_MS"
     )
-    new = f"self._clock.correct_time(self._started_at) + MAX_OFFSET_MS and not ({is_excused})"
+    new = f"self._time._clock.correct_time(self._started_at) + MAX_OFFSET_MS and not ({is_excused})"
     _rewrite(patch, Teller, "handle_saved", "self._started_at + MAX_OFFSET_MS", new)
-    patch.setattr(Teller, "_has_own_future_signature", lambda *_: False)
+    patch.setattr(TellerTime, "_has_own_future_signature", lambda *_: False)
 
 
 def resume_once_the_clock_is_set(patch: pytest.MonkeyPatch) -> None:
@@ -43,13 +44,13 @@ def resume_once_the_clock_is_set(patch: pytest.MonkeyPatch) -> None:
     find_due = Teller._find_due
 
     def review_and_find_due(teller: Teller, council: bytes) -> object:
-        if teller.has_running_copy(council) and teller._clock.correct_time(0) > MAX_OFFSET_MS:
+        if teller.has_running_copy(council) and teller._time._clock.correct_time(0) > MAX_OFFSET_MS:
             teller.resume_signing(council)
         return find_due(teller, council)
 
     patch.setattr(Teller, "_find_due", review_and_find_due)
-    _rewrite(patch, Teller, "_is_clock_trusted", "!= _COPY_RUNNING", "or True")
-    patch.setattr(Teller, "_has_own_future_signature", lambda *_: False)
+    _rewrite(patch, TellerTime, "is_trusted", "self._has_heard_copy(council.id)", "False")
+    patch.setattr(TellerTime, "_has_own_future_signature", lambda *_: False)
 
 
 def trust_the_first_close(patch: pytest.MonkeyPatch) -> None:

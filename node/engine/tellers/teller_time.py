@@ -1,0 +1,192 @@
+"""Judge a teller's clock: when did an operation arrive, may the teller sign by the clock, and if not, why?
+
+`Clock` notices jumps, `PeerClocks` compares with other nodes, and `UnsetClock` notices a start in the past. Their
+thresholds differ, because they guard against different cases.
+"""
+
+import logging
+from collections.abc import Callable, Sequence
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.storage.store import Store
+from node.engine.tellers.arrival_times import ArrivalTimes
+from node.engine.tellers.clock import Clock
+from node.engine.tellers.peer_clocks import PeerClocks
+from node.engine.tellers.unset_clock import UnsetClock
+from node.support.clock_limits import MAX_OFFSET_MS
+from node.support.system.shell import SET_CLOCK
+from protocol.council.council import Council
+
+log = logging.getLogger("folkmoot.teller")
+
+
+class TellerTime:
+    """What the teller with the public key `key` knows about the time.
+
+    clock, run_clock, rests: as in `Teller`.
+    is_concerned: returns whether the teller has any work in a council.
+    has_heard_copy: returns whether a copy of this teller seems to have signed a recent operation in a council.
+    """
+
+    def __init__(
+        self,
+        service: CouncilService,
+        store: Store,
+        key: bytes,
+        *,
+        clock: Clock | None,
+        run_clock: Callable[[], float] | None,
+        rests: bool,
+        is_concerned: Callable[[Council], bool],
+        has_heard_copy: Callable[[bytes], bool],
+    ) -> None:
+        self._service = service
+        self._key = key
+        self._clock = clock
+        self._is_concerned = is_concerned
+        self._has_heard_copy = has_heard_copy
+        self.clocks = PeerClocks(clock, run_clock)
+        self.arrivals = ArrivalTimes(store, key)
+        self._clock_problems: set[bytes] = set()  # Councils whose clock problem has been logged.
+        # Councils in which this teller's own signatures from the future are being saved, until `handle_saved`.
+        self._contradicted_councils: set[bytes] = set()
+        self._unset_clock: UnsetClock | None = None
+        if clock is not None and not rests:
+            self._unset_clock = UnsetClock(clock, self.clocks, service.councils.values())
+
+    def get_earliest_time(self) -> int:
+        """Return the current time by this node's clock or by most other nodes' clocks, whichever is earlier (ms).
+
+        A clock that runs ahead therefore cannot cut voting short. Other clocks are ignored while the local one is
+        synchronized with a time server, since "most" may be a single node that is wrong or lies.
+        """
+        ahead = self.clocks.find_offset() or 0
+        use_own_clock = ahead >= 0 or (self._clock is not None and self._clock.is_synchronised())
+        return self._service.clock() + (0 if use_own_clock else ahead)
+
+    def handle_clock_offset(self, peer: bytes, offset_ms: int) -> None:
+        """Record that a peer's clock is ahead of this node's by at least `offset_ms`. Negative if it is behind."""
+        self.clocks.note_offset(peer, offset_ms)
+        for id, council in self._service.councils.items():
+            problem = self.find_clock_problem(id)
+            if problem is not None and id not in self._clock_problems:
+                log.error("The teller abstains: %s.", problem)
+                self._clock_problems.add(id)
+            elif problem is None and id in self._clock_problems:
+                log.info(
+                    "This clock agrees with those of the other tellers again. The teller continues in %s.",
+                    council.charter.name,
+                )
+                self._clock_problems.discard(id)
+
+    def find_clock_problem(self, council: bytes) -> str | None:
+        """Return a clause which says that this teller takes no part in a council's ballots because its clock is wrong.
+
+        Return None if it takes part.
+        """
+        loaded = self._service.councils.get(council)
+        offset = None if loaded is None or not self._is_concerned(loaded) else self._find_clock_offset(loaded)
+        if offset is None:
+            return None
+        direction = "behind" if offset > 0 else "ahead of"
+        return (
+            f"this computer's clock is {abs(offset) // 1000} seconds {direction} those of the other tellers, so its teller takes no "
+            f"part in votes; correct it with '{SET_CLOCK}'"
+        )
+
+    def _find_clock_offset(self, council: Council) -> int | None:
+        """Return how far the other tellers' clocks are ahead of ours (ms), if most differ by more than a minute.
+
+        The result is negative if they are behind, and None if at least half of them agree with ours.
+        """
+        return self.clocks.find_offset(self.list_colleagues(council))
+
+    def list_colleagues(self, council: Council) -> set[bytes]:
+        """Return the nodes of the tellers with which this one signs epochs or counts a ballot.
+
+        A teller that only has keys left to delete gets those of all others.
+        """
+        head = council.head
+        teams = {tuple(teller.key for teller in head.tellers)}
+        if head.former or not any(teller.key == self._key for teller in head.tellers):
+            teams |= {ballot.tellers for ballot in council.box.running.values() if ballot.accepted()}
+        keys = {key for team in teams if self._key in team for key in team} or head.serving()
+        return set(head.map_teller_nodes(keys - {self._key}).values())
+
+    def time_operations(self, council: bytes, operations: Sequence[bytes]) -> list[tuple[bytes, int]]:
+        """Return the arrival times to save for new operations of a council, as (operation, ms since 1970).
+
+        Empty if this teller needs none in that council, or if its clock cannot be trusted now.
+        """
+        loaded = self._service.councils.get(council)
+        if loaded is None or not self._is_concerned(loaded):
+            self.arrivals.note_gap(council)  # A former teller can be appointed again.
+            return []
+        if self._clock is not None:
+            self._clock.save_time()
+        if self._has_own_future_signature(loaded, operations):
+            self._contradicted_councils.add(council)
+        if council in self._contradicted_councils or not self.is_trusted(loaded):
+            self.arrivals.note_gap(council)
+            return []
+        if self._unset_clock is not None:
+            self._unset_clock.note_arrivals(loaded, operations)
+        now = self._service.clock()
+        return [(operation, now) for operation in operations]
+
+    def _has_own_future_signature(self, council: Council, operations: Sequence[bytes]) -> bool:
+        """Return whether this teller signed one of these operations at a time that its clock has not reached yet."""
+        dag = council.dag
+        limit = self._service.clock() + MAX_OFFSET_MS
+        rows = [row for row in map(dag.rows.get, operations) if row is not None and dag.time[row] > limit]
+        return any(council.standings.all[dag.standing[row]].key == self._key for row in rows)
+
+    def is_trusted(self, council: Council) -> bool:
+        """Return whether the clock may date the arrivals in a council."""
+        if self.is_astray(council) or self.find_doubt() is not None:
+            return False
+        # The supposed copy may be this teller before a restore, whose clock is now behind.
+        if not self._has_heard_copy(council.id):
+            return True
+        return self._clock is not None and self._clock.is_synchronised()
+
+    def complete_times(self, council: Council) -> None:
+        """Correct a council's arrival times, and add missing ones. Call this only while the clock is trusted."""
+        if self._unset_clock is not None and (corrections := self._unset_clock.take_corrections(council.id)):
+            self.arrivals.correct(corrections)
+        self.arrivals.complete(council, self._service.clock())
+
+    def is_astray(self, council: Council) -> bool:
+        """Return whether other clocks contradict this one, so that nothing may be signed that depends on the time."""
+        return self._find_clock_offset(council) is not None
+
+    def find_doubt(self) -> str | None:
+        """Return a sentence which says how the clock has jumped, or None if there is no such doubt."""
+        return None if self._clock is None else self._clock.find_doubt()
+
+    def has_problem(self) -> bool:
+        """Return whether the clock is in doubt, or the other tellers of any council contradict it."""
+        return bool(self._clock_problems) or self.find_doubt() is not None
+
+    def has_leapt(self) -> bool:
+        """Return whether the clock has jumped since the last call."""
+        return self._clock is not None and self._clock.has_leapt()
+
+    def get_certain_time(self) -> int | None:
+        """Return a time that has certainly passed (ms since 1970), or None if the service's clock is trusted."""
+        return None if self._clock is None else self._clock.get_certain_time()
+
+    def may_be_unset(self, council: bytes) -> bool:
+        """Return whether the computer seems to have started in the past, so that no vote may be confirmed yet."""
+        return self._unset_clock is not None and self._unset_clock.is_suspected(council)
+
+    def accept_time(self) -> None:
+        """Treat the clock as correct, because a person has confirmed it."""
+        if self._clock is not None:
+            self._clock.accept_time()
+        if self._unset_clock is not None:
+            self._unset_clock.end_wait()
+
+    def handle_saved(self, council: bytes) -> None:
+        """Record that the operations last passed to `time_operations` are saved."""
+        self._contradicted_councils.discard(council)
