@@ -104,6 +104,23 @@ def test_each_person_signs_in_with_a_pin(phones: Phones, hall: RunningHall) -> N
     assert computer.evaluate(list_keys) == []
 
 
+def test_nothing_personal_is_stored_once_the_key_is_gone(phones: Phones) -> None:
+    computer = phones.new()
+    phones.aside(computer)
+    script = """async () => {
+      const { clear, keep, keepIfSignedIn, names, ownDevice } = await import(STATIC + "/browser_storage.js");
+      await ownDevice();
+      for (const name of ["out council", "said ballot", "words"]) await keep(name, "hers");
+      const clearing = clear();
+      let left = await names();
+      while (left.includes("device")) left = await names();
+      await clearing;
+      await keepIfSignedIn("out council", "a late answer");
+      return [left, await names()];
+    }"""
+    assert computer.evaluate(script) == [[], []]
+
+
 def test_pin_opens_nothing_of_the_person_before(phones: Phones) -> None:
     computer = phones.new()
     phones.aside(computer)

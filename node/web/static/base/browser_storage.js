@@ -76,6 +76,17 @@ export const COPIES = { name: "folkmoot copies", store: "records", seconds: 60, 
 
 const transact = async (mode, makeRequest) => (await runTransaction(VALUES, mode, (store) => [makeRequest(store)]))[0];
 
+// Call `write(store, result)` with the result of the request `read(store)`, in the same transaction. Return that result.
+const readThenWrite = (read, write) =>
+  transact("readwrite", (store) => {
+    const request = read(store);
+    request.onsuccess = () => {
+      write(store, request.result);
+      store.transaction.commit();
+    };
+    return request;
+  });
+
 // Values with an `until` expire, such as a key that is unlocked on a shared computer (pin_lock.js).
 const isExpired = (value) => value?.until < Date.now();
 
@@ -106,15 +117,12 @@ export const keep = (name, value) => transact("readwrite", (store) => store.put(
 // Change a stored value in one transaction, so that this undoes no change or deletion by another task or window.
 // initial: the value to start from if none is stored. Without it, nothing is stored then.
 export const change = (name, update, initial) =>
-  transact("readwrite", (store) => {
-    const request = store.get(name);
-    request.onsuccess = () => {
-      const value = request.result ?? initial;
-      if (value) store.put(update(value), name);
-      store.transaction.commit();
-    };
-    return request;
+  readThenWrite((store) => store.get(name), (store, stored) => {
+    const value = stored ?? initial;
+    if (value) store.put(update(value), name);
   });
+// Store a value unless the user has signed out, which can happen while a background task waits for the hall.
+export const keepIfSignedIn = (name, value) => readThenWrite((store) => store.get("device"), (store, device) => device && store.put(value, name));
 export const forget = (name) => transact("readwrite", (store) => store.delete(name));
 export const names = () => transact("readonly", (store) => store.getAllKeys());
 
@@ -190,11 +198,16 @@ async function unsubscribe() {
   await registration?.pushManager?.getSubscription().then((subscription) => subscription?.unsubscribe()).catch(() => {});
 }
 
+const PERSONAL_NAMES = /^(device|words|bell|start|(said|councils|delivered|above|asked|cast|refused|picked|draft|later|left|out|signed) .*)$/;
+
 // Delete what belongs to one person: the keys, the person key if it is not on paper yet, hidden votes, drafts, and
 // copies of logs.
 export async function clear() {
   unsubscribe().catch(() => {});  // do not wait for the push service: the hall stops sending to this phone anyway
   await forgetPages().catch(() => {});  // the keys have to go anyway
-  for (const name of await names()) if (/^(device|words|bell|start|(said|councils|delivered|above|asked|cast|refused|picked|draft|later|left|out|signed) .*)$/.test(name)) await forget(name);
+  // All at once, since a page leaves as soon as the key is gone, and nothing would delete the rest.
+  await readThenWrite((store) => store.getAllKeys(), (store, stored) => {
+    for (const name of stored) if (PERSONAL_NAMES.test(name)) store.delete(name);
+  });
   await forgetCopies();
 }

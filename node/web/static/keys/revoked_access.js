@@ -1,6 +1,6 @@
 // This phone remembers which people and devices were removed, because a hall that is restored from a backup loses the
 // removals since then. Those that the owner's own signature proves are published again automatically.
-import { keep, kept } from "../base/browser_storage.js";
+import { keep, keepIfSignedIn, kept } from "../base/browser_storage.js";
 import { parseOperation, parsePerson, unhex } from "../base/ids.js";
 import { call, sayAll } from "../sending/submit_operation.js";
 
@@ -35,11 +35,11 @@ export async function remembered({ path, council, device, say }, me) {
     const revoked = ({ membership, device, grant }) => ["device.revoke", { membership: parseOperation(membership), device: parsePerson(device), grant: unhex(grant) }];
     if (missing.length) await sayAll(device, council, missing.map(revoked));
     stored.told = state;
-    await keep(name, stored);
+    await keepIfSignedIn(name, stored);
   }
   if (number !== stored.number) {
     const listed = await (await fetch(`${path}/out`)).json();
-    await keep(name, { ...stored, number, all: mergeRemovals(listed, stored.all) });
+    await keepIfSignedIn(name, { ...stored, number, all: mergeRemovals(listed, stored.all) });
   }
   return false;
 }
