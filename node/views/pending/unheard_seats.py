@@ -1,11 +1,12 @@
-"""Pending items for seats whose decisions do not count in their parent, in both councils, and for a federation
-that has too few seats left that answer.
+"""Pending items for seats whose decisions do not count in their parent, in both councils, for rival histories, and
+for a federation that has too few seats left that answer.
 """
 
 from collections.abc import Iterable, Iterator
 from typing import Final
 
 from node.formats.i18n.languages import gettext_noop
+from node.views.messages.federation.rival_histories import advise_on_rivals, describe_rivals
 from node.views.messages.people import PeopleNames
 from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.views.queries.federation.federation_margin import FederationMargin
@@ -13,28 +14,32 @@ from node.views.queries.federation.federation_warnings import describe_shortage,
 from node.views.queries.federation.mandates import list_delegate_seats
 from node.views.queries.federation.seat_repair import describe_split, find_repair, list_effects_to_sign
 from node.views.queries.federation.unheard_seats import (
-    is_belief_proposed,
+    is_effect_proposed,
     is_split,
     list_believable_epochs,
+    list_rivals_to_report,
     list_unbelieving_parents,
 )
-from protocol.council.operations.seats import Believe
+from protocol.council.operations.seats import Believe, SeatChild
 from protocol.ids import format_operation_id
 from protocol.time_units import DAY_MS
 
 _RECHECK_MS: Final = DAY_MS
 """Seats also become quiet while nothing happens."""
+_RIVALS_NOTICE_MS: Final = 30 * DAY_MS
+"""Rival histories stay in the log for ever, so their notice has to end by itself."""
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     yield from _list_own_items(snapshot)
+    yield from _list_rivals(snapshot)
     council = snapshot.council
     names = snapshot.names
     margins = {parent.id: margin for parent, margin in list_federations(snapshot.service, council)}
     yield from _list_shortages(snapshot, margins.values())
     for seat, link in sorted(council.head.seats.items()):
         if epochs := list_believable_epochs(council, seat):
-            if all(is_belief_proposed(snapshot.service, council, Believe(seat, epoch)) for epoch in epochs):
+            if all(is_effect_proposed(snapshot.service, council, Believe(seat, epoch)) for epoch in epochs):
                 continue  # The motion or ballot is the pending item.
             if council.id in margins and not margins[council.id].at_best.can_decide_on(seat, believes=True):
                 continue  # The lock is the pending item.
@@ -45,6 +50,19 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             continue
         title = describe_split(names, link.council, council.id)
         yield PendingItem(format_operation_id(link.council), (request,), title, is_optional=True)
+
+
+def _list_rivals(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    """Warn all members, since an agreement to one history also counts for the other."""
+    service = snapshot.service
+    council = snapshot.council
+    for rivals in list_rivals_to_report(service, council):
+        is_old = rivals.time is not None and snapshot.has_passed(rivals.time + _RIVALS_NOTICE_MS)
+        if is_old and not any(is_effect_proposed(service, council, SeatChild(id)) for id in rivals.applications):
+            continue
+        request = ActionRequest("seat-rivals", snapshot.members, words=advise_on_rivals(snapshot.names, rivals))
+        id = format_operation_id(rivals.seat or rivals.applications[0])
+        yield PendingItem(id, (request,), describe_rivals(snapshot.names, rivals), is_optional=True)
 
 
 def _list_shortages(snapshot: CouncilSnapshot, margins: Iterable[FederationMargin]) -> Iterator[PendingItem]:
@@ -90,6 +108,7 @@ FEATURE: Final = Feature(
     item_kinds={
         "resume": ItemKind(1, gettext_noop("Some of our decisions were lost. Do you agree to repair this?"), ("look",), "unheard", "moot seat resume"),
         "seat-split": ItemKind(6, gettext_noop("The two councils have different records of what was decided."), ("look",), "unheard", "moot doctor"),
+        "seat-rivals": ItemKind(1, "%(words)s", ("look",), "unheard", "moot seat list"),
         "believe": ItemKind(6, gettext_noop("%(words)s has new counting computers. Do you accept them?"), ("look",), "unheard", "moot seat believe {id}"),
         "unbelieved": ItemKind(6, gettext_noop("%(words)s has to accept our new counting computers. Tell the delegates there."), ("look",), "unheard", "moot doctor"),
         "federation-margin": ItemKind(6, gettext_noop("See who still answers in %(words)s, and what we can do."), ("look",), "federation/{id}/margin", "moot doctor"),

@@ -77,6 +77,8 @@ class SeatAnswer(Answer, frozen=True):
     """
     split: bool = False
     """True if this council follows decisions that contradict the member council's own, which then do not count here."""
+    history_warning: str | None = None
+    """What to check if this log has contradictory histories of that council, in words; otherwise null."""
 
 
 class ApplicationAnswer(Answer, frozen=True):
@@ -115,6 +117,8 @@ class ApplicationAnswer(Answer, frozen=True):
 
     `belongs` is then false until the council has resumed that epoch, and any new tellers are accepted here.
     """
+    history_warning: str | None = None
+    """What to check if this log has contradictory histories of that council, in words; otherwise null."""
 
 
 class ApplicationReceipt(Answer, frozen=True):

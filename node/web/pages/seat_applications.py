@@ -82,6 +82,7 @@ class _Applicant(NamedTuple):
     mine: bool = False
     letter: str | None = None
     waits: str | None = None
+    history_warning: str | None = None
 
 
 @get("/c/{council:str}/communes", sync_to_thread=False)
@@ -183,6 +184,7 @@ def _list_applicants(visit: Visit) -> list[_Applicant]:
             any(visit.me in council.count(motions[parse_operation_id(motion)]).yes for motion in application.motions),
             application.letter,
             application.waits,
+            application.history_warning,
         )
         for application in list_applications(service, council, visit.names, network)
         if application.belongs

@@ -6,6 +6,7 @@ from typing import NamedTuple
 from litestar import Response, get
 
 from node.views.messages.federation.referrals import needs_endorsement
+from node.views.messages.federation.rival_histories import advise_on_rivals, describe_rivals
 from node.views.messages.phrases import format_epoch_code
 from node.views.queries.federation.federation_margin import assess_federation
 from node.views.queries.federation.federation_warnings import list_federations
@@ -14,6 +15,7 @@ from node.views.queries.federation.unheard_seats import (
     is_reported,
     is_split,
     list_believable_epochs,
+    list_rivals_to_report,
     list_unbelieving_parents,
 )
 from node.web.components.federation.seat_proposals import SeatProposal, plan_seat_proposal
@@ -66,6 +68,10 @@ def show_unheard_seats(visit: VisitDependency) -> Response[str]:
         ],
         own_id=format_operation_id(visit.council.id),
         seats=list(_list_seat_rows(visit)),
+        rivals=[
+            (describe_rivals(visit.names, one), advise_on_rivals(visit.names, one), one.seat is None)
+            for one in list_rivals_to_report(visit.service, visit.council)
+        ],
         has_older_rules=not visit.council.charter.behaviour.resumes_seats,
     )
 

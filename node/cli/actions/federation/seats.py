@@ -197,6 +197,8 @@ def _show_seat(seat: SeatAnswer, label: str, prefix: str = "  ") -> None:
         print_lines(
             f"    WARNING: the counting computer there has signed {len(rival.digests)} contradictory decisions. The proof is kept here. Ask its members about it."
         )
+    if seat.history_warning:
+        print_lines(f"    WARNING: {clean_text(seat.history_warning)}")
     if seat.split and not seat.replaced:
         print_lines("    WARNING: its decisions do not count here. Ask its members to type: moot seat resume")
     if seat.replaced:
@@ -228,6 +230,8 @@ def _show_application(application: ApplicationAnswer, label: str) -> None:
         "" if application.people is None else f", {pluralize(application.people, 'person', 'people')} by its own count"
     )
     print_lines(f"{clean_text(application.name)} asks for a seat  {short_id(application.council)}{people}")
+    if application.history_warning:
+        print_lines(f"  WARNING: {clean_text(application.history_warning)}")
     if application.letter:
         print_lines(indent(application.letter), hang=0)
     if application.replaced:

@@ -14,6 +14,7 @@ from node.formats.parsing.effect_sheet import EffectSheet, format_sheet
 from node.views.messages.federation.majorities import describe_applicant_share
 from node.views.messages.federation.referrals import find_referral
 from node.views.messages.federation.relay_notes import COPY_NOTE
+from node.views.messages.federation.rival_histories import list_rival_warnings
 from node.views.messages.federation.sheet_formats import SheetFormats
 from node.views.messages.federation.waiting_effects import AskedEffect, build_whole_sheet, fill_in, find_asked_effect
 from node.views.messages.motions.effect_formats import read_charter
@@ -124,7 +125,9 @@ def _list_local_notes(asked: AskedEffect) -> Iterator[str]:
     service, council, _ = asked.source
     match asked.sheet.effect:
         case SeatChild(application):
-            yield from describe_applicant_share(council, PeopleNames(service, council), application)
+            known = PeopleNames(service, council)
+            yield from list_rival_warnings(council, known, application)
+            yield from describe_applicant_share(council, known, application)
         case Mandated(delegates=delegates) if not isinstance(service, VisitorView):
             # Pages have the name in the title. A terminal's title may be signed and passed on to other communes.
             for one, role in zip(delegates, asked.sheet.names, strict=True):

@@ -4,6 +4,7 @@ from node.formats.i18n.languages import Language
 from node.views.messages.ballots.assembly_rules import describe_share_risk
 from node.views.messages.federation.majorities import describe_applicant_share
 from node.views.messages.federation.matters import list_matter_consequences
+from node.views.messages.federation.rival_histories import list_rival_warnings
 from node.views.messages.members.consequences import list_leaving_consequences, list_parting_warnings
 from node.views.messages.motions.charter_notes import list_consequences, list_warnings
 from node.views.messages.motions.council_formats import find_charter
@@ -47,7 +48,8 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: objec
         case Part(parent):
             return list_parting_warnings(council, names, parent)
         case SeatChild(application):
-            return describe_applicant_share(council, names, application)
+            warnings = list_rival_warnings(council, names, application)
+            return warnings + describe_applicant_share(council, names, application)
         case HandUp():
             return list_matter_consequences(council, names.council(effect.parent), effect, language)
         case TellersChange(profile, tellers) if len(tellers) > 1:

@@ -2,6 +2,7 @@
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.parsing.opened_ballots import has_chosen_weights, opens_election
+from node.views.messages.federation.rival_histories import list_rival_warnings
 from node.views.messages.motions.motion_details import list_motion_consequences
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
@@ -10,6 +11,7 @@ from node.views.queries.motions.group_seats import list_seat_warnings
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange
+from protocol.council.operations.seats import SeatChild
 from protocol.council.voting.ballot import Ballot
 
 
@@ -20,6 +22,8 @@ def list_ballot_consequences(service: CouncilSource, council: Council, names: Pe
     notes = list(hooks.list_ballot_notes.collect(service.faults, service, council, names, ballot))
     if isinstance(effect, CharterChange):
         notes += list_motion_consequences(council, names, effect, language)
+    if isinstance(effect, SeatChild):
+        notes += list_rival_warnings(council, names, effect.application)
     if ballot.body.committee is not None and opens_election(ballot.body) and not has_chosen_weights(ballot.body):
         notes.append(
             language.gettext(

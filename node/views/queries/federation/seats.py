@@ -8,6 +8,7 @@ from node.engine.federation.parent_councils import list_parent_addresses
 from node.engine.p2p.peer_connections import KnownPeer
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.federation.referrals import find_waiting
+from node.views.messages.federation.rival_histories import index_rival_warnings
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.applicant_codes import find_own_code
 from node.views.queries.federation.mandates import get_delegate_name, has_had_seat
@@ -48,10 +49,11 @@ def build_seats(service: CouncilSource, council: Council, network: Network | Non
     """
     names = PeopleNames(service, council)
     head = council.head
+    warnings = index_rival_warnings(council, names)
     return SeatsAnswer(
         council=format_operation_id(council.id),
         seats=sorted(
-            [_build_seat(service, council, names, seat, link) for seat, link in head.seats.items()],
+            [_build_seat(service, council, names, seat, warnings.get(seat)) for seat in head.seats],
             key=lambda answer: (answer.since, answer.name.casefold(), answer.seat),
         ),
         applications=list_applications(service, council, names, network),
@@ -71,8 +73,9 @@ def build_seats(service: CouncilSource, council: Council, network: Network | Non
 
 
 def _build_seat(
-    service: CouncilSource, council: Council, names: PeopleNames, seat: bytes, link: EpochLink
+    service: CouncilSource, council: Council, names: PeopleNames, seat: bytes, history_warning: str | None
 ) -> SeatAnswer:
+    link = council.head.seats[seat]
     member = council.head.members[Membership(seat)]
     assert member.seat is not None
     child = service.councils.get(link.council)
@@ -98,6 +101,7 @@ def _build_seat(
         refused=_list_rejected_epoch_copies(service, council, names, seat),
         replaced=[epoch.hex() for epoch in list_believable_epochs(council, seat)],
         split=is_split(service, council, seat),
+        history_warning=history_warning,
     )
 
 
@@ -199,6 +203,7 @@ def list_applications(
         if isinstance(motion.effect, SeatChild):
             motion_ids.setdefault(motion.effect.application, []).append(format_operation_id(motion.id))
             support[format_operation_id(motion.id)] = len(council.count(motion).yes)
+    warnings = index_rival_warnings(council, names) if pending.carried else {}
     answers = []
     for id in sorted(pending.carried):
         link = find_applicant(pending, id)
@@ -225,6 +230,7 @@ def list_applications(
                 replaced=_list_replacing_epochs(pending.carried[id], pending.believed.get(id), end),
                 had_seat=link.council in pending.gone,
                 ended_at=None if end is None else end.hex(),
+                history_warning=warnings.get(id),
                 lacks=None if network is None else list_missing_rules(service, council, link, network),
             )
         )

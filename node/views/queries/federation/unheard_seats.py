@@ -8,6 +8,7 @@ from node.engine.councils.lost_epochs import (
     list_lost_epochs,
     walk_back,
 )
+from node.engine.councils.rival_histories import RivalHistories, list_rival_histories
 from node.engine.councils.seat_applications import was_rescued
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.federation.referrals import find_waiting
@@ -16,7 +17,8 @@ from node.views.queries.ballots.ballot_states import is_undecided
 from protocol.council.council import Council
 from protocol.council.federation.carried_epochs import CarriedEpochPool
 from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.operations.seats import Believe, Join, Resume
+from protocol.council.operations.seats import Believe, Join, Resume, SeatChild
+from protocol.ids import Membership
 from protocol.light_client.epoch_link import EpochLink, read_resumed_epochs
 
 
@@ -74,7 +76,7 @@ def find_dead_end(parent: Council, pool: CarriedEpochPool, applicant: EpochLink)
 def is_split(service: CouncilSource, parent: Council, seat: bytes) -> bool:
     """Return whether a parent follows an epoch that contradicts a member council's chain.
 
-    Without that council's log, its chain is taken to be the one that was carried last.
+    Without that council's log, its chain is taken to be the one that was carried last since it got its seat.
     """
     tip = find_followed_epoch(parent, seat)
     if (child := service.councils.get(tip.council)) is not None and child.entitled(service.node):
@@ -82,13 +84,29 @@ def is_split(service: CouncilSource, parent: Council, seat: bytes) -> bool:
         return lost is not None and lost.is_split
     if service.seat_applications.find_split(parent.id, tip.council) == tip.digest:
         return True
-    if next(one for one in reversed(parent.fold.seats.carried.values()) if one.seat == seat).links[-1] == tip.bare():
+    carried = parent.fold.seats.carried
+    last = next(id for id in reversed(carried) if carried[id].seat == seat)
+    if carried[last].links[-1] == tip.bare():
         return False
+    newest = next(id for id in reversed(carried) if carried[id].links[0].council == tip.council)
+    if parent.dag.absorbed[parent.dag.rows[newest]] <= parent.head.members[Membership(seat)].since:
+        return False  # Either history may be the real one. `list_rivals_to_report` has them.
     links = index_carried_epochs(parent, tip.council)
     followed = list(walk_back(links, tip.digest))
     other = list(walk_back(links, next(reversed(links)), {link.digest for link in followed}))
     given_up = {after for link in followed for after in link.resumes}
     return bool(other) and other[-1].previous != tip.digest and given_up.isdisjoint(link.digest for link in other)
+
+
+def list_rivals_to_report(service: CouncilSource, parent: Council) -> list[RivalHistories]:
+    """List the rival histories, except those since a seat was given that are reported as a split or as new tellers."""
+    return [
+        one
+        for one in list_rival_histories(parent)
+        if one.seat is None
+        or one.precedes_seat
+        or not (is_split(service, parent, one.seat) or list_believable_epochs(parent, one.seat))
+    ]
 
 
 def list_believable_epochs(parent: Council, seat: bytes) -> list[bytes]:
@@ -112,8 +130,8 @@ def list_believable_epochs(parent: Council, seat: bytes) -> list[bytes]:
     return [one for one in epochs if links[one].by_members] or epochs
 
 
-def is_belief_proposed(service: CouncilSource, parent: Council, effect: Believe) -> bool:
-    """Return whether believing an epoch has a ballot or a supported motion, or waits for the member councils."""
+def is_effect_proposed(service: CouncilSource, parent: Council, effect: Believe | SeatChild) -> bool:
+    """Return whether an effect has a ballot or a supported motion, or waits for the member councils."""
     ballots = (one for one in parent.box.running.values() if read_effect(one.body.effect) == effect)
     if any(is_undecided(service, parent, one) for one in ballots):
         return True

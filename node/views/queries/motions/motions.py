@@ -9,6 +9,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.effects import describe_effect, find_unendorsed_subject
 from node.views.messages.federation.referrals import Referral, find_entry_referral, needs_endorsement
+from node.views.messages.federation.rival_histories import list_rival_warnings
 from node.views.messages.json_data import effect_data
 from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.motions.motion_details import describe_open_motion
@@ -27,7 +28,7 @@ from protocol.council.council import Council
 from protocol.council.epoch.motions import can_decide_while_forming, get_matter
 from protocol.council.epoch.record import GoverningOperation, Motion
 from protocol.council.operations.kinds import Effect, Move
-from protocol.council.operations.seats import Instruct
+from protocol.council.operations.seats import Instruct, SeatChild
 from protocol.ids import format_did_key, format_operation_id
 
 
@@ -107,6 +108,8 @@ def build_motion_answer(
     if settled is None:
         notes += list_lost_mandates(service, council, effect, names.language)
         notes += list_seat_warnings(service, council, names, effect)
+    elif isinstance(effect, SeatChild):
+        notes += list_rival_warnings(council, names, effect.application)
     state: Literal["open", "effective", "lapsed"] = "effective"
     if lapsed or obsolete_reason is not None:
         state = "lapsed"
