@@ -42,6 +42,7 @@ from node.engine.p2p.relay import Relay
 from node.engine.p2p.retry_interval import RetryIntervals
 from node.engine.p2p.steady_peers import SteadyPeers
 from node.engine.p2p.sync import Syncer
+from node.engine.p2p.teller_keys import TellerKeyExchange
 from node.engine.p2p.ways_in import WayTester
 from node.engine.storage.database import StoreGone
 from node.engine.storage.store import Store
@@ -175,6 +176,7 @@ async def open_node(
                 host, service, store, chance.random, config.settings.peers, relay, faults, intervals, rests=rests
             )
             carriers = Carriers(state, host, connections, intervals, rests=rests)
+            teller_keys = TellerKeyExchange(host, service, connections, intervals.every)
             orphans = OrphanSubmitter(service, config.home, intervals.every, faults)
             protocols = PeerProtocols(state, host, connections, carriers.epochs, clock, chance, intervals)
             node = Node(
@@ -207,6 +209,7 @@ async def open_node(
                 await nursery.start(protocols.address_exchange.run)
                 await nursery.start(connections.run)
                 protocols.pass_exchange.start(nursery)
+                teller_keys.start(nursery)
                 if not rests:
                     node.steady_peers.start(nursery)
                     node.teller.check_connection = node.steady_peers.check_connection

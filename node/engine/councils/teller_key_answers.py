@@ -23,7 +23,7 @@ class TellerKeyAnswers:
         self._node = node
         self._teller = teller
         self._on_change = on_change
-        self.fetch: Callable[[Sequence[TellerKeys]], Awaitable[None]] | None = None
+        self.fetch: Callable[[Sequence[TellerKeys], bool], Awaitable[None]] | None = None
         """Does the work of `ask`. None while this node has no network."""
 
     def find(self, node: bytes) -> bytes | None:
@@ -36,10 +36,13 @@ class TellerKeyAnswers:
             self._store.save_fact(_name_fact(node), key)
             self._on_change()
 
-    async def ask(self, tellers: Sequence[TellerKeys]) -> None:
-        """Ask the nodes of these tellers, and wait some seconds at most. `find` then has the answers that came."""
+    async def ask(self, tellers: Sequence[TellerKeys], *, is_typed: bool = False) -> None:
+        """Ask the nodes of these tellers, and wait some seconds at most. `find` then has the answers that came.
+
+        is_typed: whether the administrator has entered their addresses. Otherwise only public ones are dialled.
+        """
         if self.fetch is not None:
-            await self.fetch(tellers)
+            await self.fetch(tellers, is_typed)
 
 
 def _name_fact(node: bytes) -> str:

@@ -18,11 +18,12 @@ _MAX_OPTIONAL_DELAY: Final = 1800.0
 _SECONDS_PER_OPTIONAL_PEER: Final = 60.0
 _RECORD_RESET_SECONDS: Final = 600.0
 MOST_ADDRESSES: Final = 16
-ADDRESS_SOURCES: Final = ("settings", "person", "record", "ticket", "roll", "mdns", "met", "claimed")
+ADDRESS_SOURCES: Final = ("settings", "person", "record", "ticket", "roll", "mdns", "met", "proposal", "claimed")
 """The sources from which a peer's addresses can come, the most trusted first.
 
 `record`: the peer's address record. `ticket`: an invitation. `roll`: the list of a council's members and nodes. `met`:
-an earlier connection. `claimed`: the peer's own answer, if it was connected from another network.
+an earlier connection. `claimed`: the peer's own answer, if it was connected from another network. `proposal`: a
+proposed change of tellers; such addresses serve for one visit, and are not kept.
 """
 _PEER_SOURCES: Final = ("record", "claimed")
 

@@ -5,6 +5,7 @@
 
 import logging
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
@@ -14,7 +15,7 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.councils.operation_observers import StoredOperation
 from node.engine.p2p.blocked_peers import BlockedPeer, BlockedPeers
 from node.engine.p2p.connection_keeper import ConnectionKeeper
-from node.engine.p2p.dial_schedule import ADDRESS_SOURCES
+from node.engine.p2p.dial_schedule import ADDRESS_SOURCES, PeerRoute
 from node.engine.p2p.peer_dialler import PeerDialler, list_dial_targets
 from node.engine.p2p.peer_routes import PeerRoutes, strip_peer_id
 from node.engine.p2p.relay import Relay
@@ -236,6 +237,13 @@ class PeerConnections:
         Return False if an attempt to connect has failed since the first call for this peer.
         """
         return self._keeper.contact(peer)
+
+    def visit(self, peer: bytes, source: str, addresses: tuple[str, ...]) -> AbstractAsyncContextManager[None]:
+        """Return `PeerVisits.visit` for a node's known addresses, together with these from one of `ADDRESS_SOURCES`."""
+        by_source = dict(self._routes[peer].addresses) if peer in self._routes else {}
+        by_source.setdefault("mdns", self._routes.list_local_addresses(peer))
+        by_source[source] = by_source.get(source, ()) + addresses
+        return self._keeper.visits.visit(peer, PeerRoute(by_source))
 
     def start_survey(self, peers: Iterable[bytes]) -> None:
         """Find out in the background which rules these peers support, if this node does not usually connect to them."""

@@ -161,6 +161,10 @@ class PeerRoutes(dict[bytes, PeerRoute]):
         if len(self._local_peers) > MAX_PEERS:
             self._local_peers.popitem(last=False)
 
+    def list_local_addresses(self, peer: bytes) -> tuple[str, ...]:
+        """Return the addresses that a node has announced on the local network, even if it is a stranger."""
+        return self._local_peers.get(peer, ())
+
     async def fetch_resting_addresses(self, peer: bytes) -> None:
         """Ask a peer that exits when idle for the addresses at which it can be woken, and remember them."""
         try:

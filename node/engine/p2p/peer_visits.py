@@ -5,7 +5,8 @@ which rules the other node supports and which branch it follows.
 """
 
 import secrets
-from collections.abc import Callable, Iterable, Mapping, Set
+from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Set
+from contextlib import asynccontextmanager
 from itertools import islice
 from math import inf
 from typing import Final
@@ -15,7 +16,7 @@ import trio
 from node.engine.councils.council_service import CouncilService
 from node.engine.p2p.dial_schedule import PeerRoute
 from node.engine.p2p.neighbours import PeerPlan, order_members
-from node.engine.p2p.peer_dialler import PeerDialler
+from node.engine.p2p.peer_dialler import PeerDialler, list_dial_targets
 from node.engine.p2p.relay_search import RelaySearch
 from node.engine.transport import Host
 from node.support.isolated_tasks import IsolatedNursery
@@ -30,6 +31,8 @@ _SURVEY_INTERVAL: Final = 600.0
 """The seconds after which a survey in the background asks a node again, since it may run another version by then."""
 _AWAITED_SURVEY_INTERVAL: Final = 15.0
 """The same for a survey that a person waits for."""
+_DIAL_SECONDS: Final = 8.0
+_RELAY_SECONDS: Final = 3.0
 _MAX_RELAYED: Final = 4  # A relay carries eight connections for this node, and others may have opened some.
 _MAX_DIRECT: Final = 16
 
@@ -88,6 +91,28 @@ class PeerVisits:
     def _is_worth_visiting(self, peer: bytes) -> bool:
         is_covered = self._get_plan().is_wanted(peer) or peer in self._host.list_connected_peers()
         return not is_covered and bool(self._get_route(peer).list_addresses())
+
+    @asynccontextmanager
+    async def visit(self, peer: bytes, route: PeerRoute) -> AsyncIterator[None]:
+        """Connect to any node for one block, without saving its addresses. Raise `HostError` if dialling fails.
+
+        Without an address or a relay, the block runs unconnected.
+        """
+        if peer in self._host.list_connected_peers():
+            yield
+            return
+        try:
+            if peer in self._get_plan().optional:
+                with trio.move_on_after(_RELAY_SECONDS):
+                    await self._relays.ask_all(self._nursery.faults)
+                    await self._relays.connect(peer)
+            targets = list_dial_targets(peer, route, self._host.addresses)
+            if targets and peer not in self._host.list_connected_peers():
+                await self._host.dial_any(peer, targets, timeout=_DIAL_SECONDS)
+            yield
+        finally:
+            if not self._get_plan().is_wanted(peer):
+                self._host.hang_up(peer)
 
     def start_survey(self, peers: Iterable[bytes], interval: float = _SURVEY_INTERVAL) -> None:
         """Visit those of the peers in the background that are optional, unless they are connected and have answered.

@@ -5,10 +5,10 @@ they like, so that alone must not end the offer. A decision of the members does.
 """
 
 from dataclasses import replace
-from typing import Any, Final
 
 import msgspec
 
+from node.engine.councils.proposed_tellers import read_change
 from node.views.queries.cache import cached_by_epochs
 from protocol.council.council import Council
 from protocol.council.epoch.effects import compose_replacement
@@ -19,10 +19,6 @@ from protocol.errors import Malformed
 from protocol.ids import Membership
 from protocol.light_client.epoch_record import read_record
 from protocol.log.operation import MAX_DEPS
-from protocol.time_units import DAY_MS
-
-OFFER_LIFETIME_MS: Final = 14 * DAY_MS
-"""How long an overtaken offer, and each signature for it, counts."""
 
 
 def check_replacement(council: Council, data: bytes) -> ComposedEpoch | None:
@@ -57,12 +53,6 @@ def check_replacement(council: Council, data: bytes) -> ComposedEpoch | None:
     )
     epoch = compose_replacement(previous, change, record.basis)
     return epoch if isinstance(epoch, ComposedEpoch) and epoch.data == data else None
-
-
-def read_change(effect: dict[str, Any]) -> TellersChange:
-    """Parse a change of tellers in an epoch's record. Raises `msgspec.ValidationError` if it is malformed."""
-    fields = {name: effect.get(name) for name in ("profile", "tellers", "replaces")}
-    return msgspec.convert(fields, TellersChange, strict=True, builtin_types=(bytes,))
 
 
 def is_handover_due(council: Council, epoch: ComposedEpoch) -> bool:

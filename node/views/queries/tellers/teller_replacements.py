@@ -11,18 +11,14 @@ from typing import Final, Literal
 
 from node.engine.context import NodeContext
 from node.engine.councils.branch_choice import decode_rival
+from node.engine.councils.proposed_tellers import OFFER_LIFETIME_MS, read_change
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.views.messages.people import PeopleNames
 from node.views.queries.councils import list_epochs
 from node.views.queries.node_key_proofs import build_key_proofs
 from node.views.queries.tellers.branches import count_operations_by_member
-from node.views.queries.tellers.overtaken_offers import (
-    OFFER_LIFETIME_MS,
-    check_replacement,
-    is_handover_due,
-    read_change,
-)
+from node.views.queries.tellers.overtaken_offers import check_replacement, is_handover_due
 from node.views.schemas import EpochAnswer, RecordAnswer, ReplacementAnswer, SignatureAnswer, TellerNamed
 from protocol.council.council import Council
 from protocol.council.epoch.record import ComposedEpoch
