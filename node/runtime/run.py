@@ -47,6 +47,7 @@ from node.engine.p2p.ways_in import WayTester
 from node.engine.storage.database import StoreGone
 from node.engine.storage.store import Store
 from node.engine.tellers.clock import Clock
+from node.engine.tellers.stalls import StallWatch
 from node.engine.tellers.teller import Teller
 from node.engine.transport import Host, HostSettings, open_host
 from node.engine.transport.public_dial import Connect
@@ -211,8 +212,7 @@ async def open_node(
                 protocols.pass_exchange.start(nursery)
                 teller_keys.start(nursery)
                 if not rests:
-                    node.steady_peers.start(nursery)
-                    node.teller.check_connection = node.steady_peers.check_connection
+                    _start_connection_checks(nursery, node)
                 _start_council_tasks(nursery, node, carriers, orphans, clock)
                 try:
                     yield node
@@ -222,6 +222,15 @@ async def open_node(
                         node.steady_peers.save()
                     service.close()
                     nursery.cancel_scope.cancel()
+
+
+def _start_connection_checks(nursery: trio.Nursery, node: Node) -> None:
+    """Start the tasks from which the teller learns whether votes could reach it until a deadline."""
+    teller = node.teller
+    node.steady_peers.start(nursery)
+    stalls = StallWatch(node.service.clock, node.steady_peers.check_connection, teller.received, teller.wake)
+    IsolatedNursery(nursery, "teller", node.arrival_counts.faults).keep_running(stalls.run)
+    teller.check_connection = stalls.check_connection
 
 
 def _start_council_tasks(
@@ -316,6 +325,7 @@ async def serve(
                 node.service,
             )
             node.steady_peers.list_gates = gate_client.list_lenders
+            node.steady_peers.list_phone_gates = gate_client.list_phone_gates
             follow = partial(answer_server, node.service, node.peer_connections, node.keys.host_seed)
             node.host.handle(FOLLOW_PROTOCOL, follow, timeout=60)
             rooms = None if open_rooms is None else open_rooms(node)

@@ -8,7 +8,7 @@ import os
 import signal
 import subprocess
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
 import pytest
@@ -89,12 +89,16 @@ def start_warm_moot(folder: Path, patch: pytest.MonkeyPatch) -> Iterator[Preload
 
 @contextlib.contextmanager
 def run_gateway_and_hall(
-    folder: Path, seconds: int = 90 * 86_400, others: Sequence[World] = ()
+    folder: Path,
+    seconds: int = 90 * 86_400,
+    others: Sequence[World] = (),
+    past: Callable[[World], None] = lambda world: None,
 ) -> Iterator[tuple[NodeProcess, RunningHall]]:
     """Run a gateway and a council's web server behind it, and yield both.
 
     seconds: how long the web server's certificates are valid.
     others: more councils on the web server.
+    past: writes the council's history.
     """
     phone_port, hall_port = free_ports(2)
     with (
@@ -105,6 +109,7 @@ def run_gateway_and_hall(
         run_hall(
             folder / "hall",
             f'{SETTINGS.replace("hall_port = 0", f"hall_port = {hall_port}")}hall_authority = "{url}"\n',
+            past=past,
             others=[found_kiln_lane(), *others],
             program=PROGRAM,
             warm=warm,

@@ -43,8 +43,10 @@ _CATCH_UP_MS: Final = 30_000
 """How long a peer has to be connected to count without a complete sync. Some never sync, such as outdated ones."""
 _PAUSE_MS: Final = 10_000
 """The shortest sleep of this computer that is noticed, and the time that it gets to reconnect after one or a start."""
-_LISTENING_MS: Final = _PAUSE_MS + 30_000
-"""The time to reconnect, and the longest pause of a phone that tries to send a vote (`vote_queue.js`)."""
+_RETRY_MS: Final = 30_000
+"""The longest pause of a phone that tries to send a vote (`vote_queue.js`)."""
+_LISTENING_MS: Final = _PAUSE_MS + _RETRY_MS
+"""The time to reconnect, and for every phone to try again."""
 _SLOWEST_SYNC_MS: Final = VOTE_CHANGE_PERIOD
 """For how long after its return a teller assumes that a peer which has not synced yet is about to."""
 ANSWER_SECONDS: Final = 30.0
@@ -164,6 +166,8 @@ class SteadyPeers:
         self._get_arrival_time = get_arrival_time
         self.list_gates: Callable[[], Set[bytes]] = frozenset
         """Returns the gateways and meeting points that this node uses."""
+        self.list_phone_gates: Callable[[], Set[bytes]] = frozenset
+        """Returns those of them through which phones send their votes."""
         self._times = ConnectionTimes(store.load_fact(_FACT_NAME))
         self._saved = self._times.encode()
         self._started_at = self._awake_since = self._recorded_at = run_clock()
@@ -316,31 +320,43 @@ class SteadyPeers:
     def _list_requirements(self, council: Council, ballots: Sequence[Ballot], deadline: int) -> list[_Requirement]:
         """Return who has to answer for the ballots that end at `deadline` (ms since 1970).
 
-        A sole teller needs half of its steady peers. One of several needs f + 1 other tellers, or all. At a first
-        deadline it also needs half of the tellers and steady members, itself included. A member counts once, so that
-        no one can extend a ballot by switching off many nodes.
+        A sole teller needs half of its steady peers. At a first deadline it also needs its phones' gateway, if that is
+        steady, since no other peer can bring their votes.
+
+        One of several needs f + 1 other tellers, or all. At a first deadline it also needs half of the tellers and
+        steady members, itself included. A member counts once, so that no one can extend a ballot by switching off many
+        nodes.
         """
         head = council.head
-        is_first = all(can_get_first_extension(one, one.current) for one in ballots)
         if all(ballot.profile.n == 1 for ballot in ballots):
             is_just_back = self._awake_since + self._clock_offset > deadline - _SLOWEST_SYNC_MS
             if not any(is_just_back or ballot.current.number == 0 for ballot in ballots):
                 return []  # Otherwise, peers that stay off would use up an endorsement's extensions.
             steady = self._list_expected(council, ballots, deadline)
-            return [_Requirement([{peer} for peer in steady], math.ceil(len(steady) / 2))]
+            half = _Requirement([{peer} for peer in steady], math.ceil(len(steady) / 2))
+            gates = steady.intersection(self.list_phone_gates())
+            if not gates or not any(can_get_first_extension(one, one.current) for one in ballots):
+                return [half]
+            return [half, _Requirement([gates & self._list_connected_for_retries(council, ballots, deadline)], 1)]
         nodes: set[bytes] = set()
         requirements = []
         for ballot in ballots:
             team = set(head.map_teller_nodes(ballot.tellers).values()) - {self._service.node}
             requirements.append(_Requirement([{node} for node in team], min(ballot.profile.f + 1, len(team))))
             nodes |= team
-        if is_first:
+        if all(can_get_first_extension(one, one.current) for one in ballots):
             steady = self._list_expected(council, ballots, deadline) - nodes
             members = [steady.intersection(member.nodes) for member in head.members.values() if member.seat is None]
             members += [steady & list_carriers({seat: link}) for seat, link in head.seats.items()]
             groups = [*({node} for node in nodes), *filter(None, members)]
             requirements.append(_Requirement(groups, len(groups) // 2))
         return requirements
+
+    def _list_connected_for_retries(self, council: Council, ballots: Sequence[Ballot], deadline: int) -> set[bytes]:
+        """Return the peers that were connected for each phone's last try before `deadline`, or for the whole voting."""
+        began = min(council.time_of(accept) for ballot in ballots for accept in ballot.accepts)
+        latest = max(began, deadline - _RETRY_MS) - self._clock_offset
+        return {peer for peer, connection in self._connections.items() if connection.since <= latest}
 
     def _list_expected(self, council: Council, ballots: Sequence[Ballot], deadline: int) -> set[bytes]:
         """Return the steady peers that may have votes for ballots that end at `deadline` (ms since 1970).
@@ -405,6 +421,6 @@ class SteadyPeers:
             self._on_result()
         elif not test.result:
             log.warning(
-                "This node seems to be cut off at the end of a vote: only %d of its usual peers answered.",
+                "This node seems to be cut off from peers or phones at the end of a vote: %d of its usual peers answered.",
                 len(answering_peers),
             )

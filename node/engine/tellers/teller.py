@@ -16,7 +16,7 @@ A vote becomes part of a certificate through these operations:
     teller.accept    It promises to count the ballot.
     teller.seen      It confirms votes that have arrived in time. Only its close makes them count.
     teller.close     After the deadline it lists those votes, and says whether it *attended*: whether votes could reach
-                     it until the end (`SteadyPeers`).
+                     it until the end (`SteadyPeers`, `StallWatch`).
     teller.propose   With prevotes and precommits, as in Tendermint, the tellers agree on the closes of at least a
                      quorum. A vote counts if more of these list it than tellers may lie. Each precommit for them signs
                      the result. If too few attended, the ballot is extended instead, while the rules allow that.

@@ -45,6 +45,13 @@ class StandInHost:
     async def fetch_addresses(self, peer: bytes) -> None:
         await trio.lowlevel.checkpoint()
 
+    async def switch(self, peer: bytes, *, on: bool) -> None:
+        """Connect or disconnect a peer, and let the node notice."""
+        self.peers = self.peers | {peer} if on else self.peers - {peer}
+        self.peers_changed.set()
+        self.peers_changed = trio.Event()
+        await trio.testing.wait_all_tasks_blocked()
+
 
 class Computer:
     """A node that is wired as in `node/runtime/`. skew: how far its clock is ahead, ms."""
@@ -72,8 +79,9 @@ class Computer:
         self.service.load()
         self.teller = NodeTeller(self.service, self.store, self.who.seed, clock=clock, **how)
         self.service.observe(self.teller)
+        self.host = StandInHost(self.peers)
         self.steady = SteadyPeers(
-            StandInHost(self.peers),
+            self.host,
             self.service,
             self.store,
             self.read_run_clock,

@@ -1,0 +1,112 @@
+"""Let a sole teller extend a ballot if a vote came too late while this program was busy or frozen: a *stall*.
+
+Unlike a sleep, a stall keeps connections, so the votes that it held up arrive soon after it. The teller therefore need
+not guess. A vote's signed time only gives the reason for an extension, and never makes it count.
+"""
+
+import logging
+import math
+from collections.abc import Callable
+from typing import Final
+
+import trio
+
+from protocol.council.council import Council
+from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, can_be_extended
+from protocol.council.voting.ballot import Ballot
+
+log = logging.getLogger("folkmoot.teller")
+
+TICK_SECONDS: Final = 1.0
+_MIN_STALL_SECONDS: Final = 1.0
+"""How long a tick may be overdue without counting as a stall."""
+_MIN_LISTENING_SECONDS: Final = 5.0
+_MAX_LISTENING_SECONDS: Final = 40.0
+"""After a stall, the teller listens for as long as it lasted, within these bounds. Phones try again by then."""
+
+
+class StallWatch:
+    """Adds stalls to a teller's test of its connection.
+
+    clock: returns the time in ms since 1970.
+    check_peers: the test without stalls, `SteadyPeers.check_connection`.
+    get_arrival_time: returns when an operation arrived at the teller, in ms since 1970, or None.
+    wake: makes the teller ask again.
+    run_clock: a clock, in seconds, that cannot be set.
+    """
+
+    def __init__(
+        self,
+        clock: Callable[[], int],
+        check_peers: Callable[[Council, int], bool | None],
+        get_arrival_time: Callable[[bytes], int | None],
+        wake: Callable[[], None],
+        run_clock: Callable[[], float] = trio.current_time,
+    ) -> None:
+        self._clock = clock
+        self._check_peers = check_peers
+        self._get_arrival_time = get_arrival_time
+        self._wake = wake
+        self._run_clock = run_clock
+        self._ran_at = run_clock()
+        self._listening_until = -math.inf  # By `run_clock`.
+        self.is_awaited = False
+        """Whether the teller holds back a close until the next tick."""
+
+    async def run(self) -> None:
+        """Notice stalls until cancelled."""
+        while True:
+            await trio.sleep(TICK_SECONDS)
+            self.tick()
+
+    def tick(self) -> None:
+        """Notice a stall that has just ended, and wake the teller if it is waiting."""
+        self._notice_stall()
+        if self.is_awaited:
+            self.is_awaited = False
+            self._wake()
+
+    def note_running(self) -> None:
+        """Record that there is no unnoticed stall up to now."""
+        self._ran_at = self._run_clock()
+
+    def _notice_stall(self) -> None:
+        now = self._run_clock()
+        gap = now - self._ran_at
+        if gap > TICK_SECONDS + _MIN_STALL_SECONDS:
+            listening = min(max(gap, _MIN_LISTENING_SECONDS), _MAX_LISTENING_SECONDS)
+            self._listening_until = max(self._listening_until, now + listening)
+        self.note_running()
+
+    def check_connection(self, council: Council, deadline: int) -> bool | None:
+        """Like `SteadyPeers.check_connection`, but also False if a stall has cost a vote, or None while it may have."""
+        self._notice_stall()  # After a stall, the teller can run before the tick does.
+        is_connected = self._check_peers(council, deadline)
+        now = self._clock()
+        until = now + 1000 * (self._listening_until - self._run_clock())
+        if not is_connected or until <= deadline:
+            return is_connected
+        ballots = _list_extendable_ballots(council, deadline)
+        if any(self._has_held_up_vote(council, ballot) for ballot in ballots):
+            log.warning("This node was busy or frozen near the end of a vote, and an answer arrived too late.")
+            return False
+        if ballots and now < min(until, deadline + ATTENDANCE_PERIOD):
+            self.is_awaited = True
+            return None
+        return True
+
+    def _has_held_up_vote(self, council: Council, ballot: Ballot) -> bool:
+        """Return whether a vote was signed before the ballot's deadline, but arrived after it."""
+        deadline = ballot.current.deadline
+        return any(council.time_of(id) < deadline <= (self._get_arrival_time(id) or 0) for id in ballot.list_votes())
+
+
+def _list_extendable_ballots(council: Council, deadline: int) -> list[Ballot]:
+    """Return the ballots that end at `deadline` and can be extended.
+
+    Empty if any has several tellers: one test serves them all, and the other tellers wait only briefly for a close.
+    """
+    ending = [one for one in council.box.running.values() if one.current.deadline == deadline and one.accepted()]
+    if any(one.profile.n > 1 for one in ending):
+        return []
+    return [one for one in ending if can_be_extended(one, one.current)]

@@ -1,0 +1,118 @@
+"""Tests: a sole teller extends a ballot once if its phones' gate was away, and for no other gate."""
+
+from pathlib import Path
+
+import pytest
+
+from tests.support.nodes.teller_rooms import DAY, HALL, HOUR, MINUTE, Computer, Room, play
+
+GATE = bytes([1]) * 32
+MEETING_POINT = bytes([2]) * 32
+NEXT_TRY = 25
+"""The seconds from the gate's return until the phones try again. They pause for up to 30."""
+
+
+async def start_hall(room: Room, lenders: set[bytes], *, has_copy: bool = True) -> Computer:
+    """has_copy: whether a member's computer stays connected throughout."""
+    copies = [room.people[1].node] if has_copy else []
+    hall = await room.add_computer(HALL, *lenders, *copies)
+    hall.steady.list_gates = lambda: lenders
+    hall.steady.list_phone_gates = lambda: lenders & {GATE}
+    return hall
+
+
+async def hold_vote(room: Room, hall: Computer, lost_peer: bytes, later: int = HOUR) -> str:
+    """Lose a peer for a vote's last six hours. It stands 2:1, and two more noes arrive `later` seconds after it."""
+    ballot = await room.open_ballot(2 * DAY)
+    room.vote(ballot, "yes", *room.people[:2])
+    room.vote(ballot, "no", room.people[2])
+    await room.run_until(ballot.body.deadline - 6000 * HOUR, 6 * HOUR)
+    await hall.host.switch(lost_peer, on=False)
+    await room.run_until(ballot.body.deadline, 6 * HOUR)
+    await room.run(later, 6 * HOUR)
+    room.vote(ballot, "no", *room.people[3:])
+    await room.run_until(ballot.current.deadline, 6 * HOUR)
+    await room.run(2 * MINUTE, 30)
+    return room.result(ballot)
+
+
+@pytest.mark.parametrize(
+    ("lenders", "lost_peer", "has_copy", "later", "result"),
+    [
+        pytest.param({GATE}, GATE, False, HOUR, "rejected 2:3", id="the gate is the only peer"),
+        pytest.param({GATE}, GATE, True, HOUR, "rejected 2:3", id="a second computer is no substitute"),
+        pytest.param({GATE, MEETING_POINT}, GATE, True, HOUR, "rejected 2:3", id="nor is a meeting point"),
+        pytest.param({MEETING_POINT}, MEETING_POINT, True, HOUR, "adopted 2:1", id="a meeting point is not missed"),
+        pytest.param({GATE}, GATE, True, DAY + HOUR, "adopted 2:1", id="one extension at most"),
+    ],
+)
+def test_only_the_gate_of_the_phones_gives_them_more_time(
+    tmp_path: Path, lenders: set[bytes], lost_peer: bytes, has_copy: bool, later: int, result: str
+) -> None:
+    async def story(room: Room) -> str:
+        hall = await start_hall(room, lenders, has_copy=has_copy)
+        return await hold_vote(room, hall, lost_peer, later)
+
+    assert play(tmp_path, story) == result
+
+
+@pytest.mark.parametrize("has_copy", [False, True])
+@pytest.mark.parametrize(("back_at", "extensions"), [(-60, 0), (-35, 0), (-20, 1), (-3, 1), (20, 1)])
+def test_waiting_votes_count_if_the_gate_returns_near_the_end(
+    tmp_path: Path, back_at: int, extensions: int, has_copy: bool
+) -> None:
+    async def story(room: Room) -> tuple[str, int]:
+        hall = await start_hall(room, {GATE}, has_copy=has_copy)
+        await room.call_assembly()
+        ballot = await room.open_item(3 * MINUTE)
+        room.vote(ballot, "yes", *room.people[:2])
+        await room.run(15)
+        await hall.host.switch(GATE, on=False)
+        await room.run_until(ballot.body.deadline + 1000 * back_at)
+        await hall.host.switch(GATE, on=True)
+        await room.run(NEXT_TRY)
+        room.vote(ballot, "no", *room.people[2:])
+        await room.run(6 * MINUTE, 10)
+        return room.result(ballot), len(ballot.instances) - 1
+
+    assert play(tmp_path, story) == ("rejected 2:3", extensions)
+
+
+def test_assembly_in_a_room_without_internet_is_not_extended(tmp_path: Path) -> None:
+    async def story(room: Room) -> str:
+        hall = await start_hall(room, {GATE})
+        await room.call_assembly()
+        await room.run_until(room.begins - 5000 * MINUTE, 10 * MINUTE)
+        await hall.host.switch(GATE, on=False)
+        ballot = await room.open_item(2 * MINUTE)
+        room.vote(ballot, "yes", *room.people)
+        await room.run(2 * MINUTE + 10)
+        return room.result(ballot)
+
+    assert play(tmp_path, story) == "adopted 5:0"
+
+
+def test_new_gate_that_was_there_for_a_whole_short_vote_extends_nothing(tmp_path: Path) -> None:
+    async def story(room: Room) -> str:
+        await start_hall(room, {GATE}, has_copy=False)
+        ballot = await room.open_ballot(15)
+        room.vote(ballot, "yes", *room.people[:3])
+        await room.run(20)
+        return room.result(ballot)
+
+    assert play(tmp_path, story) == "adopted 3:0"
+
+
+@pytest.mark.parametrize(("days", "is_given_up"), [(9, False), (1, True)])
+def test_gate_that_is_gone_for_good_stops_extending_votes(tmp_path: Path, days: int, is_given_up: bool) -> None:
+    async def story(room: Room) -> str:
+        lenders = {GATE}
+        hall = await start_hall(room, lenders)
+        await room.run(30 * DAY, 12 * HOUR)
+        await hall.host.switch(GATE, on=False)
+        await room.run(days * DAY, 12 * HOUR)
+        if is_given_up:
+            lenders.clear()
+        return await hold_vote(room, hall, GATE)
+
+    assert play(tmp_path, story) == "adopted 2:1"
