@@ -96,9 +96,12 @@ class StallWatch:
         return True
 
     def _has_held_up_vote(self, council: Council, ballot: Ballot) -> bool:
-        """Return whether a vote was signed before the ballot's deadline, but arrived after it."""
+        """Return whether a vote, or a voting council's news, was signed before the deadline but arrived after it."""
         deadline = ballot.current.deadline
-        return any(council.time_of(id) < deadline <= (self._get_arrival_time(id) or 0) for id in ballot.list_votes())
+        # A council's instruction or recall is only reported to the ballot once this teller has recorded its epoch.
+        epochs = [id for id, carried in council.fold.seats.carried.items() if carried.seat in ballot.roll]
+        answers = [*ballot.list_votes(), *epochs]
+        return any(council.time_of(id) < deadline <= (self._get_arrival_time(id) or 0) for id in answers)
 
 
 def _list_extendable_ballots(council: Council, deadline: int) -> list[Ballot]:

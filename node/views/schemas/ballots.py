@@ -524,7 +524,7 @@ class BallotHead(Answer, frozen=True):
     missed: int | None = None
     """The previous deadline, at which too few tellers were online; null if the ballot was not extended."""
     cut_off: bool = False
-    """Whether the only teller was on at that deadline, but could not reach the nodes that it usually reaches."""
+    """Whether the only teller was on at that deadline, but was too busy, or cut off from its usual nodes or gate."""
 
     @property
     def is_final(self) -> bool:

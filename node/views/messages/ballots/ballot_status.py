@@ -334,7 +334,7 @@ def describe_extension(ballot: BallotAnswer | BallotLine, reader: Reader) -> str
         return ""
     if ballot.cut_off:
         return reader.language.gettext(
-            "The counting computer was cut off from other computers at %(hour)s %(day)s, so voting continues %(until)s.",
+            "The counting computer was busy or cut off at %(hour)s %(day)s, so voting continues %(until)s.",
             hour=reader.language.hour(ballot.missed),
             day=reader.language.day(ballot.missed, reader.now),
             until=reader.language.until(ballot.end, reader.now),

@@ -143,7 +143,7 @@ VOTES: list[tuple[str, BallotAnswer, str, tuple[str, ...]]] = [
     ("not-asked", make_ballot(votes=[make_voter("Ana")]), "This vote started before you joined. You can take part in the next one.", ()),
     ("committee", make_ballot(votes=[make_voter("Ana"), make_voter("Ben"), make_voter("Mei")], committee="roads"), "Ana, Ben and Mei decide this.", ()),
     ("extended", make_ballot(missed=TONIGHT - 24 * HOUR, deadline=TONIGHT + 24 * HOUR), "The counting computer was off at 8 pm yesterday, so voting continues until 8 pm tomorrow.", ("vote",)),
-    ("extended", make_ballot(cut_off=True, missed=TONIGHT - 24 * HOUR, deadline=TONIGHT + 24 * HOUR), "The counting computer was cut off from other computers at 8 pm yesterday, so voting continues until 8 pm tomorrow.", ("vote",)),
+    ("extended", make_ballot(cut_off=True, missed=TONIGHT - 24 * HOUR, deadline=TONIGHT + 24 * HOUR), "The counting computer was busy or cut off at 8 pm yesterday, so voting continues until 8 pm tomorrow.", ("vote",)),
     ("lost", make_ballot(**make_votes_field("void", why="device", asked=True)), "Your “Yes” does not count: its device was removed. 17 of 24 have voted.", ("vote-again",)),
     ("open-hidden", make_ballot(hidden=True), "Until 8 this evening. Until then, only the counting computer sees the votes.", ("vote",)),
     ("open-secret", make_ballot(**SECRET), "Until 8 this evening. Everyone can see that you voted. No one sees how you voted, unless 2 of Ana, Ben and Cleo work together, or one of them cheats while the others cannot reach each other.", ("vote",)),
