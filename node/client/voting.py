@@ -41,7 +41,16 @@ def sign_vote(signer: MemberSigner, ballot: BallotAnswer, answer: object, reason
         raise Refused("cast-election", "This election takes no ranking. Pass a list of the candidates whom you want.")
     if draft.against_instruction:
         raise Refused("overridden", "This vote would not count: the council has instructed its delegate otherwise.")
+    refuse_false_keys(draft, choice)
+    for warning in draft.key_warnings:
+        log.warning("%s", warning)
     return cast_vote(signer, ballot.ballot, draft, choice, reason)
+
+
+def refuse_false_keys(draft: CastDraft, choice: Any) -> None:
+    """Raise `Refused` for a yes to false teller keys. The node cannot do that for a hidden or secret choice."""
+    if draft.key_refusal is not None and choice in ("yes", "agree"):
+        raise Refused("teller-key-false", draft.key_refusal)
 
 
 def _fetch_draft(signer: MemberSigner, ballot: str, choice: Any) -> CastDraft:

@@ -229,6 +229,9 @@ REFUSAL_MESSAGES: Final = {
         "Your rules do not allow secret votes yet. Reload the page, and ask the others to allow them."
     ),
     "form-outdated": gettext_noop("This may have changed since you opened the page. Reload it, and read it again."),
+    "teller-key-false": gettext_noop(
+        "You cannot say yes: one of these computers reports another key than the proposed one."
+    ),
     "text-in-vote": gettext_noop("We are voting on this text. Reload the page, and go to the vote."),
     "ballot-keys": gettext_noop("The counting computers have changed in the meantime. Reload the page, and ask again."),
     "ballot-secret": gettext_noop("This vote cannot be secret. Choose a vote that is not secret."),

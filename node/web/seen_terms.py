@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from node.errors import Refused
 from node.views.messages.federation.applicant_codes import find_application_code
 from node.views.messages.json_data import get_reason
+from node.views.messages.tellers.key_checks import check_motion_keys
 from node.views.queries.discussion.text_changes import list_effects
 from node.views.queries.motions.obsolete_motions import find_misleading_reason
 from node.views.queries.motions.riders import compute_riders_key, has_riders_to_read
@@ -51,9 +52,15 @@ def limit_to_seen(visit: Visit, id: bytes, plan: AgreeingAnswer, seen: str | Non
     held = replace(plan, assent=[], effect=None, needs=[], back=[])
     motion = council.pending().motions.get(id)
     is_misleading = motion is not None and find_misleading_reason(council, motion.effect, visit.service.clock())
-    if is_misleading or (seen is None and has_riders_to_read(council, _get_version(council, id), visit.me)):
+    keys = check_motion_keys(visit.service, council, id)
+    if (
+        keys.is_contradicted
+        or is_misleading
+        or (seen is None and has_riders_to_read(council, _get_version(council, id), visit.me))
+    ):
         if plan.given or plan.crossed:
             return held  # The member can still withdraw.
+        keys.refuse_yes()
         raise build_outdated_refusal()
     if seen is not None and (changes := _describe_changes(visit, id, seen)):
         return replace(held, unseen=changes)

@@ -40,6 +40,8 @@ export async function buildVote(signer, ballot, answer, reason) {
   warnOfAmbiguousNumbers(question, answer);
   if (draft.ticks_only) checkTicks(question, choice);
   if (draft.against_instruction) throw new Refused("overridden", "This vote would not count: the council has instructed its delegate otherwise.");
+  if (draft.key_refusal && ["yes", "agree"].includes(choice)) throw new Refused("teller-key-false", draft.key_refusal);
+  for (const warning of draft.key_warnings ?? []) console.warn(warning);
   const { body, parts } = await castOf(ballot, draft, choice).catch((error) => {
     throw error.message === "long" ? new Refused("cast-length", "This choice is too large to be encrypted. Name fewer options, or use smaller numbers.") : error;
   });

@@ -32,6 +32,7 @@ async function signPlan(signer, plan, effect, reason, address) {
   const motions = await fetchMotions();
   if (!plan.effect && !motions.length) throw new Refused("decided-before", "The council has already decided this in a vote.");
   if (plan.effect || plan.assent.length) await checkSay(signer, motions);
+  for (const warning of plan.key_warnings ?? []) console.warn(warning);
 
   const needs = plan.after ?? [];
   for (const id of plan.back) await signer.sign("motion.withdraw", { assent: id }, { needs });

@@ -11,6 +11,7 @@ from tests.support.councils.secret_ballots import RULES, MemoryKeys
 from tests.support.councils.small_councils import Person, Teller, seed
 from tests.support.federations.federations import found_parent, make_delegate
 from tests.support.pages.signing_scenes import ADA, BEN, CLEO, DAY, Commune
+from tests.support.pages.teller_proposals import pair_keys
 from tests.unit.views.messages.test_charter_sentences import BASES
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
@@ -76,14 +77,19 @@ def build_motions():
     review = {"subject": [Y], "text": vary("Pay 12")}
     committee = {"committee": vary("Audit 12"), "remit": vary("Spend 12"), "members": [[cleo]]}
     rekey = {"membership": dan, **Person("Dan again").enrolment(dan), "replaces": us.people[3].key}
+
+    def claim(name, node):
+        keys = pair_keys(us.council, Teller(name), node)
+        return {"key": keys.key, "node": node, "possession": keys.possession}
+
     return us, {
         "admit": ({"request": asking[0]}, {"request": asking[1:]}),
         "remove": ({"membership": dan}, {"membership": [us.member(us.people[4])]}),
         "charter": ({"charter": charter.data() | {"purpose": "Pay 12"}, "replaces": charter.digest()},
                     {"charter": [charter.data() | {"purpose": one} for one in vary("Pay 12")], "replaces": [X]}),
         "tellers": ({"profile": "1", "tellers": [teller], "replaces": us.council.head.tellers_digest()},
-                    {"profile": ["4"], "replaces": [X], "tellers.node": [X], "tellers.possession": [SPOILT],
-                     "tellers.key": [{"+": Teller("other").keys(us.council.id)}]}),
+                    {"profile": ["4"], "replaces": [X], "tellers.node": [X, {"+": claim("new", X)}], "tellers.possession": [SPOILT],
+                     "tellers.key": [{"+": claim("other", teller["node"])}]}),
         "rekey": (rekey, {"membership": [ada], "person": [{"+": Person("Thief").enrolment(dan)}], "replaces": [X],
                           "device": [{"+": Person("Dan again").enrolment(dan, 1)}], "grant": [SPOILT], "possession": [SPOILT]}),
         "adopt": ({"proposal": text, "version": text, "matter": "Water 12"},

@@ -2,6 +2,8 @@
 
 Something that is invalid, or to which no one is offered a yes, reads differently too. The fields come from the types,
 so a new effect or field fails until it has a sample in `signed_fields.py`, or a reason here.
+
+A differing check code alone is no difference: a dishonest proposer confirms the code of her own proposal.
 """
 
 import copy
@@ -14,6 +16,7 @@ import trio
 
 from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import check_motion_keys
 from node.views.queries.motions.assent_operations import build_assent_plan
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from protocol.council.operations.accounts import Close
@@ -24,6 +27,7 @@ from protocol.council.operations.seats import ElectDelegates
 from protocol.ids import format_operation_id
 from tests.life.commune import MemoryService
 from tests.life.signed_fields import build_ballots, build_motions, build_riders, change, open_vote, replay
+from tests.support.councils.small_councils import Teller
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE, read_part
 from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.federations import VALLEY, submit_application
@@ -40,6 +44,15 @@ UNREAD = {
     "book.close.after": "It has to be the latest closing. With another, nothing is closed.",
 }
 """The fields that need not change what is read."""
+ONLY_IN_CODE = {
+    "rekey.person": "The member whose keys are replaced has the code.",
+    "rekey.device": "The member whose keys are replaced has the code.",
+    "seat.application": "The applying commune has the code.",
+    "believe.epoch": "The commune has the code.",
+    "resume.after": "A yes is only offered within the repair that the member's own node plans.",
+    "overrule.ballot": "The two votes have the same title and result, and the page links to the one that is meant.",
+}
+"""The fields that may show only in the check code, and how members check them without the proposer."""
 ONLY_ON_PAGES = {"ballot.deadline": "It does not change what an answer means."}
 REASONS = {"instruct.why", "stay.text"}
 ANY_CASE = {"form.committee", "form.remit", "reform.remit", "office.office", "ask.text", "answer.text"}
@@ -70,14 +83,19 @@ def sweep(fields, *in_ci):
     return repetitions(dict.fromkeys([*in_ci, *fields]), quick=0, long=len(in_ci))
 
 
-def read_motion(us, id):
-    """Return the title and rows that pages and terminals share, without direction marks. None if it is not offered."""
+def read_motion(us, id, with_code):
+    """Return the words that pages and terminals share, without direction marks. None if it is not offered."""
     service = MemoryService(us, us.parent)
+    service.reported_keys[Teller("new").node] = Teller("new").key
     motion = us.council.pending().motions.get(id)
     if motion is None or find_superseded_reason(us.council, motion, us.clock):
         return None
+    keys = check_motion_keys(service, us.council, id)
+    if keys.is_contradicted:
+        return None
     wording = word_effect(service, us.council, PeopleNames(service, us.council), motion.effect, id)
-    cells = [wording.title, *(cell for row in wording.rows for cell in (row.label, row.before, row.after))]
+    rows = [row for row in wording.rows if with_code or row.sort != "code"]
+    cells = [wording.title, *keys.warnings, *(cell for row in rows for cell in (row.label, row.before, row.after))]
     return "|".join(cells).replace("\u200f", "")
 
 
@@ -105,7 +123,7 @@ def check_motions(field):
         for who, one in ((ADA, effect), (CLEO, other)):
             needs = {id for id in one.values() if isinstance(id, bytes) and id in us.council.dag.rows}
             ids.append(us.move_ahead(who, one, tuple(needs)))
-        first, second = (read_motion(us, id) for id in ids)
+        first, second = (read_motion(us, id, field in ONLY_IN_CODE) for id in ids)
         assert first is not None, "The sample itself has to be offered."
         assert first != second, "They read alike."
         if second and gives_same_power(field, effect, other):
@@ -139,8 +157,8 @@ def read_prompt(folder, us, id, answer="yes", others=()):
 
 
 def check_readings(readings):
-    """Check that the first reading differs from all others, in more than the ids of operations."""
-    first, *others = (re.sub(r"bafy\w+", "", reading) for reading in readings)
+    """Check that the first reading differs from all others, in more than the ids of operations and check codes."""
+    first, *others = (re.sub(r"bafy\w+|\b\w{4}(-\w{4})+\b", "", reading) for reading in readings)
     assert first not in others, "They read alike."
 
 
@@ -253,6 +271,13 @@ def test_a_copy_with_a_rider_reads_differently_to_the_delegate_who_takes_it_up(t
     assert before.endswith("Sign this?"), before
     assert after.endswith("Sign this?"), after
     assert ["closes our accounts" in reading for reading in (before, after)] == [False, True]
+
+
+def test_the_law_finds_a_key_that_only_changes_the_check_code(monkeypatch):
+    check_motions("tellers.tellers.key")
+    monkeypatch.setattr("node.views.messages.tellers.key_checks.judge_key", lambda *_: "confirmed")
+    with pytest.raises(AssertionError, match="read alike"):
+        check_motions("tellers.tellers.key")
 
 
 def test_the_law_finds_hidden_marks(monkeypatch):

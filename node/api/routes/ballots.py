@@ -8,6 +8,7 @@ from node.api.routes.dependencies import NodeDependency
 from node.formats.parsing.choice import read_choice
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import ask_for_keys, check_ballot_keys, check_effect_keys
 from node.views.pending.registry import get_member_actions
 from node.views.queries.ballots import ballots
 from node.views.queries.ballots.ballot_consequences import list_ballot_consequences
@@ -17,7 +18,10 @@ from node.views.queries.ballots.short_notice import list_notice_warnings
 from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft
 from node.views.schemas.ballots import BallotAnswer, BallotLine, SettledAnswer, SupportAnswer, VoterAnswer
 from node.views.schemas.votes import CastAsked, CastDraft, SecrecyAnswer
+from protocol.codec import decode
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import TellersChange
 from protocol.council.teller_tasks.accepting_ballots import is_roll_settled
 from protocol.ids import parse_operation_id
 
@@ -51,6 +55,7 @@ def one_ballot(
         answer = replace(answer, votes=[_add_permission(local, target, answer.ballot, one) for one in answer.votes])
     if answer.takes_votes:
         consequences = list_ballot_consequences(local.service, target, PeopleNames(local.service, target), found)
+        consequences += check_ballot_keys(local.service, target, found).warnings
         answer = replace(answer, notes=[*answer.notes, *consequences])
     accepted = sum(teller.answer == "accepted" for teller in answer.tellers)
     if answer.state != "waiting" or answer.void or accepted > answer.liars:
@@ -66,13 +71,21 @@ def _add_permission(local: NodeDependency, council: Council, ballot: str, vote: 
     return replace(vote, can_vote="ballot.cast" in actions.allowed)
 
 
-@post(f"{_BASE}/ballots/draft", status_code=200, request_max_body_size=1 << 20, sync_to_thread=False)
-def draft_ballot(local: NodeDependency, council: FromPath[str], data: JSONBody[BallotAsked]) -> BallotDraft:
+@post(f"{_BASE}/ballots/draft", status_code=200, request_max_body_size=1 << 20)
+async def draft_ballot(local: NodeDependency, council: FromPath[str], data: JSONBody[BallotAsked]) -> BallotDraft:
     """Return what a member has to sign to open a ballot, or to ask the member councils for their endorsement.
 
     Refused if the ballot would have no effect, or if this node can foresee that the tellers would decline it.
     """
-    return build_ballot_draft(local, local.get_council(council), data)
+    draft = build_ballot_draft(local, local.get_council(council), data)
+    terms = decode(data.terms, len(data.terms)) if data.terms and data.endorses is None else {}
+    effect = read_effect(terms.get("effect"))
+    if not isinstance(effect, TellersChange):
+        return draft
+    await ask_for_keys(local.service, effect, is_typed=True)
+    keys = check_effect_keys(local.service, local.get_council(council), effect)
+    keys.refuse_yes()
+    return replace(draft, warnings=[*draft.warnings, *keys.warnings])
 
 
 @post(f"{_BASE}/ballots/{{ballot:str}}/draft", status_code=200, sync_to_thread=False)

@@ -64,7 +64,7 @@ class BallotDraft(Answer, frozen=True):
     running: str | None = None
     """The ballot in which the member councils are being asked already. There is nothing to sign then."""
     warnings: list[str] = msgspec.field(default_factory=list)
-    """What to tell the member before signing: that the ballot may not reach enough tellers in time."""
+    """What to tell the member before signing, such as that the ballot may not reach enough tellers in time."""
 
 
 class AnswerVotesAsked(Answer, frozen=True, forbid_unknown_fields=True):

@@ -325,6 +325,8 @@ class RecordAnswer(Answer, frozen=True):
     digest: str
     offer: str | None = None
     """The id of an open offer that has this record already. Sign that instead of making another."""
+    key_warnings: list[str] = msgspec.field(default_factory=list)
+    """What to tell the member before a yes to new tellers: which computers have not confirmed their keys."""
 
 
 class SignatureAnswer(Answer, frozen=True):
@@ -369,3 +371,7 @@ class ReplacementAnswer(Answer, frozen=True):
     """The epochs that the tellers have signed since an open offer was made. A node that follows it loses them."""
     said: dict[str, int] = msgspec.field(default_factory=dict)
     """The name of each member -> the number of their operations that would be lost with these epochs."""
+    key_warnings: list[str] = msgspec.field(default_factory=list)
+    """What to tell the member before a yes to new tellers: which computers have not confirmed their keys."""
+    key_refusal: str | None = None
+    """Why no yes should be signed: a proposed teller's computer has reported another key. Otherwise null."""

@@ -220,6 +220,8 @@ class AgreeingAnswer(Answer, frozen=True):
     """Only for pages: sentences on what was left out because the form did not show it, by the keys to send next."""
     riders_to_read: bool = False
     """For a version: whether someone else has attached one of its `riders`, or one confirms waiting entries."""
+    key_warnings: list[str] = msgspec.field(default_factory=list)
+    """What to tell the member before a yes to new tellers: which computers have not confirmed their keys."""
 
 
 class FileAnswer(Answer, frozen=True):

@@ -142,3 +142,7 @@ class CastDraft(Answer, frozen=True):
     """
     choice: Any = None
     """The request's `choice` or `answer` in the form that is signed; null if it had neither."""
+    key_warnings: list[str] = msgspec.field(default_factory=list)
+    """What to tell the member before a yes to new tellers: which computers have not confirmed their keys."""
+    key_refusal: str | None = None
+    """Why no yes should be signed: a proposed teller's computer has reported another key. Otherwise null."""

@@ -9,6 +9,7 @@ from msgspec import Struct, json
 
 from node.engine.councils.continuation import find_predecessor
 from node.errors import Refused
+from node.views.messages.tellers.key_checks import check_keys
 from node.views.messages.tellers.tellers import describe_handover
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.councils import list_invitation_addresses
@@ -17,7 +18,7 @@ from node.web.components.tellers.tellers import TellerOffer, is_handover_to
 from node.web.council_move import HomeComputer, MovingCouncil, find_replacement, format_move_text, parse_move_text
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
-from protocol.council.operations.kinds import node_message
+from protocol.council.operations.kinds import TellerKeys, node_message
 from protocol.ids import format_operation_id
 from protocol.keys import NODE_DOMAIN, verify
 
@@ -39,8 +40,8 @@ class HomeComputerText(Struct, frozen=True):
     text: str
 
 
-@get("/c/{council:str}/move", sync_to_thread=False)
-def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response[str]:
+@get("/c/{council:str}/move")
+async def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response[str]:
     """Show the next step of moving a hosted council to the group's own computer.
 
     computer: that computer's answer (see `_ANSWER_MARK`), when its page sends the browser back here.
@@ -50,6 +51,10 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
     home = _load_computer(visit)
     if room is None or council.charter.chooses:
         raise AccessDenied
+    is_copied = home is not None and visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node))
+    tellers = [] if home is None else [_read_teller(home)]
+    if is_copied:
+        await visit.service.teller_keys.ask(tellers)
     others = [
         other
         for other in visit.service.councils.values()
@@ -69,8 +74,9 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
         answer=computer if _has_reader_asked(visit, computer) else "",
         known=home is not None,
         shown="" if home is None else _identify_computer(home),
-        copied=home is not None and visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node)),
-        tellers=[] if home is None else [{"key": bytes.fromhex(home.teller), "node": bytes.fromhex(home.node)}],
+        copied=is_copied,
+        tellers=[{"key": one.key, "node": one.node} for one in tellers],
+        key_check=check_keys(visit.service, council, [(one.key, one.node) for one in tellers]),
         happens=describe_handover(council.head.profile, "1", visit.names.language),
         asked=_find_motion(visit),
         groups=get_groups_status(visit.hall.local),
@@ -112,6 +118,10 @@ def _load_computer(visit: Visit) -> HomeComputer | None:
     return None if saved is None else json.decode(saved, type=HomeComputer)
 
 
+def _read_teller(home: HomeComputer) -> TellerKeys:
+    return TellerKeys(bytes.fromhex(home.teller), bytes.fromhex(home.node), bytes.fromhex(home.teller_possession))
+
+
 def _identify_computer(home: HomeComputer) -> str:
     return f"{home.node}-{home.teller}"
 
@@ -124,7 +134,7 @@ def _find_motion(visit: Visit) -> str | None:
 def _is_offered_to_reader(visit: Visit, home: HomeComputer) -> bool:
     """Return whether a computer has agreed to be the reader's. Anyone else could give it a teller's key of theirs."""
     try:
-        node = bytes.fromhex(home.node)
+        node = _read_teller(home).node
         return verify(node, NODE_DOMAIN, node_message(visit.me, node), bytes.fromhex(home.possession))
     except ValueError:
         return False
@@ -163,6 +173,7 @@ def offer_home_computer(visit: VisitDependency, shown: FromQuery[str] = "") -> T
         raise Refused("tellers-changed", "That change of tellers is out of date.")
     motion = council.pending().motions.get(find_replacement(council) or b"")
     key = bytes.fromhex(home.teller)
+    check_keys(visit.service, council, [(key, bytes.fromhex(home.node))]).refuse_yes()
     return TellerOffer(
         format_operation_id(motion.id) if motion is not None and is_handover_to(motion.effect, key) else "",
         "1",

@@ -13,6 +13,7 @@ from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.discussion.attachments import list_ballot_files
 from node.views.messages.motions.motion_details import describe_open_motion
+from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.pending.ballots import build_vote_requests
 from node.views.pending.inbox import list_inbox_items
 from node.views.pending.leaving import list_unsettled_items
@@ -148,9 +149,10 @@ async def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Re
 async def _build_paper_ballot(visit: Visit, ballot: Ballot, member: Membership) -> _PaperBallot:
     texts = [make_impersonal(one) for one in await list_voted_texts(visit, ballot)]
     form = build_ballot_form(build_shown_question(visit.names, ballot), member, ballot.id)
+    form = form._replace(is_barred=is_barred(ballot, member), can_agree=can_vote_yes(visit, ballot, texts))
     return _PaperBallot(
         ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=member),
-        form._replace(is_barred=is_barred(ballot, member), can_agree=can_vote_yes(visit, ballot, texts)),
+        form.with_key_check(check_ballot_keys(visit.service, visit.council, ballot)),
         _find_vote_request(visit, ballot, member) not in ("vote", "vote-again"),
         list_ballot_notes(visit, ballot),
         ANSWER_LABELS,

@@ -197,6 +197,7 @@ def cast(
         counts: False if your answer contradicts that instruction, and so will not count. Otherwise true.
     """
     from node.cli.actions.ballots.typed_choices import parse_typed_choice
+    from node.client.voting import refuse_false_keys
     from node.formats.parsing.choice import format_choice
 
     signer, answer, draft = _prepare_vote(caller, ballot)
@@ -249,6 +250,7 @@ def cast(
     if not draft.hidden and draft.secret is None:
         request = CastAsked(membership=signer.me.membership, choice=chosen)
         draft = signer.client.post(f"{path}/draft", request, CastDraft)
+    refuse_false_keys(draft, chosen)
     show_answered_question(signer, answer, chosen)
     warn_of_handover(signer, answer.effect)
     answer_text = "(secret)" if answer.secret else format_choice(question, chosen)
@@ -265,6 +267,7 @@ def cast(
     # Unlock the key, then fetch the draft again: the user may have voted on a phone while the prompts were open.
     _ = signer.device_key
     draft = signer.client.post(f"{path}/draft", request, CastDraft)
+    refuse_false_keys(draft, chosen)
     if draft.against_instruction and not is_warned:
         _warn_of_ignored_vote(signer, path)
     cast_id = cast_vote(signer, id_text, draft, chosen, reason)

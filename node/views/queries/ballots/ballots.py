@@ -28,6 +28,7 @@ from node.views.messages.motions.committees import format_committee_name
 from node.views.messages.motions.effect_wording import word_decision
 from node.views.messages.motions.motions import describe_motion
 from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballot_results import build_ballot_result, build_result_line, find_certificate
 from node.views.queries.ballots.ballot_states import DECLINE_REASONS, describe_status, find_standing, was_cut_off
 from node.views.queries.ballots.ballot_texts import build_pinned_texts, compare_adopted_text
@@ -416,6 +417,8 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
     if obstacle == "barred" or (is_barred(ballot, voter) and choice not in (None, "abstain")):
         remedy = "In a secret vote, you cannot abstain either." if ballot.secret else "Abstain to count as present."
         raise Refused("cast-barred", f"The invitation says that you may not vote on this. {remedy}")
+    keys = check_ballot_keys(service, council, ballot)
+    keys.refuse_yes(choice)
     latest = choose_casts(list_replaceable_votes(ballot, Membership(voter)))
     revision = latest[0].revision + 1 if latest else 0
     if obstacle == "no changes left":
@@ -434,6 +437,8 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
         and member.seat is not None
         and is_against_instruction(service, council, ballot, Membership(voter), choice),
         ticks_only=isinstance(ballot, ItemBallot) and bool(ballot.agenda_item.seats),
+        key_warnings=list(keys.warnings),
+        key_refusal=keys.refusal,
     )
 
 

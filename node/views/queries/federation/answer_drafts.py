@@ -5,6 +5,7 @@ from contextlib import suppress
 from node.engine.context import NodeContext
 from node.errors import Refused
 from node.views.messages.federation.answer_title import ANSWER_TITLE, compute_answer_deadline
+from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.federation.answer_ballots import (
     list_answer_ballots,
@@ -31,6 +32,7 @@ def plan_answer_votes(local: NodeContext, council: Council, question: bytes, ask
     above = next((one for _, one in list_questions(service, council) if one.id == question), None)
     if above is None or not above.endorsing or find_answer_window(service, council, above) is None:
         raise Refused("unknown-endorsement", "No federation is asking this council about that now.")
+    check_ballot_keys(service, service.councils[above.council], above).refuse_yes(asked.answer)
     skipped = set(map(parse_operation_id, asked.skipped))
     opening = None
     running = [one for one in list_answer_ballots(service, council, above) if one.id not in skipped]

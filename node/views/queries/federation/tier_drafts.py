@@ -7,6 +7,7 @@ from node.errors import Refused
 from node.views.messages.federation.answer_force import describe_answer_force
 from node.views.messages.federation.answer_title import TIER_RULE, TIER_TITLE
 from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.federation.answer_force import build_answer_force
 from node.views.queries.federation.answer_windows import find_tier_window
@@ -33,6 +34,7 @@ def plan_tier_votes(
         raise Refused("unknown-ballot", "Neither this council nor its federation answers that by a delegates' vote.")
     if (fault := check_choice(question.above.body.question, choice)) is not None:
         raise Refused(fault.rule, fault.message)
+    check_ballot_keys(local.service, question.origin, question.above).refuse_yes(choice)
     window = find_tier_window(home, question)
     if window is None:
         raise _build_refusal(question)

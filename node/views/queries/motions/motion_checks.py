@@ -1,5 +1,7 @@
 """Refuse a plan whose signatures would be in vain, so that no client has to repeat these checks."""
 
+from msgspec.structs import replace
+
 from node.engine.context import Network
 from node.engine.councils.foreign_subjects import find_asking_council
 from node.engine.councils.visitor_view import CouncilSource
@@ -8,6 +10,7 @@ from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.federation.referrals import find_waiting
 from node.views.messages.motions.motion_details import preview_assent_count
 from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import check_effect_keys
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.discussion.proposal_status import is_reserved
 from node.views.queries.federation.mandates import list_retired_keys
@@ -87,6 +90,15 @@ def check_assent_plan(service: CouncilSource, council: Council, target: bytes, m
         raise Refused("mandate-early", _TOO_EARLY)
     if isinstance(effect, Instruct) and plan.assent:
         _check_instruction(service, council, effect)
+
+
+def add_key_warnings(service: CouncilSource, council: Council, effect: object, plan: AgreeingAnswer) -> AgreeingAnswer:
+    """Return a plan with the warnings about the teller keys that it supports. Raise `Refused` for a false key."""
+    if plan.effect is None and not plan.assent:
+        return plan
+    check = check_effect_keys(service, council, effect)
+    check.refuse_yes()
+    return replace(plan, key_warnings=list(check.warnings))
 
 
 def _check_instruction(service: CouncilSource, council: Council, effect: Instruct) -> None:

@@ -15,6 +15,7 @@ from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.motions.motion_details import describe_open_motion
 from node.views.messages.motions.motions import describe_motion
 from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import check_effect_keys
 from node.views.queries.discussion.comments import list_comments
 from node.views.queries.federation.late_instructions import find_referral_failure
 from node.views.queries.federation.mandate_renewal import list_lost_mandates
@@ -27,7 +28,7 @@ from node.views.schemas import Assent, MotionAnswer, Twin
 from protocol.council.council import Council
 from protocol.council.epoch.motions import can_decide_while_forming, get_matter
 from protocol.council.epoch.record import GoverningOperation, Motion
-from protocol.council.operations.kinds import Effect, Move
+from protocol.council.operations.kinds import Effect, Move, TellersChange
 from protocol.council.operations.seats import Instruct, SeatChild
 from protocol.ids import format_did_key, format_operation_id
 
@@ -110,6 +111,8 @@ def build_motion_answer(
         notes += list_seat_warnings(service, council, names, effect)
     elif isinstance(effect, SeatChild):
         notes += list_rival_warnings(council, names, effect.application)
+    if settled is None and isinstance(effect, TellersChange):
+        notes += check_effect_keys(service, council, effect).warnings
     state: Literal["open", "effective", "lapsed"] = "effective"
     if lapsed or obsolete_reason is not None:
         state = "lapsed"

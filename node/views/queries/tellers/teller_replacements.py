@@ -15,6 +15,7 @@ from node.engine.councils.proposed_tellers import OFFER_LIFETIME_MS, read_change
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import KeyCheck, check_effect_keys, check_keys
 from node.views.queries.councils import list_epochs
 from node.views.queries.node_key_proofs import build_key_proofs
 from node.views.queries.tellers.branches import count_operations_by_member
@@ -35,7 +36,7 @@ _MAX_OVERTAKEN_EACH: Final = 4
 
 
 def build_replacement_record(
-    local: NodeContext, council: Council, profile: str, tellers: Sequence[TellerNamed]
+    local: NodeContext, council: Council, profile: str, tellers: list[TellerKeys]
 ) -> RecordAnswer:
     """Build the new state of the council (a record) that appoints these tellers.
 
@@ -52,8 +53,13 @@ def build_replacement_record(
                 "The council's first counting computers have to offer themselves again. On each of them, type 'moot node teller COUNCIL-ID', and use the offers that this prints.",
             )
         return offer_replacement(local.service, council, change)
+    return offer_replacement(local.service, council, TellersChange(profile, tellers, council.head.tellers_digest()))
+
+
+def read_tellers(tellers: Sequence[TellerNamed]) -> list[TellerKeys]:
+    """Decode the tellers of a request, or raise `Malformed`."""
     try:
-        keys = [
+        return [
             TellerKeys(
                 bytes.fromhex(teller.key),
                 bytes.fromhex(teller.node),
@@ -64,7 +70,6 @@ def build_replacement_record(
         ]
     except ValueError as error:
         raise Malformed("tellers", "Keys and signatures of tellers are hex digits.") from error
-    return offer_replacement(local.service, council, TellersChange(profile, keys, council.head.tellers_digest()))
 
 
 def find_reappointment(local: NodeContext, council: Council) -> TellersChange | None:
@@ -94,11 +99,16 @@ def offer_replacement(service: CouncilSource, council: Council, change: TellersC
     new = council.compose_replacement(change)
     if isinstance(new, Refusal):
         raise Refused(new.rule, new.message)
+    keys = check_effect_keys(service, council, change)
+    keys.refuse_yes()
+    warnings = list(keys.warnings)
     for offer in list_open_replacements(service, council):
         if is_offer_for(offer, new) and (not offer.lost or 2 * offer.signed > offer.needed):
             number = read_record(offer.record).number
-            return RecordAnswer(record=offer.record, number=number, digest=offer.digest, offer=offer.offer)
-    return RecordAnswer(record=new.data, number=new.number, digest=new.digest.hex())
+            return RecordAnswer(
+                record=offer.record, number=number, digest=offer.digest, offer=offer.offer, key_warnings=warnings
+            )
+    return RecordAnswer(record=new.data, number=new.number, digest=new.digest.hex(), key_warnings=warnings)
 
 
 def is_offer_for(offer: ReplacementAnswer, epoch: ComposedEpoch) -> bool:
@@ -235,11 +245,13 @@ def _build_answer(
         (one.operation.author, one.operation.body["signature"]) for one in operations
     ]
     tellers = []
+    keys = KeyCheck()
     depth = 0
     roll = council.head.members
     lost, said = ([], {}) if successor is None else find_loss(successor.number)
     if successor is not None:
         tellers = [format_node_key(teller.node) for teller in successor.state.tellers]
+        keys = check_keys(service, council, [(teller.key, teller.node) for teller in successor.state.tellers])
         depth = 1 + max(council.dag.depth[council.dag.rows[dep]] for dep in successor.basis)
         roll = successor.state.members
         if lost:
@@ -277,4 +289,6 @@ def _build_answer(
         state=offer_state,
         lost=lost,
         said=said,
+        key_warnings=list(keys.warnings),
+        key_refusal=keys.refusal,
     )

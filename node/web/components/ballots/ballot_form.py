@@ -7,6 +7,7 @@ from typing import Any, Final, Literal, NamedTuple
 from node.formats.parsing.ballot_question import get_rule, has_unnamed_last
 from node.formats.parsing.elections import is_election, read_ticks
 from node.formats.parsing.pledges import PledgeQuestion, read_pledge_question
+from node.views.messages.tellers.key_checks import KeyCheck
 from node.views.queries.federation.advised_choice import MIN_POINTS
 from protocol.counting.elections import (
     ApprovalElection,
@@ -66,7 +67,12 @@ class BallotForm(NamedTuple):
     is_barred: bool = False
     """Whether the invitation to an assembly only lets the voter abstain."""
     can_agree: bool = True
-    """False if the page cannot show all that a yes would agree to."""
+    """False if the page cannot show all that a yes would agree to, or if a yes would appoint a false key."""
+    key_check: KeyCheck = KeyCheck()
+
+    def with_key_check(self, check: KeyCheck) -> "BallotForm":
+        """Return this form with the warnings about teller keys, and without a yes if one is contradicted."""
+        return self._replace(key_check=check, can_agree=self.can_agree and not check.is_contradicted)
 
     def offers(self, answer: str) -> bool:
         """Return whether the voter can choose this answer to a question without options."""

@@ -9,6 +9,7 @@ from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
 from node.views.messages.discussion.attachments import find_missing_part
 from node.views.messages.federation.answer_prospect import OtherVote
 from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.federation.answer_force import find_voting_delegate
 from node.views.queries.federation.answer_prospect import describe_obstacle
@@ -88,6 +89,7 @@ def describe_tier_answer(
         choice = totals.totals.choice
     form = build_ballot_form(question, visit.me, above.id, choice)
     can_agree = can_show_all(texts) and find_missing_part(service, tier.origin, above.id) != "text"
+    form = form._replace(can_agree=can_agree).with_key_check(check_ballot_keys(service, tier.origin, above))
     supported = [one for one in tier.leading if one.supporters]
     compliances = [one.ballot.obedience().get(visit.me) for one in tier.leading]
     rows = [(format_choice(question, one.choice, language), len(one.supporters), one.needed) for one in supported]
@@ -121,7 +123,7 @@ def describe_tier_answer(
     return {
         "tier": view,
         "it": answer,
-        "asked": form._replace(amounts=form.amounts or (blank or form).amounts, can_agree=can_agree),
+        "asked": form._replace(amounts=form.amounts or (blank or form).amounts),
         "notes": [*answer.notes, *describe_counting_choices(names, above)],
         "answers": ANSWER_LABELS,
     }

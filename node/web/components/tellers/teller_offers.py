@@ -8,6 +8,7 @@ from litestar import post
 from litestar.params import JSONBody, RawBody
 
 from node.api.routes.signed_operations import raise_if_rejected, submit_signed
+from node.errors import Refused
 from node.views.queries.councils import list_rival_epochs
 from node.views.queries.tellers.teller_exchange import plan_sole_teller
 from node.views.queries.tellers.teller_replacements import find_reappointment, list_open_replacements, offer_replacement
@@ -57,19 +58,17 @@ def list_shown_offers(visit: Visit) -> list[ShownOffer]:
     """List each member's open offer with the most signatures, so that no one can flood the page or hide another's."""
     head = visit.council.head
     shown = dict[str | None, ShownOffer]()
-    own = visit.hall.local.service
     for offer in list_open_replacements(visit.service, visit.council):
         if offer.by.membership in shown:
             continue
         record = read_record(offer.record)
         tellers = [] if record.tellers == head.tellers_digest() else record.effects[0]["tellers"]
-        if any(teller["node"] == own.node and teller["key"] != own.teller for teller in tellers):
-            continue  # The page would name this computer, but someone else's key would count.
         is_asked = visit.me in visit.council.branch.links[record.number - 1].members and not has_signed(visit, offer)
+        can_sign = is_asked if offer.signed < offer.needed else not offer.lost
         shown[offer.by.membership] = ShownOffer(
             offer,
             [visit.names.computer(teller["node"]) for teller in tellers],
-            is_asked if offer.signed < offer.needed else not offer.lost,
+            can_sign and offer.key_refusal is None,
             record.effects[0],
             describe_replacement(visit, len(offer.tellers)),
         )
@@ -94,7 +93,11 @@ def get_offer_step(visit: VisitDependency, data: JSONBody[OfferRequest]) -> Sign
     offer = next((one for one in list_open_replacements(visit.service, council) if one.offer == offer_id), None)
     if offer is None:
         return SigningStep()
-    return build_epoch_step(offer) if data.follows and offer.signed >= offer.needed else find_offer_step(visit, offer)
+    if data.follows and offer.signed >= offer.needed:
+        return build_epoch_step(offer)
+    if offer.key_refusal is not None:
+        raise Refused("teller-key-false", offer.key_refusal)
+    return find_offer_step(visit, offer)
 
 
 @post("/c/{council:str}/computers/follow", status_code=200, request_max_body_size=MAX_ENVELOPE)

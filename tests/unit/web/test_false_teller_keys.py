@@ -1,0 +1,132 @@
+"""What members read, and can sign, when a computer is proposed with a teller key that may not be its own."""
+
+import contextlib
+import re
+
+import pytest
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.home.keystore import NodeKeys
+from node.engine.storage.store import Store
+from protocol.ids import format_operation_id, parse_operation_id
+from tests.support.councils.small_councils import seed
+from tests.support.federations.delegate_federations import read_part
+from tests.support.federations.endorsing_federations import TieredWorld
+from tests.support.federations.federations import VALLEY, submit_application
+from tests.support.nodes.homes import Home
+from tests.support.pages.page_client import open_pages
+from tests.support.pages.signing_scenes import BEN, DAY, type_command
+from tests.support.pages.teller_proposals import FiveComputers
+
+pytestmark = pytest.mark.slow
+FOUR = "Ada Ben Dan Eva"
+PATHS = {"motion": "/m/{}", "ballot": "/b/{}", "signatures": "/computers"}
+WARNINGS = {"false": "You cannot say yes", "changed": "changes the key of", "unconfirmed": "not been confirmed by"}
+
+
+def list_warnings(text):
+    return [name for name, words in WARNINGS.items() for _ in range(text.count(words))]
+
+
+async def read(pages, path):
+    """Return the warnings that Ben reads on a page, and whether it offers him a yes."""
+    page = await pages.page(BEN, path)
+    has_yes = re.search(r'data-act="agree|Add my signature|value="yes"', page)
+    return list_warnings(read_part(page)), bool(has_yes)
+
+
+async def press_yes(pages, way, id):
+    """Return whether the node gives Ben's phone something to sign."""
+    requests = {
+        "motion": (f"/agree/{id}", {"seen": ""}),
+        "ballot": (f"/b/{id}/draft", {"choice": "yes"}),
+        "signatures": ("/computers/replace", {"what": id}),
+    }
+    status, reply = await pages.press(BEN, *requests[way])
+    assert status == 200 or "reports another key" in str(reply)
+    return status == 200
+
+
+@pytest.mark.parametrize("way", PATHS)
+@pytest.mark.trio
+async def test_other_keys_get_warnings_and_no_yes_once_their_computers_have_answered(tmp_path, way):
+    us = FiveComputers().appoint(FOUR)
+    id = us.propose("Ada! Ben! Dan! Cleo", way)
+    async with open_pages(tmp_path, us) as pages:
+        assert await read(pages, PATHS[way].format(id)) == (["changed", "unconfirmed"], True)
+        assert await press_yes(pages, way, id)
+        us.report_keys(pages.node.service)
+        assert await read(pages, PATHS[way].format(id)) == (["false"], False)
+        assert not await press_yes(pages, way, id)
+
+
+@pytest.mark.trio
+async def test_the_computers_own_offers_decide_over_false_keys_in_the_log(tmp_path):
+    us = FiveComputers().appoint("Ada Ben! Dan! Eva!")
+    repair = us.propose(FOUR)
+    kept = us.propose("Cleo Ben! Dan! Eva!")
+    async with open_pages(tmp_path, us) as pages:
+        for keys in us.build_change(FOUR).tellers:
+            pages.node.service.seat_applications.note_offer(us.council.id, keys.node, keys)
+        assert await read(pages, f"/m/{repair}") == ([], True)
+        assert await read(pages, f"/m/{kept}") == (["false"], False)
+
+
+@pytest.mark.trio
+async def test_a_computer_knows_its_own_key_and_an_earlier_yes_can_be_withdrawn(tmp_path):
+    us = FiveComputers()
+    honest = us.propose("Ben")
+    false = us.propose("Ben!")
+    bens = us.computers["Ben"]
+    async with open_pages(tmp_path, us, keys=NodeKeys(seed("node", bens.name), bens.seed)) as pages:
+        assert await read(pages, f"/m/{honest}") == ([], True)
+        assert await read(pages, f"/m/{false}") == (["false"], False)
+        assert (await pages.press(BEN, f"/agree/{honest}", {"seen": ""}))[1]["assent"] == [honest]
+        motion = parse_operation_id(false)
+        assent = us.say(BEN, "motion.assent", {"motion": motion}, (motion,))
+        await pages.hears()
+        _, plan = await pages.press(BEN, f"/agree/{false}", {"seen": ""})
+        assert plan["given"] == [format_operation_id(assent)]
+
+
+def ask_communes(us, names):
+    """Let the federation above ask for the endorsement of new tellers, and return the ballot's id."""
+    us.parent.clock = us.clock
+    valley = TieredWorld(us.parent, VALLEY)
+    application = submit_application(us.parent, us.parent.founder, us)
+    valley.decide({"kind": "seat", "application": application}, application)
+    entry = valley.decide(us.build_change(names, us.parent.council).data())
+    return format_operation_id(valley.ask(entry["subject"], deadline=us.clock + 7 * DAY))
+
+
+@pytest.mark.trio
+async def test_a_commune_can_only_reject_a_false_key_of_its_federation(tmp_path):
+    us = FiveComputers()
+    id = ask_communes(us, "Ben!")
+    async with open_pages(tmp_path, us) as pages:
+        await pages.node.service.submit([one.encode() for one in us.parent.said])
+        assert await read(pages, f"/question/{id}") == (["unconfirmed"], True)
+        assert await read(pages, "") == ([], False), "The card on Now only leads to the warning."
+        us.report_keys(pages.node.service)
+        assert await read(pages, f"/question/{id}") == (["false"], False)
+        for choice in ("yes", "no"):
+            for path in (f"/asked/{id}", f"/asked/{id}/votes"):
+                status, reply = await pages.press(BEN, path, {"choice": choice, "answer": choice})
+                assert (status == 200) == (choice == "no"), reply
+
+
+@pytest.mark.parametrize("has_answers", [False, True])
+@pytest.mark.parametrize("way", ["motion", "hidden", "signatures", "endorsement"])
+def test_a_terminal_warns_of_an_unconfirmed_key_and_refuses_a_false_one(tmp_path, way, has_answers):
+    us = FiveComputers()
+    id = ask_communes(us, "Ben!") if way == "endorsement" else us.propose("Ben!", way)
+    if has_answers:
+        path = Home(tmp_path / "home").config.database_path
+        path.parent.mkdir(parents=True, exist_ok=True)
+        with contextlib.closing(Store(path)) as store:
+            us.report_keys(CouncilService(store, lambda: us.clock, bytes(32)))
+    before = len(us.said)
+    words = ("council", "tellers", "sign", id) if way == "signatures" else ("vote", id, "yes")
+    shown, _ = type_command(tmp_path, us, *words, others=[us.parent])
+    assert set(list_warnings(shown)) == {"false" if has_answers else "unconfirmed"}, shown
+    assert (len(us.said) == before) == has_answers, shown
