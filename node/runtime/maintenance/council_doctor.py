@@ -22,6 +22,7 @@ from node.views.messages.tellers.tellers import (
     advise_on_exchange,
     describe_abandoned_tellers,
     describe_alarm,
+    describe_false_keys,
     describe_teller_replacement,
     describe_unreachable_tellers,
     format_administrator,
@@ -103,6 +104,7 @@ def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
                 f"{name}: {format_computer(teller)}, a counting computer, has no data of this council, so it cannot put anything into effect.",
                 f"Type this on that computer, with an address that 'moot node status' prints here: moot node follow {line.council} --from ADDRESS",
             )
+    yield from _examine_teller_keys(name, council)
     yield from examine_stray_tellers(name, council)
     yield from _examine_quorum(name, council)
     waits = list(_examine_progress(client, name, council))
@@ -151,7 +153,7 @@ def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
         council.outdated,
         council.out_of_term,
     ]
-    problems += [teller.silent or teller.formerly or teller.empty for teller in council.tellers]
+    problems += [teller.silent or teller.formerly or teller.empty or teller.contradicted for teller in council.tellers]
     is_cut_off = ways.state in ("stopped", "untested") or is_stopped
     if not (is_cut_off or any(problems)):
         yield build_ok_finding("council", f"{name}: everything is up to date, as far as this computer knows.")
@@ -181,6 +183,16 @@ def _examine_progress(client: Client, name: str, council: CouncilAnswer) -> Iter
             yield (build_problem_finding if wait.overdue else build_note_finding)(
                 STANDSTILL_CHECK, f"{name}: {wait.message}", f"{wait.advice} To find the cause, type there: moot doctor"
             )
+
+
+def _examine_teller_keys(name: str, council: CouncilAnswer) -> Iterator[Finding]:
+    """Yield a finding if tellers were appointed with other keys than the ones that their nodes report."""
+    if computers := [format_computer(teller) for teller in council.tellers if teller.contradicted]:
+        yield build_problem_finding(
+            "teller-key",
+            f"{name}: {describe_false_keys(TERMINAL_LANGUAGE, computers)}",
+            f"{describe_teller_replacement(council)}. If that is not put into effect: moot council tellers replace{' OFFER' * len(council.tellers)}",
+        )
 
 
 def examine_stray_tellers(name: str, council: CouncilAnswer) -> Iterator[Finding]:

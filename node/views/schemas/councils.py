@@ -45,6 +45,8 @@ class TellerAnswer(Answer, frozen=True):
     """True if it is a federation's only teller, and `formerly` names the founder, who has handed over
     to the councils.
     """
+    contradicted: bool = False
+    """True if the teller's node reports another key as its own, so that someone else may count in its name."""
 
     @property
     def is_reachable(self) -> bool:

@@ -54,6 +54,7 @@ _MESSAGES: Final = {
         gettext_noop("The counting computer cannot do its job. Ask the others who keep a copy to switch on their computers."),
     ),
     ("tellers", "bad"): (gettext_noop("One of the counting computers is no longer run by any of you."), gettext_noop("Decide together which computer should count.")),
+    ("teller-key", "bad"): (gettext_noop("Someone else may be counting in the name of one of your computers."), gettext_noop("Go to our pages. “Now” says what to do.")),
     ("tellers", "note"): (
         gettext_noop("Some of the counting computers cannot be reached."),
         gettext_noop("Ask the people who run them to switch them on."),

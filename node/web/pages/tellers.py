@@ -10,7 +10,7 @@ from node.views.messages.motions.motion_details import preview_assent_count
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.councils import count_voters
 from node.views.queries.group_moves import has_lost_its_server
-from node.views.queries.tellers.teller_alarm import describe_council_alarm, list_alarming_ballots
+from node.views.queries.tellers.teller_alarm import describe_council_alarm, describe_key_alarm, list_alarming_ballots
 from node.views.queries.tellers.teller_exchange import (
     describe_exchange,
     find_change_motion,
@@ -92,6 +92,7 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         of=len(council.head.members) if since else count_voters(council),
         replacements=list_shown_offers(visit),
         can_reappoint=find_reappointment(local, council) is not None,
+        key_alarm=describe_key_alarm(visit.service, council, visit.names),
         alarm=describe_council_alarm(council, get_reader(visit).language),
         alarming=[
             (format_operation_id(ballot.id), find_ballot_title(visit.service, council, ballot))

@@ -12,6 +12,7 @@ import trio
 
 from node.api.token_auth import Application
 from node.engine.context import NodeContext
+from node.engine.councils.teller_key_answers import TellerKeyAnswers
 from node.engine.home.keystore import NodeKeys
 from node.runtime.run import Node
 from node.testing import node_at
@@ -155,6 +156,10 @@ async def open_pages(
     """
     keys = keys or NodeKeys(seed("node", "hall"), seed("teller", "elsewhere"))
     async with node_at(home, keys=keys, clock=lambda: world.clock) as node:
+        if keys.teller_seed == seed("teller", "elsewhere"):
+            # This key only stops the node from signing, since the test signs for its teller. It is no evidence.
+            service = node.service
+            service.teller_keys = TellerKeyAnswers(node.store, service.node, None, service.signal_change)
         sign_in_links = SignInLinks()
         local = NodeContext(
             node.service, node.peer_connections, node.teller, node.carrier, node.keys, node.config, 0, node.started_at, node.clock, node.arrival_counts, sign_in_links,

@@ -16,6 +16,14 @@ REPLACE_TELLERS_COMMAND: Final = "moot motion tellers OFFER OFFER OFFER --may-be
 REAPPOINT_COMMAND: Final = "moot council tellers replace --same"
 
 
+def describe_false_keys(language: Language, computers: Iterable[str]) -> str:
+    """Say that these computers were appointed with other keys than the ones that they report."""
+    return language.gettext(
+        "Someone else may be counting our votes in the name of %(computers)s: the key that we appointed is not the one reported there. Tell the others, and choose the counting computers again.",
+        computers=language.format_list(sorted(computers)),
+    )
+
+
 def describe_alarm(language: Language, *, is_withheld: bool) -> str:
     """Say that former tellers have certified a ballot out of term, and what the members can do.
 

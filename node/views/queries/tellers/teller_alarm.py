@@ -1,12 +1,25 @@
-"""The alarm about ballots that former tellers certified out of term."""
+"""The alarms about tellers: ballots that former ones certified out of term, and present ones with false keys."""
 
+from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
-from node.views.messages.tellers.tellers import describe_alarm
+from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import judge_key
+from node.views.messages.tellers.tellers import describe_alarm, describe_false_keys
 from node.views.queries.cache import cache_value
 from protocol.council.council import Council
 from protocol.council.teller_tasks.withheld_epochs import is_next_epoch_withheld, list_ballots_out_of_term
 
 list_alarming_ballots = cache_value(list_ballots_out_of_term, lambda council: (council.head, council.box.results))
+
+
+def describe_key_alarm(service: CouncilSource, council: Council, names: PeopleNames) -> str | None:
+    """Return the alarm about tellers whose nodes report other keys than the appointed ones, or None if none does."""
+    computers = [
+        names.name_computer_briefly(teller.node)
+        for teller in council.head.tellers
+        if judge_key(service, council, teller.key, teller.node) == "contradicted"
+    ]
+    return describe_false_keys(names.language, computers) if computers else None
 
 
 def are_epochs_withheld(council: Council) -> bool:

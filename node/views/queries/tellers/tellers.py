@@ -4,6 +4,7 @@ from collections.abc import Mapping, Set
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import judge_key
 from node.views.queries.cache import cached_by_epochs
 from node.views.schemas import TellerAnswer
 from protocol.council.council import Council
@@ -57,6 +58,7 @@ def list_tellers(
             if (former := find_former_administrator(council, teller.node)) is None
             else names.person(former.whose).name,
             founding=is_founders_teller(council, teller.node),
+            contradicted=judge_key(service, council, teller.key, teller.node) == "contradicted",
             empty=teller.node in service.peer_branches.list_refusing_peers(council.id),
         )
         for teller in tellers
