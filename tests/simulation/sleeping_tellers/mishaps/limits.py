@@ -5,6 +5,8 @@ They read the story and the simulation's clock, and never the times that tellers
 
 from collections.abc import Callable, Collection
 
+from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
+
 from .play import EARLY_CLOCK, Absence, Diary
 from .scene import ADMINISTRATOR_DELAY
 from .story import COMMUNE, MINUTE, SECOND, Act
@@ -41,6 +43,8 @@ def _get_arrival(diary: Diary, act: Act, name: str, sent: int) -> int:
     """Return by when a teller can work on an act that was ready for it at the time `sent`."""
     reached = sent + _DELIVERY
     for absence in diary.absences:
+        if absence.outage.how == "no gate" and (act.method, name) != ("vote_by_phone", diary.story.phones_at):
+            continue
         if absence.outage.name == name and absence.begin <= reached:
             reached = max(reached, _get_return(absence, act))
     return reached
@@ -149,6 +153,92 @@ def _is_changed_after_early_end(diary: Diary, act: Act) -> bool:
     return is_after_close and act not in diary.confirmed and max(earlier) + _CHANGE_PERIOD <= time
 
 
+def _list_obstacles(diary: Diary, act: Act, how: str, deadline: int) -> list[Absence]:
+    """Return the absences of this kind that kept a timely, unconfirmed act from a teller until `deadline`."""
+    time = diary.acts[act]
+    if act in diary.confirmed or time >= deadline:
+        return []
+    return [
+        absence
+        for absence in diary.absences
+        if absence.outage.how == how
+        and absence.outage.name in diary.story.counting_team
+        and absence.begin < deadline <= _get_return(absence, act) + diary.story.skews.get(absence.outage.name, 0)
+        and time < absence.end
+        and absence.end <= _get_arrival(diary, act, absence.outage.name, _get_recording_time(diary, act))
+    ]
+
+
+def _is_cut_off_in_extension(diary: Diary, act: Act) -> bool:
+    """Return whether an endorsement's sole teller had no line from an answer until the end of an extension.
+
+    It tests no peers then, since a commune that stays off could otherwise use up the further extensions.
+    """
+    story = diary.story
+    if story.kind != "endorsement" or len(story.counting_team) > 1 or len(diary.deadlines) == 1:
+        return False
+    return bool(_list_obstacles(diary, act, "no line", diary.deadlines[-1]))
+
+
+def _is_removal_out_of_reach(diary: Diary, act: Act) -> bool:
+    """Return whether a removal was not in force at the first deadline, since the sole teller had no line."""
+    story = diary.story
+    if act.method != "finish_removal" or len(story.counting_team) > 1:
+        return False
+    return bool(_list_obstacles(diary, act, "no line", story.length))
+
+
+def _is_cut_off_without_steady_peers(diary: Diary, act: Act) -> bool:
+    """Return whether a sole teller lacked its line or gate for a quarter of its time, so that neither was steady."""
+    story = diary.story
+    if len(story.counting_team) > 1 or len(diary.deadlines) > 1:
+        return False
+    (name,) = story.counting_team
+    kinds = ("no line", "no gate")
+    if not any(_list_obstacles(diary, act, how, story.length) for how in kinds):
+        return False
+    breaks = [one for one in diary.absences if one.outage.name == name and one.outage.how in kinds]
+    skew = story.skews.get(name, 0)
+    missed = sum(max(0, min(one.end, story.length - skew) - one.begin) for one in breaks)
+    return 4 * missed > story.measure_time_in_office(name) - skew
+
+
+def _is_line_back_between_tries(diary: Diary, act: Act) -> bool:
+    """Return whether the line of a hall without a gate was back before the deadline, but after a phone's last try."""
+    story = diary.story
+    if act.method != "vote_by_phone" or story.has_gate or (story.phones_at,) != story.counting_team:
+        return False
+    deadline = diary.deadlines[-1]
+    skew = story.skews.get(story.phones_at, 0)
+    return any(absence.end + skew < deadline for absence in _list_obstacles(diary, act, "no line", deadline))
+
+
+def _is_other_act_in_stall(diary: Diary, act: Act) -> bool:
+    """Return whether a sole teller's stall held up a revocation, a removal or the withdrawal of a proxy."""
+    story = diary.story
+    if act.method not in ("revoke", "finish_removal", "appoint") or len(story.counting_team) > 1:
+        return False
+    deadline = story.length if act.method == "finish_removal" else diary.deadlines[-1]
+    return bool(_list_obstacles(diary, act, "stall", deadline))
+
+
+def _is_stalled_among_several(diary: Diary, act: Act) -> bool:
+    """Return whether at least half of several tellers missed an act, one of them in a stall that ended in time to
+    attend.
+    """
+    story = diary.story
+    team = story.counting_team
+    deadline = diary.deadlines[-1]
+    stalls = _list_obstacles(diary, act, "stall", deadline)
+    ends = [stall.end + story.skews.get(stall.outage.name, 0) for stall in stalls]
+    if len(team) == 1 or all(end > deadline + ATTENDANCE_PERIOD for end in ends):
+        return False
+    absent = set(_list_absent(diary, act, team, _get_recording_time(diary, act)))
+    if story.wrong_clock is not None:
+        absent |= {story.wrong_clock[0]}.intersection(team)
+    return 2 * len(absent) >= len(team)
+
+
 LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "clocks differ": _is_within_skew,
     "phone at one of several tellers": _is_phone_beside_other_tellers,
@@ -159,6 +249,12 @@ LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "no clock battery and no time server": _is_late_at_unset_clock,
     "backdated secret vote": _is_backdated_secret_vote,
     "answer changed after an early end": _is_changed_after_early_end,
+    "no line at the end of an extension": _is_cut_off_in_extension,
+    "removal while the line is broken": _is_removal_out_of_reach,
+    "new teller without steady peers": _is_cut_off_without_steady_peers,
+    "line returns after a phone's last try": _is_line_back_between_tries,
+    "stall holds up no answer": _is_other_act_in_stall,
+    "stall among several tellers": _is_stalled_among_several,
 }
 
 

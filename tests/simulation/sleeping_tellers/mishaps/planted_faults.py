@@ -8,6 +8,7 @@ import pytest
 
 from node.engine.p2p.steady_peers import SteadyPeers
 from node.engine.tellers.arrival_times import ArrivalTimes
+from node.engine.tellers.stalls import StallWatch
 from node.engine.tellers.teller import Teller
 from node.engine.tellers.teller_time import TellerTime
 from node.engine.tellers.unset_clock import UnsetClock
@@ -69,6 +70,37 @@ def forget_times_in_a_restore(patch: pytest.MonkeyPatch) -> None:
 
 def attend_without_listening(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(SteadyPeers, "_has_missed_phones", lambda *_: False)
+
+
+def overlook_stalls(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(StallWatch, "_notice_stall", lambda *_: None)
+
+
+def backdate_arrivals_after_a_stall(patch: pytest.MonkeyPatch) -> None:
+    """Date what a teller reads right after a stall from the stall's beginning."""
+    stalls: list[tuple[int, int]] = []
+    notice_stall = StallWatch._notice_stall
+    received = Teller.received
+
+    def record_stall(watch: StallWatch) -> None:
+        if length := round(1000 * (watch._run_clock() - watch._ran_at)):
+            stalls.append((watch._clock() - length, watch._clock()))
+        notice_stall(watch)
+
+    def backdate(teller: Teller, operation: bytes) -> int | None:
+        at = received(teller, operation)
+        return next((begin for begin, end in stalls if at and end <= at < end + 1000), at)
+
+    patch.setattr(StallWatch, "_notice_stall", record_stall)
+    patch.setattr(Teller, "received", backdate)
+
+
+def take_the_gate_for_any_peer(patch: pytest.MonkeyPatch) -> None:
+    _rewrite(patch, SteadyPeers, "_list_requirements", "self.list_phone_gates()", "()")
+
+
+def attend_without_a_line(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(SteadyPeers, "_list_expected", lambda *_: set())
 
 
 def trust_an_unset_clock(patch: pytest.MonkeyPatch) -> None:

@@ -98,7 +98,9 @@ class _Run:
         net.phones_at = story.phones_at
         net.skew_clocks(story.skews)
         if story.has_steady_peer:
-            net.add_steady_peer()
+            net.add_steady_peer(is_in_house=story.is_peer_in_house)
+        if story.has_gate:
+            net.add_gate()
         for time, team in story.changes:
             self._schedule(time, net.change_tellers, *team)
         for time in story.backups:

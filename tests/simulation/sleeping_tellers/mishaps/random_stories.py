@@ -20,6 +20,7 @@ from .story import (
 _KIND_WEIGHTS = {"plain": 6, "assembly": 7, "secret": 2, "secret assembly": 1, "delegates": 2, "endorsement": 2}
 _STARTS = ("restart", "crash", "restore")
 _RETURNS = (-50 * SECOND, -15 * SECOND, -5 * SECOND, 20 * SECOND, 70 * SECOND, 2 * HOUR, 5 * HOUR, 30 * HOUR)
+_STALL_ENDS = (-8 * SECOND, SECOND, 10 * SECOND, 45 * SECOND)
 _CHOICES = ("yes", "no")
 
 
@@ -36,12 +37,42 @@ def draw_story(seed: int) -> Story:
     if tellers == 4 and chance.random() < 0.35 and Act("cancel") not in dict(story.acts).values():
         return replace(story, has_liar=True, loses_confirmer=chance.random() < 0.4)
     story = _add_clocks(chance, _add_changes(chance, story))
-    return replace(
+    story = replace(
         story,
         outages=tuple(_draw_outages(chance, story, times)),
         phones_at=chance.choice(("hall", chance.choice(story.counting_team))),
         backups=chance.choice(((), (30 * SECOND,))),
+        has_gate=chance.random() < 0.5,
     )
+    return _keep_computers_on(chance, story) if chance.random() < 0.45 else story
+
+
+def _keep_computers_on(chance: Random, story: Story) -> Story:
+    """Turn the first outage, and some others at the ballot's end, into stalls, broken lines or a gate's absence."""
+    how = chance.choice(("stall", "no line") if story.kind in FEDERAL_KINDS else ("stall", "no line", "no gate"))
+
+    def convert(outage: Outage) -> Outage:
+        outage = replace(outage, how=how, unset_for=0)
+        if outage.then is not None and chance.random() < 0.5:
+            outage = replace(outage, then=convert(outage.then))
+        if how == "stall":
+            end = chance.choice((outage.end, chance.choice(_STALL_ENDS)))
+            outage = replace(outage, end=end, sync_delay=SECOND // 2)
+        return outage
+
+    first, *others = story.outages
+    outages = [convert(first)]
+    for outage in others:
+        is_converted = outage.begin > 0 and outage.name != COMMUNE and chance.random() < 0.5
+        outages.append(convert(outage) if is_converted else outage)
+    story = replace(story, outages=tuple(outages))
+    if how == "no gate":
+        phones_at = first.name if first.name in story.counting_team else story.phones_at
+        return replace(story, has_gate=True, phones_at=phones_at)
+    if story.has_gate:
+        return replace(story, is_peer_in_house=chance.random() < 0.5)
+    # Without a gate or a steady peer beyond its line, a teller cannot notice that the line is broken.
+    return replace(story, has_steady_peer=story.has_steady_peer or how == "no line")
 
 
 def _draw_village_acts(chance: Random, kind: str, times: list[int]) -> list[tuple[int, Act]]:

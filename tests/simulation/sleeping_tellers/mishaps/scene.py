@@ -13,6 +13,7 @@ from .story import BEGINNING, DAY, HOUR, MINUTE, SECOND
 
 ADMINISTRATOR_DELAY = 30 * SECOND
 """How long after its clock is set a person resumes a teller that has stopped."""
+_GATE = bytes(range(32))
 _PROFILES = {1: "1", 3: "3-absence", 4: "4"}
 _CLOCK_STEPS = {"clock ahead": 400 * DAY, "clock behind": -5 * DAY}
 
@@ -37,8 +38,13 @@ class Scene(NodeNetwork):
         """Let the members decide something, and wait until it is in force."""
         raise NotImplementedError
 
-    def add_steady_peer(self) -> None:
+    def add_steady_peer(self, *, is_in_house: bool = False) -> None:
         self.steady_nodes = frozenset([self.world.founder.node])
+        if is_in_house:
+            self.nodes_in_house = self.steady_nodes
+
+    def add_gate(self) -> None:
+        self.gates = frozenset([_GATE])
 
     def back_up(self) -> None:
         for computer in self.list_nodes():
@@ -68,7 +74,16 @@ class Scene(NodeNetwork):
         if how in _CLOCK_STEPS:
             self[name].has_time_server = False
             self[name].ahead = _CLOCK_STEPS[how]
+        elif how == "stall":
+            self.stalled.add(name)
+            self[name].duty.stalls.note_running()
+        elif how == "no line":
+            self[name].side = 1 + list(self.all).index(name)
+        elif how == "no gate":
+            self[name].reaches_gate = False
         else:
+            if how == "crash":
+                self[name].duty.crash()
             self[name].on = False
             self._off_since[name] = self.now
         self.report_changes()
@@ -78,7 +93,19 @@ class Scene(NodeNetwork):
         if how in _CLOCK_STEPS:
             self._set_clock(name)
             self.schedule(self.now + ADMINISTRATOR_DELAY, partial(self._resume_if_stopped, name))
-            return
+        elif how == "stall":
+            self.stalled.remove(name)
+            self[name].duty.stalls.tick()
+            self.delay_sync(name, sync_delay)
+        elif how == "no line":
+            self[name].side = 0
+            self.delay_sync(name, sync_delay)
+        elif how == "no gate":
+            self[name].reaches_gate = True
+        else:
+            self._switch_on(name, how, sync_delay, unset_for)
+
+    def _switch_on(self, name: str, how: str, sync_delay: int, unset_for: int) -> None:
         computer = self[name]
         computer.on = True
         if unset_for:

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from itertools import pairwise
 from typing import Literal, NamedTuple
 
 SECOND = 1_000
@@ -31,17 +32,18 @@ class Act(NamedTuple):
 
 @dataclass(frozen=True)
 class Outage:
-    """A time in which one teller cannot work. In `clock ahead` and `clock behind`, its computer stays on.
+    """A time in which one teller cannot work, or cannot be reached.
 
+    how: its computer is only off in the first four. `no gate` shuts out phones alone.
     begin: for an outage in `then`, the time since the end of the previous one.
     end: the time since the deadline that applies when it begins.
-    sync_delay: how long the first sync takes afterwards.
+    sync_delay: how long the first sync takes afterwards, or reading what has waited during a stall.
     unset_for: if the computer has no clock battery, how long after its start its clock is set.
     acts: what members do if the first deadline has passed without a result, each with its time since `end`.
     """
 
     name: str
-    how: Literal["sleep", "restart", "crash", "restore", "clock ahead", "clock behind"]
+    how: Literal["sleep", "restart", "crash", "restore", "clock ahead", "clock behind", "stall", "no line", "no gate"]
     begin: int
     end: int
     sync_delay: int = 0
@@ -60,6 +62,8 @@ class Story:
     skews: a teller -> how far its clock is ahead throughout.
     wrong_clock: a teller whose clock is ahead by minutes from `settled_at` on, and by how much.
     phones_at: the teller's computer to which phones send their votes.
+    has_gate: whether they reach it through a gate.
+    is_peer_in_house: whether the steady peer stays connected to a teller without a line.
     backups: when all tellers are backed up, other than at their first start.
     has_liar: whether the first proposer of four leaves out all that it can.
     loses_confirmer: whether the teller whose close the liar avoids goes off just before the deadline.
@@ -74,6 +78,8 @@ class Story:
     wrong_clock: tuple[str, int] | None = None
     phones_at: str = "hall"
     has_steady_peer: bool = False
+    has_gate: bool = False
+    is_peer_in_house: bool = False
     backups: tuple[int, ...] = ()
     has_liar: bool = False
     loses_confirmer: bool = False
@@ -94,6 +100,11 @@ class Story:
     @property
     def last_team(self) -> tuple[str, ...]:
         return self.get_team(self.length)
+
+    def measure_time_in_office(self, name: str) -> int:
+        """Return for how long a computer has been a teller by the first deadline, if it counts the ballot."""
+        times = [BEGINNING, *(at for at, _ in self.changes if at < 0), self.length]
+        return sum(end - begin for begin, end in pairwise(times) if name in self.get_team(begin + 1))
 
     def get_team(self, time: int) -> tuple[str, ...]:
         chosen = [team for at, team in self.changes if at < time]

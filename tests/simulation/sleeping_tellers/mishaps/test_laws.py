@@ -8,7 +8,7 @@ from . import planted_faults as faults
 from .laws import check
 from .limits import LIMITS
 from .random_stories import draw_story
-from .story import COMMUNE, DAY, HOUR, MINUTE, SECOND, Act, Outage, Story
+from .story import COMMUNE, DAY, FEDERAL_KINDS, HOUR, MINUTE, SECOND, Act, Outage, Story
 
 pytestmark = pytest.mark.long
 
@@ -21,6 +21,11 @@ BACKDATED = ((-20 * MINUTE, Act("vote_backdated", ("Hal", "no"))), (-10 * MINUTE
 RECALL = ((3 * DAY, Act("answer", (2, "recall"))),)
 ABSTENTION = Act("answer", (1, "abstain"))
 SLEEP = Outage("t0", "sleep", END - MINUTE, HOUR)
+STALL = Outage("t0", "stall", END - 22 * SECOND, 10 * SECOND, SECOND // 2)
+LATE_IN_STALL = Story("plain", VOTES, outages=(replace(STALL, acts=((-5 * SECOND, LATE_VOTE),)),))
+NO_LINE = replace(SLEEP, how="no line")
+REMOVAL = ((-HOUR, Act("move_removal", ("Eve",))), (END - 20 * SECOND, Act("finish_removal")))
+PHONES = Story("plain", (*VOTES, LAST_VOTE), phones_at="t0", has_steady_peer=True)
 LIAR = Story("plain", (*VOTES, LAST_VOTE), 4, has_liar=True)
 
 
@@ -47,6 +52,14 @@ FAULTS = [
         "same",
     ),
     (faults.accept_contested_closes, LIAR, "confirmed"),
+    (faults.overlook_stalls, replace(PHONES, outages=(STALL,)), "same"),
+    (faults.backdate_arrivals_after_a_stall, LATE_IN_STALL, "same"),
+    (
+        faults.take_the_gate_for_any_peer,
+        replace(PHONES, outages=(replace(SLEEP, how="no gate"),), has_gate=True),
+        "same",
+    ),
+    (faults.attend_without_a_line, replace(PHONES, outages=(NO_LINE,)), "same"),
 ]
 EXCEPTIONS = {
     "clocks differ": Story("plain", (*VOTES, LAST_VOTE), skews={"t0": 25 * SECOND}),
@@ -71,6 +84,18 @@ EXCEPTIONS = {
     "backdated secret vote": Story(
         "secret", VOTES, outages=(replace(SLEEP, then=Outage("t0", "sleep", 2 * MINUTE, HOUR, acts=BACKDATED[:1])),)
     ),
+    "no line at the end of an extension": Story(
+        "endorsement",
+        ((DAY, Act("answer", (0, "yes"))), (4 * DAY - HOUR, Act("answer", (1, "yes")))),
+        outages=(Outage("t0", "no line", 4 * DAY - 2 * HOUR, 30 * HOUR),),
+    ),
+    "removal while the line is broken": replace(PHONES, acts=(*VOTES, *REMOVAL), outages=(NO_LINE,)),
+    "new teller without steady peers": replace(
+        PHONES, changes=((-5 * MINUTE, ("t1",)),), outages=(Outage("t1", "no line", END // 2, HOUR),), phones_at="t1"
+    ),
+    "line returns after a phone's last try": replace(PHONES, outages=(replace(NO_LINE, end=-5 * SECOND),)),
+    "stall holds up no answer": Story("plain", (*VOTES, *REMOVAL), outages=(STALL,)),
+    "stall among several tellers": Story("plain", (*VOTES, *REMOVAL), 3, outages=(STALL, replace(STALL, name="t1"))),
 }
 
 
@@ -94,6 +119,19 @@ def test_each_exception_is_still_needed(name):
     assert (verdict.name, verdict.limits) == ("excepted", {name}), verdict.details
 
 
+@pytest.mark.parametrize("kind", FEDERAL_KINDS)
+def test_a_communes_answer_counts_although_a_stall_holds_it_up(kind):
+    answers = ((DAY, Act("answer", (0, "yes"))), (4 * DAY - 20 * SECOND, Act("answer", (1, "no"))))
+    verdict = check(Story(kind, answers, outages=(replace(STALL, begin=4 * DAY - MINUTE),)))
+    assert verdict.name == "held", verdict.details
+
+
+def test_a_stall_that_holds_up_only_a_late_vote_extends_nothing():
+    verdict = check(LATE_IN_STALL)
+    assert verdict.name == "held", verdict.details
+    assert verdict.diary.deadlines == [END]
+
+
 def test_a_teller_that_is_appointed_after_a_cancelled_assemblys_start_counts_none_of_its_votes():
     verdict = check(Story("assembly", ((-HOUR, Act("cancel")), *VOTES), changes=((-MINUTE, ("t1",)),)))
     assert verdict.name == "held", verdict.details
@@ -114,7 +152,6 @@ def test_a_recall_counts_although_a_teller_without_a_battery_starts_just_before_
 
 
 def test_one_of_three_tellers_does_not_count_a_member_whose_removal_the_others_cannot_sign():
-    removal = ((-HOUR, Act("move_removal", ("Eve",))), (END - 20 * SECOND, Act("finish_removal")))
     outages = (SLEEP, replace(SLEEP, name="t1", how="clock ahead"))
-    verdict = check(Story("plain", (*VOTES, *removal), 3, outages=outages))
+    verdict = check(Story("plain", (*VOTES, *REMOVAL), 3, outages=outages))
     assert verdict.name == "held", verdict.details

@@ -22,6 +22,7 @@ from .story import ASSEMBLY_START, MINUTE, SECOND, get_length
 
 NAMES = ("Ada", "Ben", "Cyd", "Dov", "Eve", "Fay", "Gil", "Hal")
 PHONE_RETRY = 30 * SECOND
+_PHONE_TIMEOUT = 20 * SECOND
 
 
 @cache
@@ -131,9 +132,15 @@ class Village(Scene, Vote):
         self._try_to_send(vote)
         return vote.operation.id
 
+    def _can_phones_send(self) -> bool:
+        if self.phones_at == "hall":
+            return True
+        computer = self[self.phones_at]
+        return computer.on and computer.reaches_gate and not computer.side and computer.name not in self.stalled
+
     def _try_to_send(self, vote: Envelope) -> None:
         computer = self[self.phones_at]
-        if not computer.on or vote not in self.waiting_votes:
+        if not self._can_phones_send() or vote not in self.waiting_votes:
             return  # `resume` schedules the first try that can succeed.
         if self.id in computer.council:
             self.waiting_votes.remove(vote)
@@ -145,6 +152,8 @@ class Village(Scene, Vote):
         super().resume(name, how, sync_delay, unset_for)
         for vote in self.waiting_votes:
             pause = (vote.operation.time - self.now) % PHONE_RETRY
+            if how == "stall" and self.now - vote.operation.time < _PHONE_TIMEOUT:
+                pause = sync_delay  # Its first request is still open.
             self.schedule(self.now + pause, partial(self._try_to_send, vote))
 
     def appoint(self, owner: str, proxy: str | None) -> None:

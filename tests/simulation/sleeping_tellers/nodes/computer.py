@@ -22,6 +22,7 @@ class NodeComputer(Computer):
         keys = KeyFile(Random(name).randrange) if net.secret else None
         super().__init__(name, teller.seed, keys=keys, node=teller.node)
         self.has_time_server = True
+        self.reaches_gate = True
         self.backed_up_at = 0
         self._net = net
         self._disk = Disk()

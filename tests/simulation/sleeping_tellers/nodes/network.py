@@ -9,16 +9,22 @@ from tests.support.councils.council_replicas import Computer, Computers, Program
 from tests.support.councils.small_councils import Teller
 
 from .computer import NodeComputer
+from .process import Connections
 
 
 class NodeNetwork(Computers):
     """`Computers` with a `NodeComputer` for each honest teller of this program. Use it in a `with` statement.
 
-    Each is connected to the computers with a `node` that it can reach, to member councils, and to `steady_nodes`.
+    Each is connected to the computers with a `node` that it can reach, to member councils, to `steady_nodes` and to
+    `gates`. The last three are on side 0, except those in `nodes_in_house`, which need no line.
     """
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         self.steady_nodes: frozenset[bytes] = frozenset()
+        self.nodes_in_house: frozenset[bytes] = frozenset()
+        self.gates: frozenset[bytes] = frozenset()
+        self.stalled: set[str] = set()
+        """The computers whose nodes do nothing, although their clocks run on and their connections stay."""
         self._unsynced: set[str] = set()
         self._reported: dict[str, object] = {}
         self._events: list[tuple[int, int, Callable[[], object]]] = []
@@ -66,7 +72,7 @@ class NodeNetwork(Computers):
         self.schedule(self.now + delay, finish)
 
     def hear(self, one: str, other: str) -> bool:
-        return super().hear(one, other) and one not in self._unsynced and other not in self._unsynced
+        return super().hear(one, other) and (self._unsynced | self.stalled).isdisjoint((one, other))
 
     def report_changes(self) -> None:
         """Let the nodes notice which computers were switched on or off, were cut off, or had their clocks set."""
@@ -75,21 +81,27 @@ class NodeNetwork(Computers):
                 computer.duty.suspend()
                 self._reported.pop(computer.name, None)
                 continue
+            if computer.name in self.stalled:
+                continue
             connections = self._list_connections(computer)
             state = (computer.duty, computer.ahead, computer.has_time_server, connections)
             if state != self._reported.get(computer.name):
                 self._reported[computer.name] = state
-                computer.duty.connect(*connections)
+                computer.duty.connect(connections)
 
-    def _list_connections(self, own: Computer) -> tuple[set[bytes], dict[bytes, int]]:
+    def _list_connections(self, own: Computer) -> Connections:
         peers = {*own.council.head.carriers(), *self.steady_nodes} - self.unreachable
+        if own.side:
+            peers &= self.nodes_in_house
         offsets = {} if own.name in self._unsynced else dict.fromkeys(sorted(peers), -own.ahead)
         for name, other in self.all.items():
             if other is not own and other.node and super().hear(own.name, name):
                 peers.add(other.node)
                 if self.hear(own.name, name):
                     offsets[other.node] = other.ahead - own.ahead
-        return peers, offsets
+        if own.reaches_gate and not own.side:
+            peers |= self.gates
+        return Connections(peers, {self[name].node for name in self.stalled}, offsets, self.gates)
 
     def sync(self) -> None:
         self.report_changes()
@@ -98,7 +110,7 @@ class NodeNetwork(Computers):
     def _poll(self, name: str) -> bool:
         computer = self[name]
         if isinstance(computer, NodeComputer):
-            return computer.on and computer.duty.work()
+            return computer.on and name not in self.stalled and computer.duty.work()
         return super()._poll(name)
 
     def run(self, seconds: float, until: Callable[[], bool] = lambda: False) -> None:

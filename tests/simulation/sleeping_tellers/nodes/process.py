@@ -2,15 +2,17 @@
 
 import math
 from collections.abc import Callable, Mapping, Sequence, Set
+from typing import NamedTuple
 
 import trio
 
 from node.engine.councils.operation_observers import StoredOperation
 from node.engine.p2p.retry_interval import RetryIntervals
-from node.engine.p2p.steady_peers import SteadyPeers
+from node.engine.p2p.steady_peers import _SAVE_SECONDS, SteadyPeers
 from node.engine.storage.store import Store, StoreBatch
 from node.engine.tellers.clock import Clock
 from node.engine.tellers.restored_teller import RecoveryTimeouts
+from node.engine.tellers.stalls import TICK_SECONDS, StallWatch
 from node.engine.tellers.teller import Teller
 from node.support.clock_limits import RECENT_MS
 
@@ -20,6 +22,20 @@ _IDLE_SECONDS = 20
 _IDLE_CHECKS = (20_000, 300_000, 600_000)
 """An idle teller looks for work every `_IDLE_SECONDS`. To save time, it only does so this long after a change."""
 _SYNC_INTERVAL = RECENT_MS // 2
+_SAVE_INTERVAL = round(1000 * _SAVE_SECONDS)
+
+
+class Connections(NamedTuple):
+    """What a node can reach.
+
+    offsets: the peers with which it can sync -> how far their clocks are ahead.
+    gates: those at which it has a name for its pages, whether they are connected or not.
+    """
+
+    peers: Set[bytes]
+    stalled_peers: Set[bytes]
+    offsets: Mapping[bytes, int]
+    gates: Set[bytes]
 
 
 class Process:
@@ -47,6 +63,7 @@ class Process:
         self._slept = 0
         self._asleep_since: int | None = None
         self._offsets: Mapping[bytes, int] = {}
+        self._next_save = read_time() + _SAVE_INTERVAL
         self._next_sync = 0
         self._timeout_at: int | None = None
         self._idle_checks: list[int] = []
@@ -78,7 +95,14 @@ class Process:
         self._nursery = Nursery()
         self._steady_peers.start(self._nursery)
         self._nursery.tasks.clear()  # These loops watch for changes, which `connect` reports instead.
-        self.teller.check_connection = self._steady_peers.check_connection
+        self.stalls = StallWatch(
+            clock,
+            self._steady_peers.check_connection,
+            self.teller.received,
+            self.teller.wake,
+            lambda: self._read_run_clock() / 1000,
+        )
+        self.teller.check_connection = self.stalls.check_connection
         self.teller.recovery.request_sync = self._request_sync
         self._main_loop = self.teller.run()
 
@@ -101,18 +125,21 @@ class Process:
     def _find_alarm(self) -> int | None:
         return min(filter(None, (self._timeout_at, *self._idle_checks, *self._results_at)), default=None)
 
-    def connect(self, peers: Set[bytes], offsets: Mapping[bytes, int]) -> None:
-        """Wake up if necessary, and report the present connections.
-
-        offsets: the peers with which it can sync -> how far their clocks are ahead.
-        """
+    def connect(self, connections: Connections) -> None:
+        """Wake up if necessary, and report the present connections."""
         now = self._read_time()
         if self._asleep_since is not None:
             self._slept += now - self._asleep_since
             self._asleep_since = None
-        self._host.peers = peers
-        self._offsets = offsets
-        self._steady_peers.save()
+        self._host.peers = connections.peers
+        self._host.stalled_peers = connections.stalled_peers
+        self._offsets = connections.offsets
+        self._steady_peers.list_gates = lambda: connections.gates
+        self._steady_peers.list_phone_gates = lambda: connections.gates
+        self._steady_peers._record()
+        if self._read_run_clock() >= self._next_save:
+            self._next_save = self._read_run_clock() + _SAVE_INTERVAL
+            self._steady_peers.save()
         self._next_sync = 0
         self._idle_checks = [now + delay for delay in _IDLE_CHECKS]
         self.teller.wake()
@@ -123,6 +150,14 @@ class Process:
             self._steady_peers.save()
             self._clock.save_time()
             self._asleep_since = self._read_time()
+
+    def crash(self) -> None:
+        """Lose all since the last regular save. The simulation skips those while idle, so it makes up for that one."""
+        overdue = self._read_run_clock() - self._next_save
+        if overdue >= 0:
+            self._slept += overdue % _SAVE_INTERVAL
+            self._steady_peers.save()
+        self._asleep_since = self._read_time()
 
     def stop(self) -> None:
         self._main_loop.close()
@@ -155,8 +190,12 @@ class Process:
         self._idle_checks = [at for at in self._idle_checks if at > now]
         self._results_at = [at for at in self._results_at if at > now]
         self._report_syncs()
+        self.stalls.note_running()  # To save time, ticks are skipped unless the teller waits for one.
+        self.stalls.tick()
         timeout = self._main_loop.send(None)
         feed.has_news = False
+        if self.stalls.is_awaited:
+            timeout = min(timeout, TICK_SECONDS)
         self._timeout_at = now + max(1, round(1000 * timeout))
         if timeout >= _IDLE_SECONDS:
             due = self.teller.next_wake

@@ -72,15 +72,18 @@ class Service:
 
 
 class Host:
-    """A network in which all connected peers answer at once."""
+    """A network in which connected peers answer at once, unless they are stalled."""
 
     peers: Set[bytes] = frozenset()
+    stalled_peers: Set[bytes] = frozenset()
 
     def list_connected_peers(self) -> Set[bytes]:
         return self.peers
 
     async def fetch_addresses(self, peer: bytes) -> None:
         assert peer in self.peers
+        if peer in self.stalled_peers:
+            await trio.sleep_forever()
 
 
 class Nursery:
