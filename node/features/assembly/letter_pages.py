@@ -1,14 +1,13 @@
 """Printed invitations to an assembly, with a slip on which someone can name who votes for them."""
 
-import segno
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
-from markupsafe import Markup
 
 from node.features.assembly import queries
 from node.features.assembly.messages import build_paper_reader
 from node.features.assembly.pages import build_invitation, list_agenda
 from node.web import hooks
+from node.web.components.qr_codes import render_address_code
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import parse_operation_id
@@ -35,14 +34,7 @@ def show_letters(
         members=visit.people,
         letters=[person for person in visit.people if person.membership in (who or [])],
         has_ended=queries.is_over(called, visit.service.clock()),
-        poster={
-            "address": address.host,
-            "code": Markup(
-                segno.make_qr(address.origin, error="m").svg_inline(border=0, omitsize=True)
-            ),  # no user text
-        }
-        if address.secure
-        else None,
+        poster={"address": address.host, "code": render_address_code(address.origin)} if address.secure else None,
     )
 
 

@@ -1,9 +1,7 @@
 """The big screen in the room of an assembly: the open votes, how many have answered, and the time that is left."""
 
-import segno
 from litestar import Response, get
 from litestar.params import FromPath
-from markupsafe import Markup
 
 from node.features.assembly import queries
 from node.features.assembly.evening_pages import list_open_votes
@@ -12,6 +10,7 @@ from node.features.assembly.pages import list_agenda
 from node.web import hooks
 from node.web.components.ballots.voted_texts import make_impersonal
 from node.web.components.discussion.change import build_quick_change
+from node.web.components.qr_codes import render_address_code
 from node.web.rendering import get_reader, render_page
 from node.web.visits import VisitDependency
 from protocol.ids import parse_operation_id
@@ -27,7 +26,6 @@ def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Respo
     address = visit.hall.public_address
     last = queries.find_last_ended(items)
     text = votes[0].text if votes else None
-    qr_svg = segno.make_qr(address.origin, error="m").svg_inline(border=0, omitsize=True)
     return render_page(
         visit,
         "assembly_wall.html",
@@ -38,7 +36,7 @@ def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Respo
         last=last,
         voted=None if last is None else find_voted_text(visit, last),
         result=None if last is None else build_result_text(visit, last),
-        poster={"address": address.host, "code": Markup(qr_svg)} if address.secure else None,  # no user text
+        poster={"address": address.host, "code": render_address_code(address.origin)} if address.secure else None,
     )
 
 

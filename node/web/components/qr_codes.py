@@ -1,6 +1,7 @@
 """Render QR codes as inline SVG for web pages."""
 
 import io
+from functools import lru_cache
 from typing import Literal
 
 import segno
@@ -17,3 +18,9 @@ def render_qr_code(text: str, error: Literal["l", "m", "q", "h"]) -> Markup:
         out, kind="svg", border=0, svgns=False, xmldecl=False, omitsize=True, nl=False
     )
     return Markup(out.getvalue().decode())
+
+
+@lru_cache(maxsize=256)  # A host has an address for each of its councils.
+def render_address_code(origin: str) -> Markup:
+    """Render a hall's address as a QR code for posters and screens. The result is cached, so pass no secret."""
+    return render_qr_code(origin, "m")

@@ -1,7 +1,9 @@
 """Tests that the pages of an open vote stay cheap in a large council."""
 
 import pytest
+import trio.testing
 
+from node.web.server.address import HallAddress
 from tests.support.councils.large_votes import LargeVote
 from tests.support.harness.step_counter import count_instructions
 from tests.support.pages.page_client import open_pages
@@ -15,6 +17,7 @@ async def count_steps(home, size):
             await hall.page(reader, path)
             vote.cast_next()
             await hall.hears()
+            await trio.testing.wait_all_tasks_blocked()  # Other tasks would run while the page waits for its turn.
             with count_instructions() as count:
                 page = await hall.page(reader, path)
             assert "Shall we?" in page
@@ -44,3 +47,20 @@ async def test_a_name_that_was_shown_disappears_when_it_is_erased(tmp_path):
         assert world.epoch()
         await hall.hears()
         assert ">P1<" not in await hall.page(world.founder, path)
+
+
+@pytest.mark.trio
+async def test_the_poster_with_its_qr_code_adds_little_to_the_cost_of_a_vote(tmp_path):
+    vote = LargeVote(6, missing=3)
+    reader, path = vote.views["vote"]
+    steps = []
+    async with open_pages(tmp_path / "home", vote.world) as hall:
+        for address in (hall.hall.address, HallAddress("mill-lane.hall.test")):
+            hall.hall.public_address = address
+            await hall.page(reader, path)
+            await trio.testing.wait_all_tasks_blocked()
+            with count_instructions() as count:
+                page = await hall.page(reader, path)
+            assert ('class="segno"' in page) == address.secure
+            steps.append(count.steps)
+    assert steps[1] < 1.1 * steps[0]
