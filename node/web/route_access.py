@@ -102,6 +102,12 @@ OPEN_ROUTES: Final = frozenset(
 def guard_route(app: Application) -> Application:
     """Wrap a route so that it raises `AccessDenied` for outsiders, and reads bodies within the hall's memory."""
 
+    async def read_and_serve(scope: Scope, receive: Receive, send: Send) -> None:
+        # A POST waits for its visitor's turn at the end of its body, so read it even if the route has no use for it.
+        if scope["method"] == "POST":
+            receive = await _read_ahead(scope, receive)
+        await app(scope, receive, send)
+
     async def guarded(scope: Scope, receive: Receive, send: Send) -> None:
         hall: Hall = scope["state"]["hall"]
         request: BrowserRequest = Request(cast("Any", scope))
@@ -113,14 +119,27 @@ def guard_route(app: Application) -> Application:
             await app(scope, receive, send)
         elif person is not None and size > MAX_SMALL_BYTES:
             with storage.large_body_slots.reserve(person):
-                await storage.large_bodies.serve(app, scope, receive, send, size)
+                await storage.large_bodies.serve(read_and_serve, scope, receive, send, size)
+        elif person is not None:
+            await storage.member_bodies.serve(read_and_serve, scope, receive, send)
         # Members vote through an open route, where strangers must not crowd them out.
-        elif person is not None or hall.list_device_memberships(hall.find_device(request)):
+        elif hall.list_device_memberships(hall.find_device(request)):
             await storage.member_bodies.serve(app, scope, receive, send)
         else:
             await storage.stranger_bodies.serve(app, scope, receive, send)
 
     return guarded
+
+
+async def _read_ahead(scope: Scope, receive: Receive) -> Receive:
+    """Read a body within its route's limit, and return a `receive` that delivers it again."""
+    request: BrowserRequest = Request(cast("Any", scope), cast("Any", receive))
+    unread = [{"type": "http.request", "body": await request.body(), "more_body": False}]
+
+    async def receive_again() -> Any:
+        return unread.pop() if unread else await receive()
+
+    return receive_again
 
 
 def _identify_member(hall: Hall, request: BrowserRequest) -> bytes:

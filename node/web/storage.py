@@ -22,6 +22,7 @@ from node.web.search_engines import SearchEngineConsents
 from node.web.search_index import SearchIndex
 from node.web.server.body_memory import LargeBodies, SmallBodies
 from node.web.server.reload_turns import ReloadTurns
+from node.web.server.visitor_turns import VisitorTurns
 from node.web.upload_limits import UploadSlots
 
 _MAX_SIGNATURE_CHECKS: Final = 4
@@ -55,6 +56,7 @@ class HallStorage:
         self.member_bodies: Final = SmallBodies()
         self.stranger_bodies: Final = SmallBodies()
         self.reload_turns: Final = ReloadTurns()
+        self.visitor_turns: Final = VisitorTurns()
         self.search_index: Final = SearchIndex()
         self.calendar_links: Final = CalendarLinks(folder / "calendars.json")
         self.search_engines: Final = SearchEngineConsents(folder / "search_engines.json")

@@ -4,6 +4,7 @@ import re
 from pathlib import Path
 
 import pytest
+from trio.testing import wait_all_tasks_blocked
 
 from node.views.queries.news import list_news
 from protocol.ids import format_operation_id as text_id
@@ -241,6 +242,7 @@ async def test_work_for_a_discussion_does_not_grow_with_the_rest_of_the_log(tmp_
             world.comment(who, ballot, "Yes, @Ben.")
         for _ in range(2):
             await ben.open(path)
+            await wait_all_tasks_blocked()  # Other tasks would run while the page waits for its turn.
             with count_instructions() as count:
                 assert len(list_new(await house.page(BEN, path, **first_visit))) == 2
             steps.append(count.steps)

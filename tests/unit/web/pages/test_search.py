@@ -4,6 +4,7 @@ import re
 from html import unescape
 
 import pytest
+from trio.testing import wait_all_tasks_blocked
 
 from node.views.messages.people import PeopleNames
 from node.web.search_index import MAX_RESULTS
@@ -293,6 +294,7 @@ async def test_old_decisions_hardly_add_to_the_cost_of_a_search_or_of_decided(tm
                 await hall.page(ADA, path)
                 give_role(number)
                 await hall.hears()
+                await wait_all_tasks_blocked()  # Other tasks would run while the page waits for its turn.
                 with count_instructions() as count:
                     await hall.page(ADA, path)
                 counts.append(count.steps)
