@@ -8,23 +8,32 @@ from pathlib import Path
 import pytest
 
 from node.client import Client
+from node.client.cancellation import pace_attempts
 from node.engine.home.config import load_config
 from node.views.schemas.ballots import BallotAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft
 from tests.pages.gateways import run_gateway_and_hall
-from tests.pages.halls import ADA, BEN, CLEO, run_adas_node
+from tests.pages.halls import ADA, BEN, CLEO, RunningHall, run_adas_node
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.support.councils.small_councils import Person, World
 
 
 def allow_short_votes(world: World) -> None:
     charter = world.council.charter.data()
-    charter["durations"] = {**charter["durations"], "notice": 0, "extension": 30}
+    charter["durations"] = {**charter["durations"], "notice": 0, "extension": 75}
     motion = world.move(ADA, {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()})
     world.assent(BEN, motion)
     world.assent(CLEO, motion)
     world.epoch()
+
+
+def is_reachable(hall: RunningHall) -> bool:
+    try:
+        send_request(hall, "GET", "/")
+    except OSError:
+        return False
+    return True
 
 
 @pytest.mark.exhaustive
@@ -49,10 +58,11 @@ def test_second_computer_does_not_stand_in_for_a_silent_gate(tmp_path: Path) -> 
         vote(ADA, "yes")
         os.kill(gate.pid, signal.SIGSTOP)
         try:
-            client.wait(None, lambda: read().cut_off or read().is_final or None, 120)
+            client.wait(None, lambda: read().missed or read().is_final or None, 120)
         finally:
             os.kill(gate.pid, signal.SIGCONT)
-        assert read().cut_off, read().words
+        assert read().missed, read().words
+        assert any(is_reachable(hall) for _ in pace_attempts(time.monotonic() + 70))
         vote(BEN, "no")
         vote(CLEO, "no")
         client.wait(None, lambda: read().is_final or None, 120)
