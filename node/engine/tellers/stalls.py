@@ -11,6 +11,7 @@ from typing import Final
 
 import trio
 
+from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, can_be_extended
 from protocol.council.voting.ballot import Ballot
@@ -96,12 +97,22 @@ class StallWatch:
         return True
 
     def _has_held_up_vote(self, council: Council, ballot: Ballot) -> bool:
-        """Return whether a vote, or a voting council's news, was signed before the deadline but arrived after it."""
+        """Return whether a vote, or something that changes one, was signed before the deadline but arrived after it."""
         deadline = ballot.current.deadline
-        # A council's instruction or recall is only reported to the ballot once this teller has recorded its epoch.
-        epochs = [id for id, carried in council.fold.seats.carried.items() if carried.seat in ballot.roll]
-        answers = [*ballot.list_votes(), *epochs]
+        answers = _list_answers(council, ballot)
         return any(council.time_of(id) < deadline <= (self._get_arrival_time(id) or 0) for id in answers)
+
+
+def _list_answers(council: Council, ballot: Ballot) -> list[bytes]:
+    """Return a ballot's votes and changes of proxy, the revocations of their devices, and voting councils' news."""
+    answers = list(ballot.list_votes())
+    if isinstance(ballot, ItemBallot):
+        answers += ballot.proxies.kept
+    if not ballot.secret:  # In a secret ballot, a revocation applies by its own time.
+        devices = {ballot.cast(id).device for id in answers if id not in ballot.standpoints.told}
+        answers += [id for id, revocation in council.box.revocations.items() if revocation.device in devices]
+    # A council's instruction or recall is only reported to the ballot once this teller has recorded its epoch.
+    return answers + [id for id, carried in council.fold.seats.carried.items() if carried.seat in ballot.roll]
 
 
 def _list_extendable_ballots(council: Council, deadline: int) -> list[Ballot]:

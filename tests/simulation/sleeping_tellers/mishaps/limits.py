@@ -213,13 +213,12 @@ def _is_line_back_between_tries(diary: Diary, act: Act) -> bool:
     return any(absence.end + skew < deadline for absence in _list_obstacles(diary, act, "no line", deadline))
 
 
-def _is_other_act_in_stall(diary: Diary, act: Act) -> bool:
-    """Return whether a sole teller's stall held up a revocation, a removal or the withdrawal of a proxy."""
+def _is_removal_in_stall(diary: Diary, act: Act) -> bool:
+    """Return whether a sole teller's stall held up a removal until the first deadline."""
     story = diary.story
-    if act.method not in ("revoke", "finish_removal", "appoint") or len(story.counting_team) > 1:
+    if act.method != "finish_removal" or len(story.counting_team) > 1:
         return False
-    deadline = story.length if act.method == "finish_removal" else diary.deadlines[-1]
-    return bool(_list_obstacles(diary, act, "stall", deadline))
+    return bool(_list_obstacles(diary, act, "stall", story.length))
 
 
 def _is_stalled_among_several(diary: Diary, act: Act) -> bool:
@@ -253,7 +252,7 @@ LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "removal while the line is broken": _is_removal_out_of_reach,
     "new teller without steady peers": _is_cut_off_without_steady_peers,
     "line returns after a phone's last try": _is_line_back_between_tries,
-    "stall holds up no answer": _is_other_act_in_stall,
+    "removal during a stall": _is_removal_in_stall,
     "stall among several tellers": _is_stalled_among_several,
 }
 

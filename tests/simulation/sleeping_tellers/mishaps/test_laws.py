@@ -94,7 +94,7 @@ EXCEPTIONS = {
         PHONES, changes=((-5 * MINUTE, ("t1",)),), outages=(Outage("t1", "no line", END // 2, HOUR),), phones_at="t1"
     ),
     "line returns after a phone's last try": replace(PHONES, outages=(replace(NO_LINE, end=-5 * SECOND),)),
-    "stall holds up no answer": Story("plain", (*VOTES, *REMOVAL), outages=(STALL,)),
+    "removal during a stall": Story("plain", (*VOTES, *REMOVAL), outages=(STALL,)),
     "stall among several tellers": Story("plain", (*VOTES, *REMOVAL), 3, outages=(STALL, replace(STALL, name="t1"))),
 }
 
@@ -124,6 +124,23 @@ def test_a_communes_answer_counts_although_a_stall_holds_it_up(kind):
     answers = ((DAY, Act("answer", (0, "yes"))), (4 * DAY - 20 * SECOND, Act("answer", (1, "no"))))
     verdict = check(Story(kind, answers, outages=(replace(STALL, begin=4 * DAY - MINUTE),)))
     assert verdict.name == "held", verdict.details
+
+
+@pytest.mark.parametrize(
+    ("kind", "act", "extensions"),
+    [
+        ("plain", Act("revoke", ("Dov",)), 1),
+        ("plain", Act("revoke", ("Hal",)), 0),  # He has not voted.
+        ("assembly", Act("appoint", ("Gil", None)), 1),
+        ("assembly", Act("revoke", ("Gil",)), 1),
+        ("secret", Act("revoke", ("Dov",)), 0),
+    ],
+)
+def test_a_revocation_or_change_of_proxy_applies_although_a_stall_holds_it_up(kind, act, extensions):
+    earlier = (*PROXY, *VOTES) if kind == "assembly" else VOTES
+    verdict = check(Story(kind, (*earlier, (END - 20 * SECOND, act)), outages=(STALL,)))
+    assert verdict.name == "held", verdict.details
+    assert len(verdict.diary.deadlines) == 1 + extensions
 
 
 def test_a_stall_that_holds_up_only_a_late_vote_extends_nothing():
