@@ -7,6 +7,7 @@ show which history is real, so the result does not depend on which was carried l
 from collections import defaultdict
 from typing import NamedTuple
 
+from node.engine.councils.history_index import get_epoch_time
 from node.engine.councils.lost_epochs import index_carried_epochs, walk_back
 from protocol.council.council import Council
 from protocol.ids import Membership
@@ -83,4 +84,4 @@ def _find_time(parent: Council, forks: list[_Fork], since: int) -> int | None:
     number = max(since, *(max(fork.values()) for fork in forks))
     if number > parent.head.number:
         return None
-    return parent.dag.time[parent.dag.rows[parent.branch.links[number].operation]]
+    return get_epoch_time(parent, number)

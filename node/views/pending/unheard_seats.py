@@ -60,7 +60,9 @@ def _list_rivals(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         is_old = rivals.time is not None and snapshot.has_passed(rivals.time + _RIVALS_NOTICE_MS)
         if is_old and not any(is_effect_proposed(service, council, SeatChild(id)) for id in rivals.applications):
             continue
-        request = ActionRequest("seat-rivals", snapshot.members, words=advise_on_rivals(snapshot.names, rivals))
+        urgency = 1 if rivals.seat is None else None  # Agreements can only be withdrawn until the seat is given.
+        advice = advise_on_rivals(snapshot.names, rivals)
+        request = ActionRequest("seat-rivals", snapshot.members, words=advice, urgency=urgency)
         id = format_operation_id(rivals.seat or rivals.applications[0])
         yield PendingItem(id, (request,), describe_rivals(snapshot.names, rivals), is_optional=True)
 
@@ -108,7 +110,7 @@ FEATURE: Final = Feature(
     item_kinds={
         "resume": ItemKind(1, gettext_noop("Some of our decisions were lost. Do you agree to repair this?"), ("look",), "unheard", "moot seat resume"),
         "seat-split": ItemKind(6, gettext_noop("The two councils have different records of what was decided."), ("look",), "unheard", "moot doctor"),
-        "seat-rivals": ItemKind(1, "%(words)s", ("look",), "unheard", "moot seat list"),
+        "seat-rivals": ItemKind(6, "%(words)s", ("look",), "unheard", "moot seat list"),
         "believe": ItemKind(6, gettext_noop("%(words)s has new counting computers. Do you accept them?"), ("look",), "unheard", "moot seat believe {id}"),
         "unbelieved": ItemKind(6, gettext_noop("%(words)s has to accept our new counting computers. Tell the delegates there."), ("look",), "unheard", "moot doctor"),
         "federation-margin": ItemKind(6, gettext_noop("See who still answers in %(words)s, and what we can do."), ("look",), "federation/{id}/margin", "moot doctor"),
