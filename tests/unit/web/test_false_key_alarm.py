@@ -45,3 +45,10 @@ def test_the_doctor_reports_it_and_does_not_call_the_council_well(tmp_path):
     assert ALARM in findings["teller-key"].message
     assert "moot council tellers replace OFFER" in findings["teller-key"].advice
     assert "council" not in findings
+
+
+@pytest.mark.trio
+async def test_a_node_without_a_known_key_of_its_own_raises_no_alarm(tmp_path):
+    world = World()
+    async with open_pages(tmp_path, world) as pages:
+        assert ALARM not in await pages.page(world.founder, "")

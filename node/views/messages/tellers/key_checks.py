@@ -64,7 +64,7 @@ def judge_key(service: CouncilSource, council: Council | None, key: bytes, node:
 
     council: the one that would appoint it, or None if its log is not here.
     """
-    reported = service.teller if node == service.node else service.teller_keys.find(node)
+    reported = service.teller_keys.find(node)
     if reported is None and council is not None:
         offer = service.seat_applications.offers.get((council.id, node))  # Older releases only send offers.
         if offer is not None and offer.node == node:

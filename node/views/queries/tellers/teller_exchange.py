@@ -19,6 +19,7 @@ from node.formats.i18n.languages import gettext_noop
 from node.views.messages.federation.referrals import list_referrals
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import capitalize
+from node.views.messages.tellers.key_checks import judge_key
 from node.views.queries.cache import cached_by_epochs
 from node.views.queries.federation.federation_warnings import describe_doubled_tellers
 from node.views.queries.federation.unheard_seats import list_believable_epochs
@@ -35,7 +36,7 @@ from protocol.ids import Membership
 from protocol.tellers.teller_profiles import TELLER_PROFILES
 from protocol.time_units import DAY_MS
 
-Reason = Literal["departed", "founder", "replaced", "silent", "doubled"]
+Reason = Literal["departed", "founder", "replaced", "contradicted", "silent", "doubled"]
 _WEEK_MS: Final = 7 * DAY_MS
 _SMALLER_PROFILES: Final = ("7", "4", "3-absence")
 """The profiles to fall back on, the largest first. A sole teller is never advised in place of several."""
@@ -43,6 +44,7 @@ _REASONS: Final = {
     "departed": gettext_noop("%(computer)s still counts, although those who run it have left."),
     "founder": gettext_noop("%(computer)s belongs to the founder, and not to a commune."),
     "replaced": gettext_noop("%(computer)s has been replaced in its own commune."),
+    "contradicted": gettext_noop("%(computer)s reports another key than the one that we appointed."),
     "silent": gettext_noop("%(computer)s has not been reached from here for a long time."),
     "doubled": gettext_noop("%(computer)s is one of two from the same federation."),
 }
@@ -176,14 +178,22 @@ def _find_leaving(local: NodeContext, council: Council) -> dict[bytes, Reason]:
     owned = head.carriers() | {node for member in head.members.values() for node in member.nodes}
     departed = list_carriers(head.gone) - owned
     replaced = _find_replaced_nodes(council)
+    contradicted = {one.node for one in head.tellers if _is_contradicted(local, council, one.key, one.node)}
     for node, seen in get_last_seen(local, council).items():
         if node in replaced:
             leaving[node] = "replaced"
         elif node in departed or find_former_administrator(council, node) is not None:
             leaving[node] = "founder" if is_founders_teller(council, node) else "departed"
+        elif node in contradicted:
+            leaving[node] = "contradicted"
         elif seen is not None and local.clock() - seen >= patience:
             leaving[node] = "silent"
     return leaving
+
+
+def _is_contradicted(local: NodeContext, council: Council, key: bytes, node: bytes) -> bool:
+    """Return whether a node denies this key. No one could agree to a prepared change that names the pair."""
+    return judge_key(local.service, council, key, node) == "contradicted"
 
 
 def _find_doubled(local: NodeContext, council: Council) -> dict[bytes, Reason]:
@@ -209,12 +219,17 @@ def _find_replaced_nodes(council: Council) -> set[bytes]:
 
 
 def _find_kept_keys(local: NodeContext, council: Council, leaving: Container[bytes]) -> list[TellerKeys] | None:
-    """Return the tellers that stay. None if one lacks a proof, since those of the founding cannot be used again."""
+    """Return the tellers that stay.
+
+    None if one denies its key or lacks a proof. The proofs of the founding cannot be used again.
+    """
     appointed = find_reappointment(local, council)
     known = [_build_own_keys(local, council), *(offer.teller for offer in list_all_offers(local.service, council))]
     known += list_member_offers(local.service, council)
     proofs = {(keys.key, keys.node): keys for keys in (*known, *(appointed.tellers if appointed else ()))}
     kept = [(teller.key, teller.node) for teller in council.head.tellers if teller.node not in leaving]
+    if any(_is_contradicted(local, council, key, node) for key, node in kept):
+        return None
     return [proofs[pair] for pair in kept] if all(pair in proofs for pair in kept) else None
 
 
@@ -233,6 +248,8 @@ def _list_spares(local: NodeContext, council: Council, kept: list[TellerKeys]) -
     offers = list_offers(local.service, council, {one.council for one in head.seats.values()}, reachable | kept_nodes)
     for offer in offers:
         keys = offer.teller
+        if _is_contradicted(local, council, keys.key, keys.node):
+            continue
         # A teller that stays without an offer was not compared with this one.
         compared = {one.teller.node for one in offers if one.council == offer.council}
         has_room = offer.council in supplied and supplied[offer.council] <= compared
@@ -250,7 +267,7 @@ def _list_member_spares(local: NodeContext, council: Council, kept: list[TellerK
     for keys in list_member_offers(local.service, council):
         siblings = {node for member in head.members.values() if keys.node in member.nodes for node in member.nodes}
         is_independent = all(one.node not in siblings and one.key != keys.key for one in (*kept, *spares))
-        if keys.node in reachable and is_independent:
+        if keys.node in reachable and is_independent and not _is_contradicted(local, council, keys.key, keys.node):
             spares.append(keys)
     return spares
 
