@@ -6,11 +6,13 @@ from contextlib import AsyncExitStack, ExitStack, asynccontextmanager
 import pytest
 from trio.testing import wait_all_tasks_blocked
 
+from node.engine.councils.seat_applications import ReceivedApplication
 from node.formats.i18n.languages import Language
 from node.views.messages.federation.waiting_details import describe_asked_effect
 from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet
 from node.views.queries.tellers.teller_exchange import plan_own_change, plan_teller_exchange
 from protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from protocol.council.federation.carried_epochs import CarriedEpochPool
 from protocol.council.operations.kinds import TellerKeys, TellersChange
 from tests.network.councils import connect_pairs, keys_of
 from tests.support.councils.small_councils import Teller
@@ -193,3 +195,18 @@ def test_the_terminal_does_not_turn_four_tellers_into_one_unannounced(tmp_path):
             assert "moot motion tellers --prepared" in ana.moot(*command).out
         assert "4 become 3" in ana.sign("motion", "tellers", "--prepared", *wait).err
         assert [one["connected"] for one in ana.moot("council", "tellers", "--json").json["tellers"]] == [True] * 3
+
+
+@pytest.mark.trio
+async def test_a_prepared_change_warns_of_a_key_that_only_an_application_names(tmp_path):
+    valley, communes = found_valley(ALDER, BIRCH, CEDAR)
+    link = valley.council.head.seats[communes[DALE.node][2]]
+    offer = TellerKeys(**DALE.keys(valley.council.id))
+    async with run_hosts(tmp_path, valley, ALDER, BIRCH, CEDAR, DALE) as pages:
+        service = pages.node.service
+        application = ReceivedApplication(link, "Dale", b"", valley.clock, CarriedEpochPool(), offer)
+        service.seat_applications.add(valley.council.id, application)
+        assert get_plan(pages).joining == [DALE.node]
+        assert "not been confirmed by" in await pages.page(valley.founder, "/computers")
+        await service.teller_keys.ask([offer])
+        assert "not been confirmed by" not in await pages.page(valley.founder, "/computers")

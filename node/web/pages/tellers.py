@@ -7,6 +7,7 @@ from litestar import Response, get
 from node.engine.federation.teller_offers import get_stays_on, list_member_offers
 from node.views.messages.federation.referrals import needs_endorsement
 from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.messages.tellers.key_checks import check_effect_keys
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.councils import count_voters
 from node.views.queries.group_moves import has_lost_its_server
@@ -52,7 +53,8 @@ class _ShownChange(NamedTuple):
 def _show_change(visit: Visit, change: TellersChange) -> _ShownChange:
     motion = find_change_motion(visit.council, change)
     motion_id = None if motion is None else format_operation_id(motion)
-    return _ShownChange(identify_change(change), change.data(), describe_change(visit, change), motion_id)
+    happens = [*check_effect_keys(visit.service, visit.council, change).warnings, *describe_change(visit, change)]
+    return _ShownChange(identify_change(change), change.data(), happens, motion_id)
 
 
 @get("/c/{council:str}/computers", sync_to_thread=False)

@@ -17,6 +17,7 @@ from node.formats.i18n.english import TERMINAL_LANGUAGE
 from node.formats.i18n.languages import Language
 from node.views.messages.federation.applicant_codes import compute_applicant_code
 from node.views.messages.people import PeopleNames
+from node.views.messages.tellers.key_checks import judge_key
 from node.views.queries.federation.federation_margin import FederationMargin
 from node.views.queries.federation.federation_warnings import describe_doubled_tellers, list_host_risks
 from node.views.queries.federation.founder_decisions import describe_lone_decisions, lower_minimum
@@ -185,6 +186,7 @@ def _find_offers(
         for offer in list_offers(local.service, council, links, connected)
         # The offer may come from another application than the one whose code the founder compares.
         if offer.shares_with is None and (offer.teller.key, offer.teller.node) in links[offer.council].tellers
+        if judge_key(local.service, council, offer.teller.key, offer.teller.node) != "contradicted"
     ]
 
 

@@ -160,6 +160,26 @@ async def test_applicant_cannot_displace_the_other_tellers_by_claiming_their_hos
     assert {one.key for one in valley.council.head.tellers} == {one.key for one in tellers[1:]}
 
 
+async def test_the_start_appoints_no_key_that_its_computer_denies(tmp_path, monkeypatch):
+    valley = found_valley()
+    communes = sorted((join(found_commune(name), valley) for name in (*NAMES, "Elm")), key=lambda one: one.council.id)
+    tellers = [one.teller for one in communes]
+    async with run_founders_node(tmp_path, valley) as node:
+        service = node.pages.node.service
+        monkeypatch.setattr(
+            node.pages.node.peer_connections, "list_connected_peers", lambda: {one.node for one in tellers}
+        )
+        for commune, teller in zip(communes, tellers, strict=True):
+            node.receive(commune)
+            offer = sign_offer(teller.seed, teller.node, [], valley.council.id)
+            service.seat_applications.note_offer(valley.council.id, teller.node, offer)
+        denied = next(one for one in tellers if one.node != service.node)
+        service.teller_keys.note(denied.node, digest(b"another key"))
+        sign_steps(valley, await node.prepare(*communes))
+    valley.epoch()
+    assert {one.key for one in valley.council.head.tellers} == {one.key for one in tellers} - {denied.key}
+
+
 def forge_application(commune: World, name: object) -> ApplicationParts:
     """Return the application of a copy of a commune under any name, even one that no node would accept in a charter."""
     body = {**commune.said[0].operation.body, "charter": {**commune.charter.data(), "name": name}}
