@@ -166,8 +166,8 @@ class SteadyPeers:
         self._get_arrival_time = get_arrival_time
         self.list_gates: Callable[[], Set[bytes]] = frozenset
         """Returns the gateways and meeting points that this node uses."""
-        self.list_phone_gates: Callable[[], Set[bytes]] = frozenset
-        """Returns those of them through which phones send their votes."""
+        self.list_phone_gates: Callable[[], Set[bytes]] = lambda: self.list_gates()  # noqa: PLW0108  # it is set later
+        """Returns those of them through which phones send their votes; by default all."""
         self._times = ConnectionTimes(store.load_fact(_FACT_NAME))
         self._saved = self._times.encode()
         self._started_at = self._awake_since = self._recorded_at = run_clock()
