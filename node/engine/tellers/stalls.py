@@ -13,6 +13,7 @@ import trio
 
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
+from protocol.council.federation.epochs_to_carry import list_unreported_seats
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, can_be_extended
 from protocol.council.voting.ballot import Ballot
 
@@ -88,7 +89,7 @@ class StallWatch:
         if not is_connected or until <= deadline:
             return is_connected
         ballots = _list_extendable_ballots(council, deadline)
-        if any(self._has_held_up_vote(council, ballot) for ballot in ballots):
+        if any(self._has_held_up_vote(council, one) or self._has_held_up_report(council, one) for one in ballots):
             log.warning("This node was busy or frozen near the end of a vote, and an answer arrived too late.")
             return False
         if ballots and now < min(until, deadline + ATTENDANCE_PERIOD):
@@ -101,6 +102,18 @@ class StallWatch:
         deadline = ballot.current.deadline
         answers = _list_answers(council, ballot)
         return any(council.time_of(id) < deadline <= (self._get_arrival_time(id) or 0) for id in answers)
+
+    def _has_held_up_report(self, council: Council, ballot: Ballot) -> bool:
+        """Return whether a voting council's news arrived just before the deadline, too late to reach the ballot."""
+        deadline = ballot.current.deadline
+        since = deadline - 1000 * _MAX_LISTENING_SECONDS
+
+        def is_timely(id: bytes) -> bool:
+            return (self._get_arrival_time(id) or deadline) < deadline
+
+        carried = council.fold.seats.carried
+        seats = {one.seat for id, one in carried.items() if since <= (self._get_arrival_time(id) or 0) < deadline}
+        return bool(seats) and not seats.isdisjoint(list_unreported_seats(council, ballot, council.coming(), is_timely))
 
 
 def _list_answers(council: Council, ballot: Ballot) -> list[bytes]:

@@ -143,6 +143,13 @@ def test_a_revocation_or_change_of_proxy_applies_although_a_stall_holds_it_up(ki
     assert len(verdict.diary.deadlines) == 1 + extensions
 
 
+def test_communes_answers_count_if_a_stall_leaves_no_time_to_report_them():
+    answers = tuple((4 * DAY - 2 * MINUTE, Act("answer", (place, "yes"))) for place in range(4))
+    stall = replace(STALL, begin=4 * DAY - 5 * MINUTE, end=SECOND)
+    verdict = check(Story("endorsement", answers, outages=(stall,), skews={"t0": -3 * SECOND}))
+    assert verdict.name == "held", verdict.details
+
+
 def test_a_stall_that_holds_up_only_a_late_vote_extends_nothing():
     verdict = check(LATE_IN_STALL)
     assert verdict.name == "held", verdict.details
