@@ -5,7 +5,9 @@ from typing import Final
 
 import trio
 
+from node.engine.home.config import Config
 from node.engine.home.hosted_room import ROOM_FILE
+from node.engine.home.phone_access import find_phone_access
 from node.web.auth.code_attempt_limit import AttemptLimit
 from node.web.auth.invitation_codes import InvitationCodes
 from node.web.auth.key_renewals import KeyRenewals
@@ -29,18 +31,26 @@ _MAX_SIGNATURE_CHECKS: Final = 4
 """The maximum number of visitors' signatures checked at a time, so that members do not have to wait for their pages."""
 
 
+def _choose_code_length(config: Config) -> int:
+    """Return how many digits a new invitation code gets.
+
+    Through a gateway, a host or a proxy, anyone on the internet may try codes, and could guess nine digits.
+    """
+    has_gateway = (config.hall_path / "gate.json").exists()
+    is_hosted = (config.home / ROOM_FILE).exists()
+    return 12 if has_gateway or is_hosted or find_phone_access(config) == "proxy" else 9
+
+
 class HallStorage:
     """The data of one web server that is in no council's log, such as sessions and invitation codes.
 
-    Permanent data is in files in `folder`, and everything else in memory.
+    Permanent data is in files in `config.hall_path`, and everything else in memory.
     """
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, config: Config) -> None:
+        folder = config.hall_path
         self.invitation_codes: Final = InvitationCodes(
-            # Behind a gateway or on a hosting server, anyone on the internet can try codes, and many computers
-            # together could guess nine digits.
-            folder / "letters.json",
-            length=lambda: 12 if (folder / "gate.json").exists() or (folder.parent / ROOM_FILE).exists() else 9,
+            folder / "letters.json", length=lambda: _choose_code_length(config)
         )
         self.attempt_limit: Final = AttemptLimit()
         self.new_phones: Final = NewPhones(folder / "phones.json")

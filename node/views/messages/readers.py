@@ -12,12 +12,14 @@ class Readers(NamedTuple):
     host: who runs the server, if the council is hosted on this one.
     has_outside_teller: whether a computer that is neither a member's nor this host counts, or still finishes a count.
     has_seats: whether other councils are members.
+    has_proxy: whether this node's pages are set up for a reverse proxy. The node cannot tell who runs that.
     """
 
     visibility: str
     host: str | None
     has_outside_teller: bool
     has_seats: bool
+    has_proxy: bool
 
     @property
     def is_public(self) -> bool:
@@ -26,8 +28,9 @@ class Readers(NamedTuple):
 
     @property
     def is_private(self) -> bool:
-        """True if only the members' own computers get the log."""
-        return self.visibility == "members" and self.host is None and not (self.has_outside_teller or self.has_seats)
+        """True if only the members' own computers get the log and the pages."""
+        has_outsiders = self.has_outside_teller or self.has_seats or self.has_proxy
+        return self.visibility == "members" and self.host is None and not has_outsiders
 
 
 def describe_other_readers(readers: Readers, language: Language) -> str:
@@ -59,6 +62,12 @@ def describe_other_readers(readers: Readers, language: Language) -> str:
             language.gettext(
                 "%(name)s runs this server. They can read everything, secret votes too, and could change it.",
                 name=readers.host,
+            )
+        )
+    if readers.has_proxy:
+        sentences.append(
+            language.gettext(
+                "If a company forwards the council’s pages to phones, it may be able to read and change them."
             )
         )
     return " ".join(sentences)

@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from node.engine.context import Network, NodeContext
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.home.config import Config
 from node.engine.serialization.invitation_ticket import MAX_NODES, select_addresses
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.messages.discussion.attachments import signed_at
@@ -280,7 +281,7 @@ def list_invitation_addresses(
     return tuple((key, addresses) for key, addresses in by_node.items() if addresses)[:MAX_NODES]
 
 
-def build_charter_answer(service: CouncilSource, council: Council) -> CharterAnswer:
+def build_charter_answer(service: CouncilSource, council: Council, config: Config | None = None) -> CharterAnswer:
     """Return a council's rules (charter) for the API: their data, their digest, and each required majority in words.
 
     If a new charter is about to take effect, that is included too.
@@ -294,7 +295,7 @@ def build_charter_answer(service: CouncilSource, council: Council) -> CharterAns
         words={matter: threshold.words() for matter, threshold in sorted(charter.thresholds.items())},
         reviewer=None if charter.check is None else PeopleNames(service, council).council(charter.check.id),
         coming=None if coming == charter else coming.data(),
-        other_readers=describe_other_readers(find_readers(service, council), TERMINAL_LANGUAGE),
+        other_readers=describe_other_readers(find_readers(service, council, config), TERMINAL_LANGUAGE),
     )
 
 

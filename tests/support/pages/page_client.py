@@ -13,9 +13,10 @@ import trio
 from node.api.token_auth import Application
 from node.engine.context import NodeContext
 from node.engine.councils.teller_key_answers import TellerKeyAnswers
+from node.engine.home.config import Settings
 from node.engine.home.keystore import NodeKeys
 from node.runtime.run import Node
-from node.testing import node_at
+from node.testing import LOOPBACK, node_at
 from node.web.app import build_application
 from node.web.auth.sign_in_links import SignInLinks
 from node.web.server.address import HallAddress
@@ -147,7 +148,13 @@ class PageClient:
 
 @asynccontextmanager
 async def open_pages(
-    home: Path, world: World, *, keys: NodeKeys | None = None, is_empty: bool = False, port: int = 1
+    home: Path,
+    world: World,
+    *,
+    keys: NodeKeys | None = None,
+    is_empty: bool = False,
+    port: int = 1,
+    settings: Settings = LOOPBACK,
 ) -> AsyncIterator[PageClient]:
     """Open the web pages of a council on a node of its own, whose clock shows the time of the test's council.
 
@@ -155,7 +162,7 @@ async def open_pages(
     port: the one in the address of the pages. Nothing listens there.
     """
     keys = keys or NodeKeys(seed("node", "hall"), seed("teller", "elsewhere"))
-    async with node_at(home, keys=keys, clock=lambda: world.clock) as node:
+    async with node_at(home, keys=keys, settings=settings, clock=lambda: world.clock) as node:
         if keys.teller_seed == seed("teller", "elsewhere"):
             # This key only stops the node from signing, since the test signs for its teller. It is no evidence.
             service = node.service

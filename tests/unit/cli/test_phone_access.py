@@ -45,6 +45,7 @@ def test_commands_know_the_address_behind_a_proxy(
     invitation = home.sign("invite")
     assert note in invitation.err
     assert "Phones need a web address" not in invitation.err
+    assert "If a company forwards" in home.moot("council", "charter").out
     doctor = home.moot("doctor").out
     assert f"If you run one, try https://{NAME} on a phone." in doctor
     assert "only open on this computer" not in doctor

@@ -3,8 +3,11 @@
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from node.runtime.demo.certificates import write_domain_certificate
+from node.testing import LOOPBACK
 from node.views.queries.councils import build_charter_answer
 from protocol.ids import format_operation_id
 from tests.attacks.councils import new_tellers
@@ -56,6 +59,26 @@ async def test_every_place_names_the_same_readers(
             texts.append(build_charter_answer(pages.node.service, world.council).other_readers)
     for text in texts:
         assert {words for words in (PUBLIC, TELLER, HOST, COMMUNES) if words in text} == expected
+
+
+@pytest.mark.parametrize("has_proxy", [True, False])
+async def test_behind_a_proxy_codes_are_long_and_pages_promise_no_privacy(tmp_path: Path, has_proxy: bool) -> None:
+    world = World(charter=small_charter(visibility="members"), tellers=(Teller("Ada"),))
+    proposal = f"/p/{format_operation_id(world.proposal(ADA))}"
+    letter = world.invite(ADA)
+    async with open_pages(tmp_path, world, settings=replace(LOOPBACK, hall="mill.test")) as pages:
+        if not has_proxy:
+            write_domain_certificate(pages.node.config.hall_path, "mill.test")
+        body = {"invitation": format_operation_id(letter.id), "seed": letter.seed.hex(), "whom": "Uma"}
+        digits = (await pages.press(ADA, "/letters", body))[1]["digits"]
+        texts = [await pages.page(ADA, path) for path in (proposal, f"/letters/{digits}")]
+        texts.append(await read_invitation(pages, world, letter))
+        notifications = await pages.page(ADA, "")
+    assert len(digits) == (12 if has_proxy else 9)
+    assert ("through any company" in notifications) != has_proxy
+    for text in texts:
+        assert any(promise in text for promise in PROMISES) != has_proxy
+        assert ("If a company forwards" in text) == has_proxy
 
 
 async def test_members_read_what_a_teller_will_see_before_they_agree(tmp_path: Path) -> None:
