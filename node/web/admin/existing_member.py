@@ -1,7 +1,7 @@
 """Web routes with which a member adds this computer to a council that they already use on a phone.
 
 The browser holds the recovery words and signs everything. It may talk only to this node, which therefore passes its
-requests on to the council's pages. Only people with an account on this computer can do this.
+requests on to the council's pages. `setup_access.py` decides who can do this.
 """
 
 from typing import Any, Literal
@@ -17,8 +17,8 @@ from node.errors import Refused
 from node.support.hall_requests import parse_hall_origin, post_to_hall
 from node.views.queries.node_key_proofs import build_key_proofs
 from node.views.schemas import Accepted
-from node.web.admin.first_council import can_begin_council, check_no_council, get_local_user
-from node.web.auth.local_users import save_administrator
+from node.web.admin.first_council import check_no_council
+from node.web.admin.setup_access import claim_node, get_local_user
 from node.web.cookies import BrowserRequest
 from node.web.visits import AccessDenied, Hall, HallDependency
 from protocol.codec import encode
@@ -59,8 +59,8 @@ class EnrolmentDraft(msgspec.Struct, frozen=True):
 
 
 def _get_owner(hall: Hall, request: BrowserRequest) -> int:
-    """Return the id of the person at this computer. Raise `AccessDenied` for others, and once it has a council."""
-    if hall.room is not None or not can_begin_council(hall, request):
+    """Return the id of a user who may set up this node. Raise `AccessDenied` for others, and once it has a council."""
+    if hall.room is not None or hall.service.councils:
         raise AccessDenied
     return get_local_user(hall, request)
 
@@ -106,8 +106,8 @@ async def enrol_node(hall: HallDependency, request: BrowserRequest, data: JSONBo
     async with hall.storage.first_council_lock:
         if (refusal := check_no_council(hall, request)) is not None:
             return refusal
+        claim_node(hall, user)
         await hall.local.service.request_join(signed, list(device_pass.nodes))
-    save_administrator(hall.local.config.hall_path, user)
     return Response(Accepted())
 
 

@@ -1,8 +1,7 @@
 """Web routes with which the user of this computer joins a council that was founded on another computer.
 
 The user pastes an invitation, and the browser creates the keys and signs the request to join. This computer then keeps
-a copy of the council, so it can go on while the other computer is off. Only people with an account on this computer can
-do this.
+a copy of the council, so it can go on while the other computer is off. `setup_access.py` decides who can do this.
 """
 
 from typing import Any, Literal
@@ -23,9 +22,9 @@ from node.errors import Refused
 from node.views.queries.councils import list_invitation_addresses
 from node.views.queries.node_key_proofs import build_key_proofs
 from node.views.schemas import Accepted
-from node.web.admin.first_council import check_no_council, get_local_user
+from node.web.admin.first_council import check_no_council
+from node.web.admin.setup_access import claim_node, get_local_user
 from node.web.auth.invitation_codes import InvitationCode
-from node.web.auth.local_users import save_administrator
 from node.web.cookies import BrowserRequest
 from node.web.visits import AccessDenied, HallDependency, Visit
 from protocol.codec import encode
@@ -122,8 +121,8 @@ async def submit_join_request(
     async with hall.storage.first_council_lock:
         if (refusal := check_no_council(hall, request)) is not None:
             return refusal
+        claim_node(hall, user)
         await hall.local.service.request_join(envelope, [(node.key, node.addresses) for node in ticket.nodes])
-    save_administrator(hall.local.config.hall_path, user)
     return Response(Accepted())
 
 

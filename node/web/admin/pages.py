@@ -41,9 +41,9 @@ from node.views.schemas.maintenance import Finding
 from node.views.schemas.nodes import PortAsked, ReachAnswer, StaysOnAsked
 from node.views.schemas.ways import WaysAsked
 from node.web.admin.doctor_messages import DoctorMessage, build_doctor_messages
-from node.web.admin.first_council import get_local_user
 from node.web.admin.restored_backup import list_newer_copies
 from node.web.admin.restored_backup import list_restored_councils as back_here
+from node.web.admin.setup_access import get_local_user, may_set_up
 from node.web.admin.start_over import can_start_over
 from node.web.auth.local_users import find_request_user, is_administrator, save_administrator
 from node.web.cookies import BrowserRequest
@@ -124,8 +124,7 @@ def _check_administrator(hall: Hall, request: BrowserRequest) -> None:
 def _get_first_user(hall: Hall, request: BrowserRequest) -> int:
     """Return the Unix user id of the local user who sends a request, while this node has no council yet.
 
-    Raises `AccessDenied` if there is a council, if other groups use this node, or if the user is not a person with an
-    account on this computer.
+    Raises `AccessDenied` if there is a council, if other groups use this node, or if the user may not set it up.
     """
     if hall.service.councils or serves_other_groups(hall.local.config):
         raise AccessDenied
@@ -386,7 +385,7 @@ async def restore_backup(hall: HallDependency, request: BrowserRequest) -> Respo
             rule if rule in _RESTORE_RULES else "backup-damaged", "This is not a backup that can be restored."
         )
     async with hall.storage.first_council_lock:
-        if hall.service.councils:
+        if hall.service.councils or not may_set_up(hall, user):  # Either can change during a long upload.
             shutil.rmtree(new_home, ignore_errors=True)
             raise AccessDenied
         save_administrator(new_home / "hall", user)

@@ -6,8 +6,8 @@ from litestar import Response, get, post
 from litestar.response import Redirect
 
 from node.views.schemas import Accepted
-from node.web.admin.first_council import get_local_user, has_join_request
-from node.web.auth.local_users import is_administrator, save_administrator
+from node.web.admin.first_council import has_join_request
+from node.web.admin.setup_access import claim_node, get_local_user
 from node.web.components.qr_codes import render_qr_code
 from node.web.cookies import BrowserRequest
 from node.web.log_copies import is_copied
@@ -25,19 +25,10 @@ def find_stranded_council(hall: Hall) -> Council | None:
     return None if any(hall.service.node in link.nodes() for link in councils[0].branch.links) else councils[0]
 
 
-def _get_user(hall: Hall, request: BrowserRequest) -> int:
-    """Return the local user, who has to be an administrator unless this computer has neither a council nor a rescue."""
-    user = get_local_user(hall, request)
-    is_unused = not hall.service.councils and hall.storage.rescue.find_state(hall.local.clock()) is None
-    if not is_unused and not is_administrator(user, hall.local.config.hall_path):
-        raise AccessDenied
-    return user
-
-
 @get("/keeper/rescue", sync_to_thread=False)
 def show_rescue_setup(hall: HallDependency, request: BrowserRequest) -> Response[Any] | Redirect:
     """Offer to begin a rescue, or show the link for the first phone, or how far the members are."""
-    _get_user(hall, request)
+    get_local_user(hall, request)
     state = hall.storage.rescue.find_state(hall.local.clock())
     if state is None and hall.service.councils and find_stranded_council(hall) is None:
         return Redirect("/keeper")
@@ -62,7 +53,7 @@ def show_rescue_setup(hall: HallDependency, request: BrowserRequest) -> Response
 @post("/keeper/rescue/progress", status_code=200, sync_to_thread=False)
 def get_rescue_progress(hall: HallDependency, request: BrowserRequest) -> dict[str, str]:
     """Return a text that changes whenever the page would."""
-    _get_user(hall, request)
+    get_local_user(hall, request)
     return {"progress": _name_progress(hall)}
 
 
@@ -78,27 +69,27 @@ def _name_progress(hall: Hall) -> str:
 @post("/keeper/rescue", status_code=200)
 async def begin_rescue(hall: HallDependency, request: BrowserRequest) -> Accepted:
     """Begin a rescue, unless one has begun. If this computer has the council's log, that is the first copy."""
-    user = _get_user(hall, request)
+    user = get_local_user(hall, request)
     rescue = hall.storage.rescue
     now = hall.local.clock()
     async with hall.storage.first_council_lock, rescue.lock:
         stranded = find_stranded_council(hall)
         if hall.storage.is_restoring or has_join_request(hall) or (hall.service.councils and stranded is None):
             raise AccessDenied
+        claim_node(hall, user)
         if rescue.find_state(now) is None and stranded is None:
             rescue.begin(now)
         elif rescue.find_state(now) is None and stranded is not None:
             await rescue.begin_with_log(
                 now, stranded, hall.local.service.list_envelopes(stranded.id), hall.local.service.teller
             )
-    save_administrator(hall.local.config.hall_path, user)
     return Accepted()
 
 
 @post("/keeper/rescue/cancel", status_code=200)
 async def cancel_rescue(hall: HallDependency, request: BrowserRequest) -> Accepted:
     """Delete an unfinished rescue. The phones keep their copies."""
-    _get_user(hall, request)
+    get_local_user(hall, request)
     async with hall.storage.rescue.lock:
         state = hall.storage.rescue.find_state(hall.local.clock())
         if state is not None and not state.is_decided:

@@ -1,0 +1,62 @@
+"""Decide who may set up this node: found, join, restore or rescue a council, or move one here.
+
+Whoever does so becomes an administrator, and can then download a backup with all keys in the data folder.
+"""
+
+from node.engine.home.replace_home import serves_other_groups
+from node.web.auth.local_users import (
+    find_request_user,
+    is_administrator,
+    is_person,
+    is_unclaimed_service,
+    save_administrator,
+)
+from node.web.cookies import BrowserRequest
+from node.web.visits import AccessDenied, Hall
+
+
+def may_set_up(hall: Hall, user: int | None) -> bool:
+    """Return whether a local user may set up this node.
+
+    Administrators may. Other people may only set up a service that no one has used yet, so that a newly installed
+    package needs no terminal.
+    """
+    if hall.address.secure:
+        return False
+    folder = hall.local.config.hall_path
+    if is_administrator(user, folder):
+        return True
+    return is_person(user) and is_unclaimed_service(folder) and not _is_in_use(hall)
+
+
+def _is_in_use(hall: Hall) -> bool:
+    config = hall.local.config
+    return bool(
+        hall.service.councils
+        or hall.service.list_pending_joins()
+        or hall.local.service.list_councils_to_fetch()
+        or hall.storage.is_restoring
+        or hall.storage.rescue.find_state(hall.local.clock()) is not None
+        or any(config.keys_dir.glob("*.key"))
+        or serves_other_groups(config)
+    )
+
+
+def get_local_user(hall: Hall, request: BrowserRequest) -> int:
+    """Return the id of the local user who sends a request. Raise `AccessDenied` unless they may set up this node."""
+    user = find_request_user(request.scope)
+    if user is None or not may_set_up(hall, user):
+        raise AccessDenied
+    return user
+
+
+def claim_node(hall: Hall, user: int) -> None:
+    """Make `user` an administrator. Raise `AccessDenied` if the node became someone else's while the request waited.
+
+    Call this with `first_council_lock` held, before storing anything else. Otherwise an interrupted request would leave
+    a node in use, on which its sender could neither repeat nor withdraw it.
+    """
+    if not may_set_up(hall, user):
+        raise AccessDenied
+    if not hall.service.councils:  # Otherwise `user` is one already, and must not replace the council's founder.
+        save_administrator(hall.local.config.hall_path, user)
