@@ -151,7 +151,7 @@ def test_requests_from_other_origins_hosts_and_proxies_are_refused(empty: tuple[
     assert browser.ask("POST", "/begin/draft", ASKED, host=f"127.0.0.1:{browser.port}").status == 421
     for name in ("forwarded", "via", "x_forwarded_for", "x_real_ip"):
         assert browser.ask("POST", "/begin/draft", ASKED, **{name: "for=192.0.2.1"}).status == 403
-        assert "Only someone with an account on this computer" in browser.ask("GET", "/", **{name: "192.0.2.1"}).said
+        assert "Only an administrator of this computer" in browser.ask("GET", "/", **{name: "192.0.2.1"}).said
 
 
 @needs_root

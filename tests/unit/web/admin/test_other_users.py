@@ -44,7 +44,8 @@ def test_only_an_administrator_brings_a_council_that_is_here_already(tmp_path, m
         assert owner.ask("POST", "/begin/bring", {"text": text}).status == 200
 
 
-def test_only_an_administrator_sets_up_a_host_of_councils(tmp_path):
+def test_only_an_administrator_sets_up_a_host_of_councils(tmp_path, monkeypatch):
+    monkeypatch.setattr("node.web.admin.setup_access.is_unclaimed_service", lambda _: True)
     with run_in_thread(tmp_path / "home") as node:
         owner = Browser.at(node.home.config)
         other = owner._replace(user=STRANGER)
