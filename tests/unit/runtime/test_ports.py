@@ -93,7 +93,7 @@ def test_a_computer_without_ipv6_has_pages(tmp_path: Path, monkeypatch: pytest.M
 
 def request_page(address: tuple[str, int], host: str) -> tuple[int, str]:
     with closing(http.client.HTTPConnection(*address, timeout=60)) as connection:
-        connection.request("GET", "/", headers={"host": host, "accept": "text/html"})
+        connection.request("GET", "/", headers={"host": host, "accept": "text/html", "x-forwarded-for": "127.0.0.2"})
         response = connection.getresponse()
         return response.status, response.read().decode()
 
