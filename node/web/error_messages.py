@@ -174,6 +174,10 @@ REFUSAL_MESSAGES: Final = {
         "Your council has used all of its space here. Delete files that no one needs, and try again."
     ),
     "bring": gettext_noop("This computer already has another council. Use one that has none."),
+    "bring-address": gettext_noop("This link has a wrong address. Press the button on your council’s own page."),
+    "bring-no-host": gettext_noop(
+        "This computer knows of no host for this council. If it has one, let this computer connect to it first."
+    ),
     "bring-done": gettext_noop("This council is already on this computer, which counts its votes."),
     "invite-known": gettext_noop("Everyone on this list is a member already, or has a valid invitation."),
     "invite-many": gettext_noop(
@@ -278,6 +282,8 @@ REFUSAL_MESSAGES: Final = {
 _CANNOT_MOVE: Final = gettext_noop("The move cannot go ahead.")
 REFUSAL_HEADINGS: Final = {
     "bring": _CANNOT_MOVE,
+    "bring-address": _CANNOT_MOVE,
+    "bring-no-host": _CANNOT_MOVE,
     "bring-done": gettext_noop("There is nothing to move."),
     "move-text": _CANNOT_MOVE,
     "unknown-content": gettext_noop("This file cannot be opened."),

@@ -8,11 +8,11 @@ import pytest
 from node.engine.p2p.resting_peers import RestingPeers
 from node.runtime.gateway.client import GatewayClient
 from node.web.auth.local_users import is_administrator
-from node.web.council_move import MovingCouncil, format_move_text
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import run_in_thread
 from tests.support.pages.local_browser import STRANGER, Browser
+from tests.support.pages.move_links import write_move_link
 
 pytestmark = [
     pytest.mark.slow,
@@ -38,7 +38,7 @@ def test_only_an_administrator_brings_a_council_that_is_here_already(tmp_path, m
         other = owner._replace(user=STRANGER)
         assert owner.begins(Person("Ana")).status == 200
         (council,) = map(format_operation_id, node.node.service.councils)
-        text = format_move_text(MovingCouncil(council, "Mill", council, [], "", "https://mill.valley.test"))
+        text = write_move_link(council)
         brought = other.ask("POST", "/begin/bring", {"text": text})
         assert (brought.status, other.ask("GET", "/keeper").status) == (403, 403)
         assert owner.ask("POST", "/begin/bring", {"text": text}).status == 200
