@@ -34,7 +34,6 @@ def _is_in_use(hall: Hall) -> bool:
     return bool(
         hall.service.councils
         or hall.service.list_pending_joins()
-        or hall.local.service.list_councils_to_fetch()
         or hall.storage.is_restoring
         or hall.storage.rescue.find_state(hall.local.clock()) is not None
         or any(config.keys_dir.glob("*.key"))
