@@ -83,7 +83,7 @@ class ReconnectingClient(Client):
         other = ReconnectingClient(self._config, self._wait)
         other._lifetime.parent = self._lifetime
         other._streams = self._streams
-        other.port = self.port
+        other._access = self._access
         return other
 
     def close(self) -> None:
@@ -162,8 +162,7 @@ class ReconnectingClient(Client):
         return super()._ask(connection, method, *args, **options)
 
     def _find_node(self) -> None:
-        self.port = 0  # Each new connection finds it.
-        self._token = ""
+        """Leave this to each new connection, since the node may not run yet."""
 
     def _repeat(self, attempt: Callable[[], T]) -> T:
         """Return the result of `attempt`, and call it again for as long as the node is down.

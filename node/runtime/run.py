@@ -1,9 +1,7 @@
 """Create all parts of a node, in the order in which they need each other, and run it as a process."""
 
 import contextlib
-import json
 import logging
-import os
 import random
 import signal
 import socket
@@ -29,6 +27,7 @@ from node.engine.home.keystore import NodeKeys
 from node.engine.home.log_file import logging_to
 from node.engine.home.phone_access import find_phone_access
 from node.engine.home.replace_home import has_incoming_home, install_incoming_home
+from node.engine.home.run_files import RunSecrets, remove_run_files, write_run_files
 from node.engine.home.start_progress import StartProgress, remove_start_progress, write_start_progress
 from node.engine.p2p import hooks as peer_hooks
 from node.engine.p2p.above import ask_teller
@@ -57,7 +56,6 @@ from node.runtime.startup.home_lock import lock_home
 from node.runtime.startup.network import PeerProtocols, open_network
 from node.runtime.startup.ports import Ports
 from node.runtime.startup.stored_state import open_snapshot_state, open_stored_state
-from node.support import private_files
 from node.support.gc_pause import paused_gc
 from node.support.isolated_tasks import IsolatedNursery, flatten_exceptions
 from node.support.program_copy import begin_copy
@@ -291,7 +289,7 @@ async def serve(
     with paused_gc():
         from node.api.app import build_application
         from node.api.server import serve as serve_api
-        from node.api.token_auth import ensure_token
+        from node.api.token_auth import ensure_metrics_token, ensure_token
         from node.plugins.loading import load_plugins
         from node.runtime.gateway.client import GatewayClient
         from node.runtime.gateway.configured_gate import build_gateway
@@ -348,7 +346,9 @@ async def serve(
             )
             for create_observer in observer_hooks.create_observer.functions:
                 node.service.observe(create_observer(config, node.service))
-            app = build_application(context, ensure_token(config.token_path))
+            run_secrets = RunSecrets.create()
+            token = ensure_token(config.token_path)
+            app = build_application(context, token, run_secrets, ensure_metrics_token(config.metrics_token_path))
             try:
                 async with trio.open_nursery() as nursery:
                     for exchange_with_peers in peer_hooks.exchange_with_peers.functions:
@@ -385,13 +385,13 @@ async def serve(
                     await nursery.start(gate_client.run)
                     if gate is not None:
                         await nursery.start(gate.run)
-                    private_files.write(config.run_path, json.dumps({"pid": os.getpid(), "port": port}).encode())
+                    write_run_files(config, port, run_secrets)
                     remove_start_progress(config)
                     task_status.started((node, port))
             finally:
                 # Do this while the home is still locked. Afterwards it may belong to the next node.
-                with contextlib.suppress(OSError):  # If the disk failed, the next start deletes the file.
-                    config.run_path.unlink(missing_ok=True)
+                with contextlib.suppress(OSError):  # If the disk failed, the next start deletes the files.
+                    remove_run_files(config)
 
 
 def _publish_progress(config: Config, progress: StartProgress) -> None:

@@ -59,6 +59,24 @@ function linkSignals(signals, delay = 0) {
   return { signal: controller.signal, end };
 }
 
+// Return {port, token, proof} for the node of a data folder. The proof is null if responses cannot be checked.
+// `read_run_files` in node/engine/home/run_files.py does the same, and has the reasons.
+async function readAccess(home) {
+  const read = (name) => readFile(join(home, name), "utf8");
+  const running = await read("run.json");
+  const { port, start } = JSON.parse(running);
+  if (start !== undefined) {
+    const text = await read("run-secrets.json").catch((error) => (error.code === "ENOENT" ? null : Promise.reject(error)));
+    if (text !== null) {
+      const secrets = JSON.parse(text);
+      if (secrets.start !== start) throw notRunning(home);
+      return { port, token: secrets.token, proof: secrets.proof };
+    }
+    if ((await read("run.json")) !== running) throw notRunning(home);
+  }
+  return { port, token: (await read("api.token")).trim(), proof: null };
+}
+
 // A client that repeats requests until the node answers. All its requests are safe to repeat.
 // A method that takes a `signal` throws its reason once it is aborted.
 export class NodeClient {
@@ -66,8 +84,7 @@ export class NodeClient {
   #wait;
   #openStreams = 0;
   #lifetime = new AbortController();
-  #base;
-  #token;
+  #access;
 
   // wait: whether to wait for a node that is not running. By default, only while a stream from `follow` is open.
   constructor(home, wait) {
@@ -176,23 +193,27 @@ export class NodeClient {
 
   async #findNode() {
     try {
-      const { port } = JSON.parse(await readFile(join(this.#home, "run.json"), "utf8"));
-      [this.#base, this.#token] = [`http://127.0.0.1:${port}`, (await readFile(join(this.#home, "api.token"), "utf8")).trim()];
+      this.#access = await readAccess(this.#home);
     } catch (error) {
+      if (error instanceof Refused) throw error;
       if (error.code === "ENOENT") throw notRunning(this.#home);
       throw new Refused("run-file", `The files with which programs find the node cannot be read (${error.message}). They are in ${this.#home}.`);
     }
   }
 
   async #fetch(method, path, body, signal) {
-    const headers = { authorization: `Bearer ${this.#token}` };
+    const { port, token, proof } = this.#access;
+    const headers = { authorization: `Bearer ${token}` };
     if (body !== undefined) headers["content-type"] = typeof body === "string" ? "application/json" : "application/cbor";
-    const response = await fetch(this.#base + path, { method, headers, body, signal }).catch(() => {
+    // The node never redirects, and another program must not send the request elsewhere.
+    const response = await fetch(`http://127.0.0.1:${port}${path}`, { method, headers, body, signal, redirect: "manual" }).catch(() => {
       throw notRunning(this.#home);
     });
-    if (response.ok) return response;
-    if (response.status === 401) throw notRunning(this.#home);  // another home's node has this port now
-    const reply = await response.json().catch(() => ({}));
+    const isAccepted = proof === null || response.headers.get("moot-proof") === proof;
+    if (response.ok && isAccepted) return response;
+    if (!isAccepted) await Promise.allSettled([response.body?.cancel()]);  // This closes the connection, which may be broken already.
+    if (response.ok || response.status === 401) throw notRunning(this.#home);  // another program, or another home's node, has this port now
+    const reply = isAccepted ? await response.json().catch(() => ({})) : {};
     throw new Refused(reply.rule ?? "answer", reply.message ?? `Another program answers on the node's port (status ${response.status}). Restart the node: moot node stop, then: moot node start`);
   }
 }

@@ -19,6 +19,7 @@ from node.api.app import build_application
 from node.api.server import open_listener, serve
 from node.cli.actions.node_start import show_log_check
 from node.client import Client
+from node.client.connection import NodeAccess
 from node.engine.councils import state_cache
 from node.engine.home.config import Config
 from node.engine.home.snapshot import create_snapshot_folder, write_snapshot
@@ -35,12 +36,12 @@ class OfflineClient(Client):
     """
 
     def __init__(self, config: Config, port: int, token: str, check_unchanged: Callable[[], None]) -> None:
-        self._address = (port, token)
+        self._address = NodeAccess(port, token)
         self.check_unchanged = check_unchanged
         super().__init__(config)
 
     def _find_node(self) -> None:
-        self.port, self._token = self._address
+        self._access = self._address
 
     def wait(self, council: str | None, look: Callable[[], _T | None], seconds: float | None) -> _T:
         if (result := look()) is None:

@@ -14,6 +14,7 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import print_notes
 from node.client import Client
+from node.engine.home.config import Config
 from node.errors import Refused
 
 MAY_OFFER_NODE: Final = "folkmoot.may-offer-node"
@@ -36,9 +37,12 @@ def _note_node_needed() -> None:
 class StoredLogClient(Client):
     """Answers from a snapshot of the log, which it loads at the first request. It refuses all that needs a node."""
 
-    def _find_node(self) -> None:
-        self.port = 0
+    def __init__(self, config: Config) -> None:
         self._command = click.get_current_context().find_root()
+        super().__init__(config)
+
+    def _find_node(self) -> None:
+        """Leave this to `_load`."""
 
     def _can_answer(self, request: str) -> bool:
         return _READS.fullmatch(request) is not None
@@ -62,9 +66,6 @@ class StoredLogClient(Client):
     ) -> http.client.HTTPResponse:
         if not self.port:
             self._load()
-        if connection.port != self.port:
-            connection.close()
-            connection.port = self.port
         self._check_unchanged()
         try:
             return super()._ask(connection, *args, **more)
@@ -77,8 +78,7 @@ class StoredLogClient(Client):
         client = self._command.with_resource(open_offline_node(self._config, snapshot=True))
         if not self.port:
             print_notes(["Folkmoot is not running here, so what you see may be out of date. Start it: moot node start"])
-        self.port = client.port
-        self._token = client._token
+        self._access = client._access
         self._check_unchanged: Callable[[], None] = client.check_unchanged
 
 

@@ -190,6 +190,16 @@ class Config:
         return self.home / "api.token"
 
     @property
+    def metrics_token_path(self) -> Path:
+        """The file with the token that opens only `/metrics`."""
+        return self.home / "metrics.token"
+
+    @property
+    def run_secrets_path(self) -> Path:
+        """The file with the secrets by which the running node and its clients recognise each other."""
+        return self.home / "run-secrets.json"
+
+    @property
     def run_path(self) -> Path:
         """The file with the process id and the API port of the running node."""
         return self.home / "run.json"

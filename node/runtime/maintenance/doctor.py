@@ -16,6 +16,7 @@ from typing import Any, Final
 
 from msgspec import UNSET
 
+from node.api.token_auth import read_token
 from node.client import HOST, Client, process_of
 from node.client.connection import find_start_progress
 from node.engine.councils.waiting_bundles import BUNDLE_PATTERN
@@ -128,6 +129,14 @@ def _examine_keys(config: Config) -> Iterator[Finding]:
             continue  # The node creates the file when it starts.
         except (Refused, OSError) as error:
             yield build_problem_finding("keys", str(error))
+    try:
+        read_token(config.metrics_token_path)
+    except FileNotFoundError:
+        pass  # The node creates the file when it starts.
+    except (Refused, OSError) as error:
+        yield build_problem_finding(
+            "keys", f"The node starts without a token for Prometheus. Restart it once this is repaired. {error}"
+        )
     unit = find_shared_unit()
     if not names and unit is not None and unit.home == config.home:
         yield build_ok_finding("keys", "No one has a key here. A hall's computer does not need one.")

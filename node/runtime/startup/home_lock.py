@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from node.client import process_of
 from node.client.connection import find_start_progress
 from node.engine.home.config import Config
+from node.engine.home.run_files import remove_run_files
 from node.engine.home.start_progress import remove_start_progress
 from node.errors import Refused
 from node.support import private_files
@@ -48,7 +49,7 @@ def lock_home(config: Config) -> Iterator[int | None]:
             ) from None
         last_pid = os.read(descriptor, 20)
         os.ftruncate(descriptor, 0)
-        config.run_path.unlink(missing_ok=True)  # A node that was killed leaves this file behind.
+        remove_run_files(config)  # A node that was killed leaves them behind.
         remove_start_progress(config)
         # A killed command leaves its copy of the log, in which erased words would stay.
         private_files.remove_abandoned_folders(config.home)
