@@ -24,6 +24,7 @@ from tests.support.councils.small_councils import World, wire
 from tests.support.services.tls_certificates import create_certificate
 
 OLD, NEW = "mill.gate.test", "mill.beside.test"
+PROXIED = "mill.proxy.test"
 
 
 def request_page(port: int, name: str, host: str) -> tuple[int, str]:
@@ -40,6 +41,12 @@ def request_page(port: int, name: str, host: str) -> tuple[int, str]:
         response = phone.getresponse()
         response.read()
         return response.status, certificate
+
+
+def request_as_proxy(port: int, headers: dict[str, str]) -> int:
+    with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as proxy:
+        proxy.request("GET", "/check", headers={"host": PROXIED, **headers})
+        return proxy.getresponse().status
 
 
 @pytest.mark.slow
@@ -62,8 +69,10 @@ async def test_every_leased_name_is_also_served_locally(tmp_path: Path, monkeypa
         tmp_path / "hall" / "gate.json", msgspec.json.encode({"edition": 1, "holds": {"loans": leases}})
     )
     monkeypatch.setattr(socket, "getaddrinfo", resolve_offline)
-    (port,) = free_ports(1)
-    settings = Settings(listen=("/ip4/127.0.0.1/tcp/0",), mdns=False, api_port=0, hall_port=0, hall_indoors=port)
+    port, local_port = free_ports(2)
+    settings = Settings(
+        listen=("/ip4/127.0.0.1/tcp/0",), mdns=False, api_port=0, hall=PROXIED, hall_port=local_port, hall_indoors=port
+    )
     async with trio.open_nursery() as nursery:
         await nursery.start(partial(serve, Config(tmp_path, settings)))
         while True:
@@ -77,4 +86,7 @@ async def test_every_leased_name_is_also_served_locally(tmp_path: Path, monkeypa
             assert (status, seen) == (403, certificate), "strangers are told that this is for members"
         with pytest.raises(ssl.SSLError):
             await trio.to_thread.run_sync(request_page, port, "other.test", "other.test")
+        status = await trio.to_thread.run_sync(request_as_proxy, local_port, {"x-forwarded-for": "127.0.0.2"})
+        assert status == 200, "phones need the proxy's address to move their keys to the gateway's"
+        assert await trio.to_thread.run_sync(request_as_proxy, local_port, {}) == 421
         nursery.cancel_scope.cancel()

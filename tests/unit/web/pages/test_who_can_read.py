@@ -73,7 +73,7 @@ async def test_behind_a_proxy_codes_are_long_and_pages_promise_no_privacy(tmp_pa
         digits = (await pages.press(ADA, "/letters", body))[1]["digits"]
         texts = [await pages.page(ADA, path) for path in (proposal, f"/letters/{digits}")]
         texts.append(await read_invitation(pages, world, letter))
-        notifications = await pages.page(ADA, "")
+        notifications = await pages.page(ADA, "/me?show=notifications")
     assert len(digits) == (12 if has_proxy else 9)
     assert ("through any company" in notifications) != has_proxy
     for text in texts:
