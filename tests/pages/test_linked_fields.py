@@ -27,7 +27,7 @@ def test_a_line_is_repeated_while_it_does_not_fit(hall, phones, page, name):
     ben.goto(f"{hall.path}/{page}?{urlencode({name: LONG})}")
     if page == "hours":
         ben.locator("label:has([name=did])").first.click()
-    whole = ben.locator("[data-whole]")
+    whole = ben.locator("[data-full-text]")
     assert LONG in whole.evaluate("(box) => getComputedStyle(box, '::after').content")
     ben.locator(f"#{name}").fill("Flowers")
     expect(whole).to_have_count(0)

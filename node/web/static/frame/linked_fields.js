@@ -5,8 +5,8 @@ const listFields = () => /** @type {NodeListOf<HTMLInputElement>} */ (document.q
 
 function showWholeTexts() {
   for (const field of listFields()) {
-    if (field.scrollWidth > field.clientWidth) field.parentElement?.setAttribute("data-whole", field.value);
-    else field.parentElement?.removeAttribute("data-whole");
+    if (field.scrollWidth > field.clientWidth) field.parentElement?.setAttribute("data-full-text", field.value);
+    else field.parentElement?.removeAttribute("data-full-text");
   }
 }
 
