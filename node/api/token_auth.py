@@ -60,7 +60,7 @@ def read_token(path: Path) -> str:
     Raises `Refused` if other users can read the file too, or if it contains no token.
     """
     if path.is_fifo():  # Reading it would wait forever.
-        raise Refused("private-kind", f"{path} is a pipe, but has to be a file. Delete it, and restart the node.")
+        raise Refused("token", f"{path} is a pipe, but has to be a file. Delete it, and restart the node.")
     token = private_files.read(path).decode("latin-1").strip()
     if not _TOKEN.fullmatch(token):
         raise _EmptyTokenFile("token", f"{path} contains no token. Restart the node, which creates a new one.")
