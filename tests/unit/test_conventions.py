@@ -123,6 +123,7 @@ PLAIN_NURSERY_FILES: dict[str, str] = {
     "node/support/isolated_tasks.py": "it is what guards the others",
     "node/views/queries/event_stream.py": "both tasks belong to one answer, and what fails there ends it",
     "node/features/meeting/room_pages.py": "both waits belong to one page's stream, and what fails there ends it",
+    "node/web/server/visitor_turns.py": "both waits belong to one request, and what fails there ends it",
     "node/engine/councils/signature_pool.py": "reads the answers of one examiner, whose end its other task must hear of",
     "node/runtime/gateway/byte_relay.py": "both ways of one phone's connection, which end together",
     "node/runtime/hosting/rooms.py": "without the process that starts rooms, the node has to start again",
