@@ -1,5 +1,6 @@
 """A random form with tick boxes and remarks is counted with its true totals, or refused."""
 
+import re
 from collections import Counter
 from collections.abc import Sequence
 from random import Random
@@ -41,6 +42,58 @@ def test_nearly_all_forms_without_commas_in_options_are_counted(several: float) 
 @pytest.mark.parametrize("several", [0, 0.2, 0.7])
 def test_commas_in_options_give_no_wrong_totals(several: float) -> None:
     assert sum(count_forms(options, several, 30) for options in COMMA_OPTIONS) > 0
+
+
+ADVISED_OPTIONS = (
+    PLAIN_OPTIONS,
+    ("Tuesday", "Friday", "Saturday 10am", "Sunday 3pm", "Monday", "other"),
+    ("Pizza", "Salad", "Soup", "Rice", "something vegan", "other"),
+    ("Mon | 18:00", "Tue | 18:00", "Wed | 19:00", "Thu | 19:00", "Online", "Later"),
+    ("Children < 6", "Students", "People > 65", "Carers", "Mill → Quay", "Bar/Café"),
+    *COMMA_OPTIONS,
+)
+
+
+def count_cells(cells: list[str]) -> Counter[str]:
+    rows = [(line, [cell]) for line, cell in enumerate(["Which?", *cells], 1)]
+    (election,) = read_table(rows, question="Which", ballots="approvals").elections
+    assert isinstance(election, ApprovalElection)
+    return Counter(election.candidates[number] for _, ticks in election.ballots for number in ticks)
+
+
+def follow_advice(cells: list[str], votes: list[list[str]]) -> Counter[str]:
+    """Correct the cells that each refusal names, in place, until they are counted. Return the totals."""
+    while True:
+        try:
+            return count_cells(cells)
+        except Malformed as refusal:
+            message = refusal.message
+        named = re.search("'(.+?)…?' may be one name or two", message)
+        assert named, message
+        rows = [row for row, cell in enumerate(cells) if named[1] in cell and not cell.endswith(";")]
+        assert rows, f"nothing is left to correct: {message}"
+        for row in rows:
+            cells[row] = "; ".join(votes[row]) + ";"
+
+
+@pytest.mark.parametrize("forms", [20, pytest.param(200, marks=pytest.mark.exhaustive)])
+def test_following_the_advice_of_each_refusal_gives_the_true_totals(forms: int) -> None:
+    corrected = 0
+    for options in ADVISED_OPTIONS:
+        for seed in range(forms):
+            rng = Random(seed)
+            sizes = rng.choices([1, 1, 2, 3], k=rng.randint(6, 25))
+            votes = [sorted(rng.sample(options, size), key=options.index) for size in sizes]
+            expected = Counter(name for vote in votes for name in vote)
+            saved = [", ".join(vote) for vote in votes]
+            cells = saved.copy()
+            totals = follow_advice(cells, votes)
+            if cells != saved:
+                corrected += 1
+                assert totals == expected, cells
+            if not any("," in name for name in options):
+                assert follow_advice([cell.replace(",", ";") for cell in saved], votes) == expected, saved
+    assert corrected > forms
 
 
 def test_a_reader_that_splits_at_every_comma_is_found(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -52,26 +52,32 @@ def split_at_commas(text: str) -> list[str]:
 
 
 def split_comma_lists(
-    texts: Sequence[tuple[int, str]], declared: set[str], *, has_other_separator: bool
+    texts: Sequence[tuple[int, str]], declared: set[str], *, other_lists: Sequence[Sequence[str]]
 ) -> tuple[dict[str, list[str]], tuple[str, ...]]:
     """Return the names in each text of a column, and notes for the user. Raise `Malformed` if a comma is unclear.
 
     texts: each with the number of its line.
     declared: the texts that are known to be one name.
-    has_other_separator: whether some cells separate names in another way, such as with semicolons.
+    other_lists: the texts of each cell, as other signs than commas separate them. Cells that may have been corrected by
+        hand are left out, since they do not show how the form separates names.
     """
     parts = {text: split_at_commas(text) for _, text in texts}
     column = _Neighbours(parts[text] for _, text in texts)
     inner = {pair for text in declared for pair in _list_pairs(parts[text])}
-    if has_other_separator and not any(map(column.is_between_names, column.pairs.keys() - inner)):
-        return {text: [text] for text in parts}, ()
-    inner |= set(filter(column.is_within_name, column.pairs))
     undecided = column.pairs.keys() - inner
-    with_comma = [text for _, text in texts if not undecided.isdisjoint(_list_pairs(parts[text]))]
-    if 0 < len(with_comma) * 2 < len(texts) and all(map(column.is_inseparable, undecided)):
-        note = f"'{shorten_text(with_comma[0])}' was counted as one name. If it is two, write a semicolon between them in each cell."
-        return {text: [text] for text in parts}, (note,)
-    unclear = column.find_unclear(undecided)
+    if _has_other_separator(other_lists) and not any(column.is_beginning(tail) for _, tail in undecided):
+        return {text: [text] for text in parts}, ()
+    if declared or any(len(listed) > 1 for listed in other_lists):
+        # Corrections remove the very cells that showed how commas are used, so wording and frequency prove nothing.
+        unclear = {pair for pair in undecided if not column.is_between_names(pair)}
+    else:
+        inner = set(filter(column.is_within_name, column.pairs))
+        undecided -= inner
+        with_comma = [text for _, text in texts if not undecided.isdisjoint(_list_pairs(parts[text]))]
+        if 0 < len(with_comma) * 2 < len(texts) and all(map(column.is_inseparable, undecided)):
+            note = f"'{shorten_text(with_comma[0])}' was counted as one name. If it is two, write a semicolon after each name, in all cells like this one."
+            return {text: [text] for text in parts}, (note,)
+        unclear = column.find_unclear(undecided)
     names = {text: _join_parts(parts[text], inner) for text in parts}
     whole = {_get_key(found[0]) for found in names.values() if len(found) == 1}
     notes: dict[_Pair, str] = {}
@@ -94,13 +100,24 @@ def split_comma_lists(
     return names, tuple(notes.values())
 
 
-def check_slashes(cells: Sequence[tuple[int, str]]) -> None:
-    """Raise `Malformed` if a slash may belong to a name, as in ``Bar/Café``. Each cell comes with its line."""
-    column = _Neighbours(cell.split("/") for _, cell in cells)
-    for line, cell in cells:
-        for head, tail in pairwise(cell.split("/")):
-            if column.is_closed((_get_key(head), _get_key(tail))):
-                _refuse(line, f"{head}/{tail}".strip(), [head, tail])
+def _has_other_separator(lists: Sequence[Sequence[str]]) -> bool:
+    """Return whether two neighbours in a list also occur apart, unlike the halves of a voter's own sentence."""
+    column = _Neighbours(lists)
+    return not all(map(column.is_attached, column.pairs))
+
+
+def check_separator(cells: Sequence[tuple[int, str]], sign: re.Pattern[str], *, is_doubtful: bool) -> None:
+    """Raise `Malformed` if a sign may belong to a name, as in ``Bar/Café`` or ``Wed | 19:00``.
+
+    cells: each with the number of its line.
+    is_doubtful: whether the column has another separator too, so that this sign is unclear wherever it stands.
+    """
+    column = _Neighbours(sign.split(cell) for _, cell in cells)
+    # The shortest cell is the clearest example.
+    for line, cell in sorted(cells, key=lambda entry: len(entry[1])):
+        for between, (head, tail) in zip(sign.findall(cell), pairwise(sign.split(cell)), strict=True):
+            if is_doubtful or column.is_closed((_get_key(head), _get_key(tail))):
+                _refuse(line, f"{head}{between}{tail}".strip(), [head, tail], between.strip())
 
 
 class _Neighbours:
@@ -123,6 +140,10 @@ class _Neighbours:
                 self._after[head].add(tail)
                 self._before[tail].add(head)
         self._name_ends = _find_name_ends(self._after, self._before)
+
+    def is_beginning(self, part: str) -> bool:
+        """Return whether some list begins with this part."""
+        return _EDGE in self._before[part]
 
     def is_closed(self, pair: _Pair) -> bool:
         """Return whether nothing in the column shows that a name ends at this comma."""
@@ -213,12 +234,12 @@ def _join_parts(parts: Sequence[str], inner: set[_Pair]) -> list[str]:
     return [name.strip() for name in names]
 
 
-def _refuse(line: int, text: str, parts: Sequence[str]) -> NoReturn:
+def _refuse(line: int, text: str, parts: Sequence[str], sign: str = ",") -> NoReturn:
     name = shorten_text(text)
     separated = shorten_text("; ".join(part.strip() for part in parts))
     raise_file_error(
         line,
         "table.comma",
         f"'{name}' may be one name or two; write a semicolon after each name, in all cells like this one: '{name};' for "
-        f"one name, or '{separated};' for two.",
+        f"one name, or '{separated};' for two. If no name contains '{sign}', replace every '{sign}' in the column with ';'.",
     )

@@ -12,7 +12,7 @@ from protocol.counting.elections import ApprovalElection, Election, RankedElecti
 from ..election_file import cut_at_gaps, skip_gaps
 from .candidate_names import CandidateNames
 from .cell_marks import BallotKind, BallotRow, TableBallots
-from .comma_lists import check_slashes, split_at_commas, split_comma_lists
+from .comma_lists import check_separator, split_at_commas, split_comma_lists
 from .none_of_the_above import remove_empty_choices
 from .yes_no_words import Tick, is_blank, is_overvote, parse_tick
 
@@ -22,9 +22,12 @@ _EQUALITY_SIGN = re.compile(r"[/=&+\n]")
 """The signs that people write between two names that share a place."""
 _SEPARATORS = (">", ";", "\n", "|", ",", "/")
 _OTHER_SEPARATOR = re.compile(r"[;\n|]")
+_SIGNS_IN_NAMES = {">": re.compile(f"{_ARROW.pattern}|>"), "|": re.compile(r"\|"), "/": re.compile("/")}
+"""The separators, besides the comma, that also occur within names."""
 _SIGN_OF_NUMBER = re.compile(r"(?<=\d)/(?=\d)|^>|(?<=[,;]) ?>(?=\W{0,3}\d)")
 """A sign that does not separate names, as in ``9/1/2027`` and ``> €50``."""
 _NUMBER_PREFIX = re.compile(r"(\d{1,3})(?![.:]\d)[.):] *(?=\S)")
+_NUMBER_IN_LIST = re.compile(rf"(?<![^\s>;|,/]){_NUMBER_PREFIX.pattern}")
 _NUMBERED_NAME = re.compile(r"(?:^|(?<=\s))(\d{1,2})[.):]\s*(?=[^\s\d])")
 
 
@@ -107,14 +110,38 @@ def find_separator(cells: Sequence[str]) -> str:
     return next((separator for separator in _SEPARATORS[:-2] if any(separator in cell for cell in cells)), "")
 
 
-def split_names(cell: str, separator: str) -> list[str]:
-    """Split a cell into names at ``separator``. A comma within brackets or a number belongs to the name."""
+def split_names(cell: str, separator: str, *, has_places: bool = True) -> list[str]:
+    """Split a cell into names at ``separator``. A comma within brackets or a number belongs to the name.
+
+    has_places: whether the numbers in ``1. Ann; 2. Bo`` are places, and not parts of the names.
+    """
     if is_blank(cell):
         return []
     if not separator:
-        return _split_numbered_line(cell)
+        return _split_numbered_line(cell) if has_places else [cell]
     parts = split_at_commas(cell) if separator == "," else cell.split(separator)
-    return _sort_numbered_names([part.strip() for part in parts if part.strip()])
+    names = [part.strip() for part in parts if part.strip()]
+    return _sort_numbered_names(names) if has_places else names
+
+
+def _has_places(cells: Sequence[str], wanted: BallotKind | None) -> bool:
+    """Return whether the numbers before the names in a column are the voters' places, and not parts of the options."""
+    lists = [numbered for cell in cells if (numbered := _list_numbered_names(cell))]
+    entries = {entry for numbered in lists for entry in numbered}
+    has_fixed_numbers = len(entries) in (len({number for number, _ in entries}), len({name for _, name in entries}))
+    if all(len(numbered) == 1 for numbered in lists) or (has_fixed_numbers and wanted == "approvals"):
+        return False
+    has_first = [any(number == 1 for number, _ in numbered) for numbered in lists]
+    if has_fixed_numbers or wanted == "approvals":
+        return all(has_first)
+    return sum(has_first) * 2 > len(lists)
+
+
+def _list_numbered_names(cell: str) -> list[tuple[int, str]]:
+    """Return the number and the casefolded name of each entry such as ``2. Bo``, whatever separates the entries."""
+    _, *pieces = _NUMBER_IN_LIST.split(cell)
+    names = [piece.strip(" " + "".join(_SEPARATORS)).casefold() for piece in pieces[1::2]]
+    return list(zip(map(int, pieces[::2]), names, strict=True))
 
 
 def _split_numbered_line(cell: str) -> list[str]:
@@ -145,30 +172,31 @@ def _sort_numbered_names(parts: list[str]) -> list[str]:
 def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind | None) -> TableBallots:
     """Read ballots from a single column in which each cell lists a voter's candidates, such as ``Ann; Bo``.
 
-    Raises `Malformed` if a comma may be part of a name.
+    Raises `Malformed` if a separator may be part of a name.
 
     wanted: the type of ballots, if the user has specified it.
     """
-    cells = normalize_arrows([vote.cells[0] for vote in votes])
-    votes = [vote._replace(cells=(cell,)) for vote, cell in zip(votes, cells, strict=True)]
     votes, notes = remove_empty_choices(_unify_answers(votes))
-    separator = find_separator([vote.cells[0] for vote in votes if not is_blank(vote.cells[0])])
-    if separator == "/" and any(vote.cells[0].endswith(";") for vote in votes):
-        separator = ";"
-    if separator == "/":
-        check_slashes([(vote.line, vote.cells[0]) for vote in votes])
+    cells = normalize_arrows([vote.cells[0] for vote in votes])
+    has_places = _has_places(cells, wanted)
+    separator = _choose_separator(votes, wanted, has_places=has_places)
     if separator == ">":
-        rows = [[split_names(tier, "=") for tier in split_names(vote.cells[0], ">")] for vote in votes]
+        rows = [
+            [split_names(tier, "=", has_places=has_places) for tier in split_names(cell, ">", has_places=has_places)]
+            for cell in cells
+        ]
     else:
-        rows, comma_notes = _split_lists(votes, separator, wanted)
+        rows, comma_notes = _split_lists(votes, separator, wanted, has_places=has_places)
         notes = (*notes, *comma_notes)
+    if has_places:
+        rows = [_remove_only_place(row) for row in rows]
     single_names = {row[0][0].casefold() for row in rows if [len(tier) for tier in row] == [1]}
     for row in rows:
         for tier in row:
             if len(tier) == 1 and (separator == ">" or "," not in tier[0]):
                 tier[:] = _split_shared_place(tier[0], single_names)
     numbered = [_NUMBERED_NAME.match(vote.cells[0]) for vote in votes if not is_blank(vote.cells[0])]
-    if sum(match is not None for match in numbered) * 2 > len(numbered):
+    if has_places and sum(match is not None for match in numbered) * 2 > len(numbered):
         # "1. Ann, 2. Bo" is an order, like "Ann > Bo".
         separator = ">"
     names = CandidateNames(
@@ -181,40 +209,84 @@ def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind |
     return _build_listed_ballots(names, ballots, title, wanted, separator)._replace(notes=(*notes, *names.notes))
 
 
+def _remove_only_place(row: list[list[str]]) -> list[list[str]]:
+    """Return the ballot ``1. Ann`` without its number, and any other ballot unchanged."""
+    if [len(tier) for tier in row] != [1]:
+        return row
+    match = _NUMBER_PREFIX.match(row[0][0])
+    return [[row[0][0][match.end() :]]] if match and int(match[1]) == 1 else row
+
+
+def _choose_separator(votes: Sequence[BallotRow], wanted: BallotKind | None, *, has_places: bool) -> str:
+    """Return the separator of a column. Raise `Malformed` if it may be part of a name; commas are checked later.
+
+    A cell that ends with a semicolon declares its names. It does not show what separates those in other cells.
+    """
+    filled = [(vote.line, vote.cells[0]) for vote in votes if not is_blank(vote.cells[0])]
+    cells = normalize_arrows([cell for _, cell in filled])
+    declared = {name.strip() for _, cell in filled if cell.endswith(";") for name in cell.split(";")}
+    rest = [(line, cell) for line, cell in filled if not cell.endswith(";") and cell not in declared]
+    if wanted != "approvals" and find_separator(cells) == ">":
+        is_usual = sum(">" in cell for cell in cells) * 2 >= len(cells)
+        if is_usual or (wanted == "rankings" and not declared):
+            return ">"
+    if not rest:
+        return ";"
+    separator = find_separator(normalize_arrows([cell for _, cell in rest]))
+    signs = [separator, "|"] if separator == "," else [separator]
+    without_slash = sum("/" not in _SIGN_OF_NUMBER.sub("", cell) for _, cell in rest)
+    if declared and without_slash < len(rest) and without_slash * 2 <= len(filled):
+        # Before the corrections, the slash may have been the separator.
+        signs.append("/")
+    for sign in signs:
+        if sign in _SIGNS_IN_NAMES and not has_places:
+            others = "[;,]" if sign == ">" and wanted == "approvals" else ";"
+            check_separator(rest, _SIGNS_IN_NAMES[sign], is_doubtful=any(re.search(others, cell) for cell in cells))
+    if declared and not separator:
+        return ","
+    return separator
+
+
 def _split_lists(
-    votes: Sequence[BallotRow], separator: str, wanted: BallotKind | None
+    votes: Sequence[BallotRow], separator: str, wanted: BallotKind | None, *, has_places: bool
 ) -> tuple[list[list[list[str]]], tuple[str, ...]]:
     """Return the names on each ballot, grouped by rank, and notes for the user.
 
     Names between commas share a rank, unless commas are the column's separator. In a cell that ends with a semicolon,
     all commas belong to names.
     """
-    cells = [(vote, _split_except_at_commas(vote.cells[0], separator)) for vote in votes]
-    is_usual = sum(";" in vote.cells[0] for vote in votes) * 2 > len(votes)
-    declared = {
-        text for vote, texts in cells for text in texts if vote.cells[0].endswith(";") or (is_usual and len(texts) > 1)
-    }
+    cells = [(vote, _split_except_at_commas(vote.cells[0], separator, has_places=has_places)) for vote in votes]
+    corrected = {text for vote, texts in cells if vote.cells[0].endswith(";") for text in texts}
+    cells = [(vote, [vote.cells[0]] if vote.cells[0] in corrected else texts) for vote, texts in cells]
+    is_usual = sum(";" in vote.cells[0] and not vote.cells[0].endswith(";") for vote in votes) * 2 > len(votes)
+    declared = corrected | {text for _, texts in cells if is_usual and len(texts) > 1 for text in texts}
     names, notes = split_comma_lists(
         [(vote.line, text) for vote, texts in cells for text in texts],
         declared,
-        has_other_separator=bool(declared) or any(len(texts) > 1 for _, texts in cells),
+        other_lists=[texts for vote, texts in cells if not vote.cells[0].endswith(";")],
     )
     rows = []
     for _, texts in cells:
         tiers = [names[text] for text in texts if names[text]]
         if separator == "," or (not separator and wanted == "rankings"):
             tiers = [[name] for tier in tiers for name in tier]
-        rows.append([[name for text in tier for name in split_names(text, "")] for tier in tiers])
+        rows.append(
+            [[name for text in tier for name in split_names(text, "", has_places=has_places)] for tier in tiers]
+        )
     return rows, notes
 
 
-def _split_except_at_commas(cell: str, separator: str) -> list[str]:
+def _split_except_at_commas(cell: str, separator: str, *, has_places: bool) -> list[str]:
     """Split a cell where a name certainly ends. That is only so at a comma if the names are numbered."""
+    if cell.endswith(";"):
+        return split_names(cell, ";", has_places=has_places)
+    if has_places and not separator and len(split_at_commas(cell)) == len(_list_numbered_names(cell)):
+        separator = ","
     if separator != ",":
-        return split_names(cell, separator)
+        return split_names(cell, separator, has_places=has_places)
     if other := _OTHER_SEPARATOR.search(cell):
-        return split_names(cell, other[0])
-    names = split_names(cell, ",")
+        return split_names(cell, other[0], has_places=has_places)
+    names = split_names(cell, ",", has_places=has_places)
     has_lost_numbers = names != [part.strip() for part in split_at_commas(cell)]
     return names if has_lost_numbers or not names else [cell]
 

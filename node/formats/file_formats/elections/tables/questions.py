@@ -88,7 +88,7 @@ def list_questions(heading: Row, rows: list[Row], ballots: BallotKind | None) ->
             column: [row[column] for _, row in rows if column < len(row) and not is_blank(row[column])]
             for column, _ in group.columns
         }
-        in_group = _find_place_columns(line, group, cells)
+        in_group = _find_place_columns(line, group, cells, ballots)
         rest = _remove_used_columns(group.columns, in_group)
         if in_group and not group.question:
             # Beside names in order of preference, a number is not a grade but a district or a flat.
@@ -193,7 +193,9 @@ def _is_true_for_most(cells: list[str], predicate: Callable[[str], object]) -> b
     return sum(map(bool, map(predicate, cells))) * 2 > len(cells)
 
 
-def _find_place_columns(line: int, group: ColumnGroup, cells: _Cells) -> list[TableQuestion]:
+def _find_place_columns(
+    line: int, group: ColumnGroup, cells: _Cells, ballots: BallotKind | None
+) -> list[TableQuestion]:
     """Interpret columns such as ``First choice`` and ``Second choice``, whose cells name candidates, as rankings.
 
     Returns one question for each office that is elected, or an empty list if ``group`` has no such columns.
@@ -225,6 +227,8 @@ def _find_place_columns(line: int, group: ColumnGroup, cells: _Cells) -> list[Ta
         if len(columns) == 1 and _has_lists(columns[0][1], cells[columns[0][0]]):
             continue
         names = [cell for column, _ in columns for cell in cells[column]]
+        if len(columns) == 1 and _may_have_ticks(columns[0][1], names, ballots):
+            continue
         if len(names) > 2 and all(parse_number(cell) is not None for cell in names) and not _has_repeated_names(names):
             # Votes can name candidates by number, but then the numbers would repeat.
             raise_file_error(
@@ -247,6 +251,13 @@ def _find_place_columns(line: int, group: ColumnGroup, cells: _Cells) -> list[Ta
                 TableQuestion(title, columns, 0, partial(read_place_columns, places, title=group.question))
             )
     return questions
+
+
+def _may_have_ticks(label: str, cells: list[str], ballots: BallotKind | None) -> bool:
+    """Return whether a lone column is a question such as ``What do we repair first?``, and not a first place."""
+    if ballots == "approvals" or _has_several_ticks(cells):
+        return True
+    return _QUESTION_HEADING.search(label) is not None and _has_repeated_names(cells)
 
 
 def _has_lists(label: str, cells: list[str]) -> bool:

@@ -61,3 +61,31 @@ def test_a_named_column_is_counted_whatever_it_looks_like() -> None:
     assert describe_ballots(read_text_table(build_table(["18:00", "19:00"], "Time"), question="Time"))[0] == "18:00"
     text = "Which fee?,How many days?\n50,20\n100,30\n50,30\n"
     assert describe_ballots(read_text_table(text, question="fee")) == ["50", "100", "50"]
+
+
+@for_each_row("cell", ["Friday; Saturday 10am;", "Friday; Saturday 10am", "Any day; I do not mind"])
+def test_a_semicolon_in_one_cell_does_not_join_the_ticks_in_others(cell: str) -> None:
+    with pytest.raises(Malformed, match="'Tuesday, Saturday 10am' may be one name or two"):
+        read_ticks([cell, "Tuesday, Saturday 10am", "Friday", "Friday", "Saturday 10am"])
+
+
+def test_corrected_cells_do_not_turn_other_rankings_into_ties() -> None:
+    file = read_text_table(build_table(["Ann; Bo;", "Ann; Bo;", "Bo, Ann"]), ballots="rankings")
+    assert describe_ballots(file)[-1] == "Bo > Ann"
+
+
+def test_a_question_with_the_word_first_can_have_ticks() -> None:
+    file = read_text_table(build_table(["Roof", "Door", "Roof;Door", "Roof"], "What do we repair first?"))
+    assert describe_ballots(file)[2] == "Door + Roof"
+
+
+def test_numbers_are_removed_from_all_cells_or_from_none() -> None:
+    assert read_ticks(["1. Roof;2. Shed", "2. Shed", "1. Roof"]) == ["1. Roof + 2. Shed", "2. Shed", "1. Roof"]
+    assert read_ticks(["1. Ann;2. Bo", "1. Bo;2. Ann", "1. Bo"]) == ["Ann + Bo", "Ann + Bo", "Bo"]
+
+
+@for_each_row("cell", ["Wed | 19:00", "People > 65", "Mill → Quay"])
+def test_a_sign_within_an_option_does_not_split_it(cell: str) -> None:
+    with pytest.raises(Malformed, match="may be one name or two"):
+        read_ticks([cell, cell, "Zoo"])
+    assert read_ticks([f"{cell};", cell, "Zoo"]) == [cell, cell, "Zoo"]
