@@ -25,6 +25,9 @@ _T = TypeVar("_T")
 
 _MAX_SECONDS: Final = 300
 _MAX_BYTES: Final = 1 << 30
+_MAX_READERS: Final = 2
+"""Caps the memory of all readers together. With only one, a single slow file would keep everyone waiting."""
+_READERS: Final = trio.lowlevel.RunVar[trio.CapacityLimiter]("upload_readers")
 _WORKER_PROGRAM: Final = (
     "import sys; sys.path[:] = sys.argv[1:]; from node.support.upload_worker import main; main({}, {})"
 )
@@ -35,9 +38,17 @@ async def read_upload(read: Callable[_P, _T], *args: _P.args, **kwargs: _P.kwarg
     """Return the result of `read`. Raise its `Malformed`, or one with the rule `file.size` if it exceeds a limit.
 
     The function, its arguments and its result are pickled. If no process can run this version of the program, `read`
-    runs in a thread, without limits.
+    runs in a thread, without limits. Either way, it waits while `_MAX_READERS` other files are being read.
     """
-    call = partial(read, *args, **kwargs)
+    readers = _READERS.get(None)
+    if readers is None:
+        readers = trio.CapacityLimiter(_MAX_READERS)
+        _READERS.set(readers)
+    async with readers:
+        return await _run_reader(partial(read, *args, **kwargs))
+
+
+async def _run_reader(call: Callable[[], _T]) -> _T:
     if not sys.executable or has_program_changed():
         return await trio.to_thread.run_sync(call)
     program = _WORKER_PROGRAM.format(_MAX_SECONDS, _MAX_BYTES)

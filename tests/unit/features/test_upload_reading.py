@@ -2,9 +2,12 @@
 
 import json
 import sys
+import threading
 from pathlib import Path
 
 import pytest
+import trio
+import trio.testing
 
 from node.features.order.price_list import parse_price_list
 from node.formats.file_formats.archives import entry
@@ -56,6 +59,18 @@ async def test_a_file_that_takes_too_long_is_refused(monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(upload_reading, "_MAX_SECONDS", 0.5)
     with pytest.raises(Malformed, match="too much to be read"):
         await read_upload(read_source, [("a.md", b"# a" + b" " * 200_000 + b"b")])
+
+
+async def test_only_two_files_are_read_at_once_and_the_others_wait(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(sys, "executable", None)
+    finish = threading.Event()
+    async with trio.open_nursery() as nursery:
+        for _ in range(5):
+            nursery.start_soon(read_upload, finish.wait)
+        await trio.testing.wait_all_tasks_blocked()
+        reading = trio.to_thread.current_default_thread_limiter().borrowed_tokens
+        finish.set()
+    assert reading == 2
 
 
 async def test_errors_reach_the_node_with_their_details() -> None:
