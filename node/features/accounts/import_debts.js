@@ -45,7 +45,7 @@ export async function listPeople(_, __, formData) {
 }
 
 export async function listWrite(context, { text }) {
-  const description = [...text.replace("{file}", byId("file").elements.file.files[0].name)].slice(0, 200).join("");
+  const description = [...text.replace("{file}", () => byId("file").elements.file.files[0].name)].slice(0, 200).join("");
   const items = preview.debts.map(({ who, whom, amount, unit, mark }) => {
     const body = { day: preview.day, unit, lines: lines(account("member", whom), account("member", who), amount), text: 0, heading: preview.heading, mark: unhex(mark) };
     return [mark, ["book.entry", body, { texts: [description] }]];

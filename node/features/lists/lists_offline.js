@@ -8,6 +8,7 @@ export const listItem = { kind: "list.add" };
 export const listMark = {
   kind: "list.mark",
   isToggle: true,
+  areOpposite: (earlier, later) => ["taken free", "free taken"].includes(`${earlier.state} ${later.state}`),
   isForm: (dataset, on) => dataset.item === on,
   showTick(form, { state }) {
     const tick = form.querySelector("[aria-pressed]");

@@ -15,7 +15,7 @@ function updateSummary(row) {
   const [name, price, pack, unit] = FIELDS.map((one) => field(row, one).value.trim());
   const summary = row.querySelector("summary");
   const packSize = [pack || 1, formatUnit(unit)].filter(Boolean).join(" ");
-  const costs = pack || unit ? summary.dataset.pack.replace("{pack}", packSize).replace("{price}", price) : price;
+  const costs = pack || unit ? summary.dataset.pack.replace("{pack}", () => packSize).replace("{price}", () => price) : price;
   summary.textContent = name ? [name, costs].filter(Boolean).join(": ") : summary.dataset.new;
 }
 

@@ -210,4 +210,6 @@ export async function clear() {
     for (const name of stored) if (PERSONAL_NAMES.test(name)) store.delete(name);
   });
   await forgetCopies();
+  // Signed votes stay until they are sent, but a hidden one must not name its answer.
+  for (const [name, vote] of await readEntries("vote ")) if (vote?.isSealed) await change(name, (stored) => ({ ...stored, words: "" }));
 }

@@ -10,6 +10,7 @@
 // state, and must stay valid.
 // isText: after an hour, its author has to confirm it.
 // isToggle: a second press undoes the first.
+// areOpposite(earlier, later): limits `isToggle` to such bodies. Any other second press replaces the first.
 // replaces: it replaces a queued one on the same subject.
 // answers: it answers a question, and only the last answer counts. `list` is the body's field with the answers, as
 //   pairs, and `page` the part of the address that leads to the question. With `merges`, queued answers for other

@@ -45,7 +45,7 @@ export function chooseOffice(form, typed) {
   const similar = !exact && Object.values(JSON.parse(form.dataset.known)).find((label) => wanted && (` ${normalise(label)} `.includes(` ${wanted} `) || ` ${wanted} `.includes(` ${normalise(label)} `)));
   if (similar && !told.includes(typed)) {
     form.dataset.warned = JSON.stringify([...told, typed]);
-    throw new Error(form.dataset.like.replace("{task}", similar));
+    throw new Error(form.dataset.like.replace("{task}", () => similar));
   }
   return exact?.[0] ?? typed.normalize();
 }

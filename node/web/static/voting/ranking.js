@@ -11,7 +11,7 @@ for (const row of originalRows) row.firstElementChild.disabled = false;
 
 const nameOf = (row) => row.querySelector("b").textContent;
 const format = (text, row) =>
-  text.replace("{name}", nameOf(row)).replace("{place}", [...order.children].indexOf(row) + 1).replace("{all}", order.children.length);
+  text.replace("{place}", [...order.children].indexOf(row) + 1).replace("{all}", order.children.length).replace("{name}", () => nameOf(row));
 
 function announce(row) {
   liveRegion.textContent = format(row.parentElement === order ? order.dataset.placed : order.dataset.out, row);

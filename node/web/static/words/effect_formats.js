@@ -28,7 +28,7 @@ const ODD_NAME = /[,،;:\p{Cc}"“”„«»⟨\u2028-\u202e\u2066-\u2069]/u;
 
 const spellCode = (bytes, length = 10) => hex(bytes.slice(0, length)).match(/.{4}/g).join("-");
 export const computeCode = async (value) => spellCode(await digestOf(value), 8);
-const quoteLine = (text) => quote(text.replace(/[\u2068\u2069]/g, "").trim().replace(/\s+/g, " ").replace(/["“”„«»]/g, "'"));
+const quoteLine = (text) => quote(text.replace(/[\u200e\u200f]?\u2068|\u2069/g, "").trim().replace(/\s+/g, " ").replace(/["“”„«»]/g, "'"));
 const quoteFound = (text, id) => (text ? quoteLine(text) : wordSentence("unknown title", { code: spellCode(id) }));
 const guard = (name) => (ODD_NAME.test(name) || name === wordSentence("no one") ? quoteLine(name) : name);
 const join = async (names) => (await Promise.all(names)).map(isolate).join(gettext(", ")) || wordSentence("no one");

@@ -1,0 +1,201 @@
+"""A phone loses nothing to a second press, a corrected clock, an interrupted update or another user."""
+
+import time
+
+import pytest
+from playwright.sync_api import expect
+
+from node.engine.home.recovery_words import seed_to_words, words_to_seed
+from protocol.ids import format_operation_id
+from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, drop_response, intercept_next, run_hall
+from tests.pages.messages import send_message
+from tests.pages.other_councils import IDA, JON, KIM, found_council_of_three
+from tests.pages.raw_requests import post_json, sign_in_headers
+from tests.pages.votes import expect_queued
+from tests.support.councils.small_councils import Person
+from tests.support.pages.offline_phones import count_operations, nothing_waits, phone_with_worker, wait_until_cached
+from tests.support.pages.phone_votes import cast_of
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def hall(tmp_path_factory):
+    others = [found_council_of_three("Ash Lane", IDA, JON, KIM)]
+    with run_hall(tmp_path_factory.mktemp("hall") / "home", others=others) as running:
+        running.ash = others[0].council.id
+        yield running
+
+
+@pytest.fixture
+def phones(browser, hall):
+    with Phones(browser, hall.url, copies=0) as made:
+        yield made
+
+
+def open_invitation(phone, hall, inviter, council, label):
+    """Open a new invitation to a council on a phone."""
+
+    key = Person(label)
+    invitation = hall.node.say(inviter, council, "council.invite", {"key": key.key, "uses": 1, "expires": None})
+    letter = {"invitation": format_operation_id(invitation), "seed": key.seed.hex()}
+    reply = post_json(hall, f"/c/{format_operation_id(council)}/letters", letter, **sign_in_headers(hall, inviter))
+    phone.goto(f"{hall.url}/open#{reply.json['digits']}")
+
+
+def read_words(phone):
+    """Return the recovery words that a page shows, once it shows them."""
+
+    expect(phone.locator("#words li")).to_have_count(24)
+    return " ".join(phone.locator("#words li").all_inner_texts())
+
+
+def wait_for_form(phone):
+    """Wait until a press has led to another page, or has ended."""
+
+    expect(phone.locator("form[aria-busy]:not([data-waits])")).to_have_count(0)
+
+
+def dump_storage(phone):
+    """Return all that a browser has stored for the hall as text, with bytes in hex."""
+    return phone.evaluate("""async () => {
+      const { listEntries } = await import(`${STATIC}/browser_storage.js`), { hex } = await import(`${STATIC}/ids.js`);
+      return JSON.stringify(await listEntries(), (_, one) => (one instanceof Uint8Array ? hex(one) : typeof one === "bigint" ? `${one}` : one));
+    }""")
+
+
+def test_the_rescue_page_outlasts_an_interrupted_update(phones, hall):
+    ben = phone_with_worker(phones)
+    wait_until_cached(ben, f"{hall.url}/rescue")
+    phones.aside(ben)
+    (worker,) = ben.context.service_workers
+    # The worker gets a page of another release, whose script cannot be fetched.
+    worker.evaluate("""async () => {
+      const [name] = await caches.keys();
+      const page = new Response('<script src="/static/000000000000/gone.js">', { headers: { whose: name.split(" ")[1] } });
+      await Promise.allSettled([save(`${origin}/updated`, page)]);
+    }""")
+    assert worker.evaluate("async () => (await loadCopy('/rescue'))?.ok")
+
+
+def test_pressing_i_will_bring_it_twice_without_a_connection_still_says_so(phones, hall):
+    hall.node.say(ADA, hall.world.council.id, "list.add", {"to": "bringing", "title": 0}, ["Salad"])
+    ben = phones.of(BEN)
+    ben.goto(f"{hall.path}/list/bringing")
+    ben.context.set_offline(True)
+    for _ in range(2):
+        ben.get_by_role("button", name="I’ll bring it: Salad").click()
+        wait_for_form(ben)
+    ben.context.set_offline(False)
+    ben.reload()
+    nothing_waits(ben)
+    assert count_operations(hall, "list.mark")["list.mark"] > 0
+
+
+def test_waiting_messages_keep_their_order_when_the_clock_is_corrected(phones, hall):
+    ben = phones.of(BEN)
+    ben.goto(hall.proposes(ADA, "A porch swing", "Of oak."))
+    ben.context.set_offline(True)
+    ben.clock.set_system_time(time.time() + 600)
+    send_message(ben, "At six.")
+    ben.clock.set_system_time(time.time())
+    send_message(ben, "No, at seven.")
+    ben.context.set_offline(False)
+    ben.reload()
+    nothing_waits(ben)
+    ben.reload()
+    assert ben.locator(".msg .said").all_inner_texts() == ["At six.", "No, at seven."]
+
+
+def ask_to_join(phones, hall, name):
+    """Return the phone of an applicant to Mill Lane, and her words, which she has not written down."""
+    phone = phones.new()
+    open_invitation(phone, hall, ADA, hall.world.council.id, f"letter for {name}")
+    phone.get_by_label("Your name").fill(name)
+    phone.get_by_role("button", name="Ask to join").click()
+    return phone, read_words(phone)
+
+
+def test_joining_with_old_words_keeps_words_that_are_not_on_paper_yet(phones, hall):
+    dora, unwritten = ask_to_join(phones, hall, "Dora")
+    only_copy = words_to_seed(unwritten).hex()
+    assert only_copy in dump_storage(dora)
+    open_invitation(dora, hall, IDA, hall.ash, "a second letter")
+    dora.get_by_label("Your name").fill("Dora")
+    dora.get_by_text("Were you a member before?").click()
+    dora.get_by_label("Your 24 recovery words").fill(seed_to_words(Person("Dora, years ago").seed))
+    dora.get_by_role("button", name="Ask to join").click()
+    expect(dora.get_by_text("holds other recovery words")).to_be_visible()
+    phones.aside(dora)
+    is_kept = only_copy in dump_storage(dora)
+    assert is_kept, "her only copy of her key in Mill Lane is gone"
+
+
+def test_a_member_is_not_given_the_key_of_an_applicant_who_used_the_same_tablet(phones, hall):
+    tablet, words = ask_to_join(phones, hall, "Emil")
+    read_key = """async () => (await import(`${STATIC}/ids.js`)).personText(
+      (await (await import(`${STATIC}/browser_storage.js`)).kept("device")).publicKey)"""
+    emils = tablet.evaluate(read_key)
+    tablet.goto(f"{hall.url}/phone")
+    tablet.get_by_label("Your 24 recovery words").fill(seed_to_words(CLEO.seed))
+    tablet.get_by_role("button", name="It’s me").click()
+    expect(tablet.locator("#said")).to_contain_text("holds other recovery words")
+    tablet.get_by_role("link", name="Write down your 24").click()
+    assert read_words(tablet) == words
+    number = int(tablet.get_by_text("what is word").inner_text().split()[-1].rstrip("?"))
+    tablet.locator("#word").fill(words.split()[number - 1])
+    with tablet.expect_navigation():
+        tablet.get_by_role("button", name="Yes, I have").click()
+    tablet.goto(f"{hall.url}/phone")
+    tablet.get_by_label("Your 24 recovery words").fill(seed_to_words(CLEO.seed))
+    tablet.get_by_role("button", name="It’s me").click()
+    expect(tablet.locator("#said")).to_contain_text("Someone has asked to join")
+    assert tablet.evaluate(read_key) == emils
+    with tablet.expect_response("**/phones") as enrolled:
+        tablet.get_by_role("button", name="It’s me").click()
+    assert enrolled.value.ok
+    assert enrolled.value.request.post_data_json["device"] != emils
+
+
+def test_a_pin_that_was_typed_for_one_answer_signs_no_other(phones, hall):
+    address = hall.asks("Which soup on Friday?", "approval/1", ["Lentil", "Leek"])
+    cleo = phones.of(CLEO)
+    cleo.goto(f"{hall.path}/paper")
+    cleo.get_by_text("Someone with 24 recovery words").click()
+    cleo.get_by_label("Their 24 recovery words").fill(seed_to_words(BEN.seed))
+    cleo.get_by_label("A 4-digit PIN that only they know").first.fill("1618")
+    cleo.get_by_role("button", name="Help them vote").click()
+    cleo.get_by_role("link", name="Which soup on Friday?").click()
+    cleo.get_by_role("checkbox", name="Leek").check()
+    cleo.get_by_label("Ben reads this and types their PIN.").fill("1618")
+    intercept_next(cleo, "**/operations", drop_response)
+    cleo.get_by_role("button", name="Vote", exact=True).click()
+    expect(cleo.get_by_text(BROKEN)).to_be_visible()
+    cleo.get_by_role("checkbox", name="Lentil").check()  # Ben has gone, and her thumb slips.
+    cleo.get_by_role("button", name="Vote", exact=True).click()
+    wait_for_form(cleo)
+    assert cast_of(hall, address, "Ben")["choice"] == [1]
+
+
+def test_a_hidden_vote_that_stays_after_signing_out_does_not_name_its_answer(phones, hall):
+    address = hall.asks("Which tree?", "approval/1", ["Quince", "Medlar"], hidden=True)
+    ben = phones.of(BEN)
+    ben.goto(address)
+    ben.get_by_role("checkbox", name="Quince").check()
+    ben.context.route("**/operations", lambda route: route.abort())
+    ben.get_by_role("button", name="Vote", exact=True).click()
+    expect_queued(ben)
+    ben.goto(f"{hall.url}/off")
+    ben.get_by_role("button", name="Sign out").click()
+    ben.get_by_role("button", name="Sign out anyway").click()
+    expect(ben.get_by_role("heading", name="You are signed out.")).to_be_visible()
+    stored = dump_storage(ben)
+    mentions = stored.count("Quince"), stored.count("Medlar")
+    assert mentions[0] == mentions[1]
+
+
+def test_a_ranking_reads_out_a_name_with_dollar_signs_as_it_is(phones, hall):
+    ben = phones.of(BEN)
+    ben.goto(hall.asks("Where do we eat?", "schulze-winning/1", ["Bistro ($$)", "Canteen ($)", "At home"]))
+    ben.get_by_role("button", name="Bistro").click()
+    assert "Bistro ($$)" in ben.locator("#told").text_content()
