@@ -444,6 +444,9 @@ class Teller(OperationObserver):
             if self.has_running_copy(council) and self._time.is_trusted(loaded):
                 self._time.complete_times(loaded)  # The administrator may only come after a deadline.
             return None
+        if self.orphans is not None and self.orphans.find_unblocked():
+            self.wake()  # The wait has ended since `_prepare_due` asked, so these records still have to come first.
+            return None
         is_astray = self._time.is_astray(loaded)
         if not is_astray and self._time.arrivals.follow_clock(self._service.clock()):
             self._tellerships.clear()  # Otherwise they would wait until the clock has caught up.

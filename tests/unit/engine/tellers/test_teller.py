@@ -5,9 +5,11 @@ import trio
 import trio.testing
 
 from node.engine.councils.council_service import CouncilService
+from node.engine.councils.orphaned_operations import OrphanSubmitter
 from node.engine.storage.store import Store
 from node.engine.tellers.restored_teller import RecoveryTimeouts
 from node.engine.tellers.teller import Teller as NodeTeller
+from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
 from tests.attacks.councils import found_with_members, revoke
 from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
 
@@ -103,6 +105,29 @@ async def test_operations_due_before_the_start_are_signed_at_the_start(tmp_path:
             while hall.number(world) < 1:
                 await hall.service.changed.wait()
             nursery.cancel_scope.cancel()
+
+
+async def test_teller_whose_wait_just_ends_first_reads_the_records_of_a_repair(tmp_path: Path) -> None:
+    world = World()
+    propose_admission(world, BEN)
+    hall = TellerNode(tmp_path / "hall.db")
+    await hall.hear(world)
+    id = world.council.id
+    propose_admission(world, CLEO)
+    header = pack_header(BundleHeader(id, len(world.said), (world.said[-1].operation.id,)))
+    (tmp_path / "folkmoot-unplaced-1.bundle").write_bytes(header + b"".join(map(pack_envelope, world.said)))
+    hall.teller.orphans = OrphanSubmitter(hall.service, tmp_path, 0.0)
+    # The wait ends between the teller's first and second look at the clock.
+    readings = iter([0.0])
+    hall.teller.recovery._deadlines[id] = 1.0
+    hall.teller.recovery._steady_clock = lambda: next(readings, 2.0)
+
+    for _ in range(2):
+        await hall.teller.sign_due_operations(id)
+
+    head = hall.service.get_council(id).head
+    assert len(head.members) == 3
+    assert head.number == 1, "one epoch admits both"
 
 
 async def test_teller_stopped_after_signing_publishes_the_same_record(tmp_path: Path) -> None:
