@@ -7,6 +7,7 @@ from types import MappingProxyType
 from node.engine.councils import branch_choice, state_cache, verified_votes
 from node.engine.councils.replay import ReportProgress, replay
 from node.engine.councils.stored_council import AttachmentCursor, MissingAttachment, StoredCouncil
+from node.engine.storage.arrival_times import ArrivalTimes
 from node.engine.storage.attachment_reader import AttachmentReader
 from node.engine.storage.metadata import SavedPeer
 from node.engine.storage.store import Store
@@ -87,6 +88,10 @@ class CouncilReader:
         Unlike a position in the log, a row stays the same when the node restarts.
         """
         return self._stored[council].rows
+
+    def get_arrival_times(self) -> ArrivalTimes:
+        """Return when the rows of `get_rows` reached this node."""
+        return self._store.get_arrival_times()
 
     def count_until_row(self, council: bytes, row: int) -> int:
         """Return the position in a council's log of the first operation that was saved after the database row `row`."""

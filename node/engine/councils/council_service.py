@@ -382,6 +382,7 @@ class CouncilService(CouncilReader):
         change = change or self._begin_change()
         try:
             outcomes = self._validator.insert_operations(operations, source, change)
+            change.batch.arrived = self.clock()
             self.disk.save(change.batch, wait_for_disk=settled)
         except StoreFailed as error:
             raise self.disk.record_failure(error) from error

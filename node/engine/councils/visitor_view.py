@@ -122,6 +122,7 @@ class VisitorView:
         self.find_baseless_epoch: Final = service.find_baseless_epoch
         self.find_envelope: Final = service.find_envelope
         self.find_unknown_rules: Final = service.find_unknown_rules
+        self.get_arrival_times: Final = service.get_arrival_times
         self.get_author_free_bytes: Final = service.get_author_free_bytes
         self.get_council: Final = service.get_council
         self.get_heads: Final = service.get_heads

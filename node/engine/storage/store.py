@@ -23,6 +23,7 @@ from typing import Final, NamedTuple, TypeVar
 
 import msgspec
 
+from node.engine.storage.arrival_times import ARRIVAL_PREFIX, LAST_ROW, ArrivalTimes, format_arrival_name
 from node.engine.storage.attachment_reader import AttachmentReader
 from node.engine.storage.database import as_bytes, as_int, read_previous_digest
 from node.engine.storage.metadata import NodeMetadata
@@ -104,6 +105,8 @@ class StoreBatch:
 
     If an operation has a time already, that one is kept.
     """
+    arrived: int | None = None
+    """When `operations` reached this node (ms since 1970), which decides whether they are news."""
     _places: set[AttachmentLocation] = field(default_factory=set, init=False)
     """The places of the first `_indexed` items of `contents`. It is filled on demand, since few batches need it."""
     _indexed: int = field(default=0, init=False)
@@ -146,6 +149,7 @@ class Store(NodeMetadata):
         super()._prepare()
         self._next_row = 1 + self._fetch_number("select coalesce(max(row), 0) from operations")
         self._is_unflushed = False
+        self._arrival_times: ArrivalTimes | None = None
         self._short_texts: dict[int, Content] = {}  # Titles and names are cached, since pages show many.
         self._keys_by_prefix: dict[str, set[int]] = {}  # Prefix -> the keys of the contents that begin with it.
 
@@ -183,10 +187,18 @@ class Store(NodeMetadata):
         with self._translate_errors(), nullcontext() if wait_for_disk else self._without_sync(), self._transaction():
             self._write(batch)
         self._update_caches(batch)
+        if batch.operations and batch.arrived is not None and self._arrival_times is not None:
+            self._arrival_times.add(batch.operations[0][0], batch.arrived)
         self._is_unflushed = not wait_for_disk
         if batch.erased:
             self._has_erased_data = True
             self.overwrite_erased()
+
+    def get_arrival_times(self) -> ArrivalTimes:
+        """Return when the operations reached this node. The first call reads that from the disk."""
+        if self._arrival_times is None:
+            self._arrival_times = ArrivalTimes(self.load_facts(ARRIVAL_PREFIX))
+        return self._arrival_times
 
     def overwrite_erased(self) -> bool:
         """Remove erased data that is still in SQLite's write-ahead log, by emptying the log.
@@ -213,6 +225,11 @@ class Store(NodeMetadata):
                 map(_flatten_operations, _split_groups(batch.operations[:grouped])),
             )
             executemany(_INSERT_OPERATIONS + _OPERATION_VALUES, batch.operations[grouped:])
+        if batch.operations and batch.arrived is not None:
+            # A table of their own would lock older programs out of the database.
+            name = format_arrival_name(batch.operations[0][0])
+            self._db.execute("delete from facts where name between ? and ?", (name, format_arrival_name(LAST_ROW)))
+            self._db.execute("insert into facts (name, value) values (?, ?)", (name, b"%d" % batch.arrived))
         if batch.missing:
             executemany(
                 "insert into wanted (key, council) values (?, ?) on conflict do nothing",

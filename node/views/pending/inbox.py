@@ -12,6 +12,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.people import PeopleNames
 from node.views.pending.feature import ActionRequest, PendingItem
 from node.views.pending.registry import find_open_requests, load_item_kinds
+from node.views.queries.news_times import NewsTimes
 from node.views.schemas import PersonAnswer
 from node.views.schemas.pending import TurnAnswer
 from protocol.council.council import Council
@@ -34,15 +35,16 @@ def list_inbox_items(
 ) -> list[TurnAnswer]:
     """List the votes, questions and tasks that the membership `me` is asked about, or any member if it is None.
 
-    seen: when they last looked (ms). Notices that only inform are left out if they are older than that.
+    seen: when they last looked (ms). Notices that only inform are left out if they were here by then.
     zone: the time zone in which days begin; None for the computer's own.
     only: restrict the list to these kinds (`ItemKind`).
     each: list every item that needs a command of its own. Otherwise, the first item on a page stands for all there.
     """
     names = PeopleNames(service, council)
     now = service.clock()
-    items, cached = find_open_requests(service, council, seen, zone, only)
-    pairs = [(item, request) for item in items for request in _find_request(item, me, seen)]
+    times = NewsTimes(service, seen)
+    items, cached = find_open_requests(service, council, times.start, zone, only)
+    pairs = [(item, request) for item in items for request in _find_request(item, me, times)]
     last_id_by_kind = {request.kind: item.id for item, request in pairs}
     entries = list[TurnAnswer]()
     for item, request in pairs:
@@ -72,13 +74,14 @@ def list_votes_to_cast(service: CouncilSource, council: Council, me: bytes) -> l
     return sorted(entries, key=lambda entry: (entry.until or 0, entry.id))
 
 
-def _find_request(item: PendingItem, me: bytes | None, seen: int) -> Iterator[ActionRequest]:
+def _find_request(item: PendingItem, me: bytes | None, times: NewsTimes) -> Iterator[ActionRequest]:
     """Yield at most one request: what a pending item asks of the member `me`, or of any member if `me` is None.
 
-    seen: when the member last looked (ms). Requests that only inform are skipped unless they are newer.
+    Requests that only inform are skipped unless they are news.
     """
     for request in item.requests:
-        if (request.members if me is None else me in request.members) and not (request.fresh and request.time <= seen):
+        is_asked = request.members if me is None else me in request.members
+        if is_asked and (not request.fresh or times.is_new(request.time)):
             yield request
             return
 

@@ -19,6 +19,7 @@ from node.views.queries.discussion.discussions import get_writer
 from node.views.queries.federation.councils_above import list_readable_paths, shares_debate
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.motions.decisions import list_decisions
+from node.views.queries.news_times import NewsTimes
 from node.views.queries.operations import find_title
 from node.views.schemas import PersonAnswer
 from node.views.schemas.news import NewsAnswer
@@ -38,6 +39,7 @@ def list_news(
     with_discussions: bool = True,
     with_decisions: bool = True,
     with_steps: bool = False,
+    arrived: bool = False,
 ) -> list[NewsAnswer]:
     """List what happened in a council after `since` (ms), as news for the member `me`.
 
@@ -49,7 +51,15 @@ def list_news(
     left.
 
     with_steps: as in `list_decisions`.
+    arrived: whether `since` is a reader's mark, so that what reached this node after it is listed, whatever its date.
     """
+    times = NewsTimes(service, since) if arrived else None
+    if times is not None:
+        since = times.start
+
+    def is_new(date: int) -> bool:
+        return times is None or times.is_new(date)
+
     names = PeopleNames(service, council)
     parts = list[Callable[[], Iterable[NewsAnswer]]]()
     if me is not None:
@@ -62,16 +72,19 @@ def list_news(
             )
         )
     if me is not None:
-        parts.append(lambda: _list_hide_requests(service, council, names, me, since))
+        parts.append(lambda: _list_hide_requests(service, council, names, me, since, is_new))
     if me is not None and with_discussions:
         parts.append(
             lambda: summarize_events(
-                service, council, names, list_discussion_events(service, council, names, me, since)
+                service,
+                council,
+                names,
+                [one for one in list_discussion_events(service, council, names, me, since) if is_new(one.time)],
             )
         )
     parts += [
         lambda: _list_departed_members(service, council, names, me, since),
-        lambda: _list_new_members(service, council, names, me, since),
+        lambda: _list_new_members(service, council, names, me, since, is_new),
         lambda: _list_departed_councils(service, council, names, me, since),
         lambda: _list_departures_above(service, council, me, since),
         lambda: hooks.list_news.collect(service.faults, service, council, since),
@@ -79,7 +92,7 @@ def list_news(
     news = list[NewsAnswer]()
     for number, part in enumerate(parts):
         with service.faults.isolate("features", f"part {number} of the news"):
-            news.extend(part())
+            news.extend(item for item in part() if is_new(item.time))
     return news
 
 
@@ -100,7 +113,7 @@ def _list_unopened_votes(service: CouncilSource, council: Council, me: bytes, si
 
 
 def _list_hide_requests(
-    service: CouncilSource, council: Council, names: PeopleNames, me: bytes, since: int
+    service: CouncilSource, council: Council, names: PeopleNames, me: bytes, since: int, is_new: Callable[[int], bool]
 ) -> Iterator[NewsAnswer]:
     """Yield a news item for each text by the member `me` that others asked to hide after `since` (ms).
 
@@ -112,6 +125,7 @@ def _list_hide_requests(
             isinstance(annotation.body, Hide)
             and annotation.body.hidden
             and annotation.time > since
+            and is_new(annotation.time)
             and annotation.author != me
         ):
             by_target[annotation.body.on].append(annotation)
@@ -129,12 +143,19 @@ def _list_hide_requests(
 
 
 def _list_new_members(
-    service: CouncilSource, council: Council, names: PeopleNames, me: bytes | None, since: int
+    service: CouncilSource,
+    council: Council,
+    names: PeopleNames,
+    me: bytes | None,
+    since: int,
+    is_new: Callable[[int], bool],
 ) -> Iterator[NewsAnswer]:
     """Yield one news item that names everyone but `me` who joined after `since` (ms) and is still a member."""
     people: list[PersonAnswer] = []
     latest = 0
     for time, link in _iterate_epochs(service, council, me, since):
+        if not is_new(time):
+            continue
         admitted = [
             entry["seat"] if entry["kind"] == "seat" else entry["membership"]
             for entry in link.effects
