@@ -396,6 +396,8 @@ def _describe_result_without(
     result = language.gettext("Approved.") if is_approved else language.gettext("Rejected.")
     if status.state == "no quorum":  # Those who are left out still count as present, so the turnout stays the same.
         result = language.gettext("Too few took part, so there is no result.")
+    elif is_approved and (line := build_result_line(source.council, source.names, status.shown)) and line.lapsed:
+        result = describe_vote(source, status.shown).headline
     return language.gettext(
         "Without %(people)s: %(figures)s. %(result)s",
         people=language.format_list(sorted(source.names.person(member).name for member in without)),

@@ -5,6 +5,7 @@ from datetime import date
 
 from node.features.assembly import queries
 from node.features.assembly.messages import format_time
+from node.features.assembly.notice_queries import describe_notice_problem
 from node.formats.parsing.dates import today
 from node.web import hooks, operation_hooks
 from node.web.hooks import DayEntry, DayEntryDetail, Gathering, Link, LinkPlace, PastEvent
@@ -24,10 +25,11 @@ def list_coming_gatherings(visit: Visit) -> Iterator[Gathering]:
             begins = assembly.body.begins
             number = len(assembly.agenda)
             items = language.ngettext("%(number)s item", "%(number)s items", number, number=language.number(number))
+            problem = describe_notice_problem(visit.council, assembly, reader.now, language)
             yield Gathering(
                 begins,
                 language.gettext("Assembly"),
-                f"{format_time(begins, reader)} · {items}",
+                f"{format_time(begins, reader)} · {problem or items}",
                 f"assembly/{format_operation_id(assembly.id)}",
                 language.gettext("Now") if stage == "on" else "",
             )
@@ -66,6 +68,9 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
                 DayEntryDetail(language.hour(assembly.body.begins), page),
                 *([DayEntryDetail(place)] if place else []),
             ]
+            is_over = queries.is_over(assembly, reader.now)
+            if not is_over and (problem := describe_notice_problem(visit.council, assembly, reader.now, language)):
+                parts.append(DayEntryDetail(problem))
             yield DayEntry(day, "ours", language.gettext("Assembly"), parts)
 
 

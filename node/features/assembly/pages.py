@@ -1,6 +1,6 @@
 """The page of an assembly: the invitation with its agenda, the open votes while it decides, and then the minutes."""
 
-from typing import Any, Literal, NamedTuple
+from typing import Any, NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath
@@ -11,6 +11,7 @@ from node.features.assembly.agenda_messages import describe_election, describe_n
 from node.features.assembly.evening_pages import USUAL_MINUTES, list_open_votes, list_vote_minutes, list_winners
 from node.features.assembly.messages import VOTE_LABELS, describe_item, describe_notice, format_time
 from node.features.assembly.minutes_pages import build_result_text, find_voted_text, render_minutes
+from node.features.assembly.notice_queries import find_notice_state
 from node.features.assembly.queries import ItemStatus
 from node.features.assembly.round_queries import list_office_changes
 from node.features.assembly.text_pages import build_item_text
@@ -26,11 +27,6 @@ from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.assembly.assemblies import Assembly
 from protocol.ids import format_operation_id, parse_operation_id
-
-NoticeState = Literal["support", "rules", "late", "sent", "confirmed"]
-"""The state of an invitation: more members have to support it, the rules have changed since, the counting computers did
-not have it in time, they have not confirmed it yet, or they have.
-"""
 
 
 class AgendaLine(NamedTuple):
@@ -137,7 +133,7 @@ def build_invitation(visit: Visit, assembly: Assembly, reader: Reader) -> dict[s
     council = visit.council
     body = assembly.body
     notice = queries.build_notice(council, assembly)
-    state = _get_notice_state(visit, assembly, reader.now)
+    state = find_notice_state(council, assembly, reader.now)
     callers = queries.list_callers(council, assembly)
     rules = queries.get_rules(council, assembly)
     missing = council.box.assemblies.count_missing_callers(assembly)
@@ -161,17 +157,6 @@ def build_invitation(visit: Visit, assembly: Assembly, reader: Reader) -> dict[s
         # If others had to support the invitation, its author cannot cancel it alone.
         "can_cancel": is_caller and assembly.needed <= 1 and not assembly.votes and reader.now < body.begins,
     }
-
-
-def _get_notice_state(visit: Visit, assembly: Assembly, now: int) -> NoticeState:
-    rules = visit.council.charter.assembly
-    if not queries.has_present_rules(visit.council, assembly):
-        return "rules"
-    if queries.build_notice(visit.council, assembly).at is not None:
-        return "confirmed"
-    if rules is None or now > assembly.body.begins - 1000 * rules.notice:
-        return "late"
-    return "support" if queries.needs_support(visit.council, assembly) else "sent"
 
 
 def list_agenda(visit: Visit, assembly: Assembly, items: list[ItemStatus], reader: Reader) -> list[AgendaLine]:

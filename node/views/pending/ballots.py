@@ -24,7 +24,7 @@ from node.views.pending.vote_notes import describe_last_answer, list_proxy_pairs
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballot_warnings import describe_reversal
 from node.views.queries.ballots.ballots import find_ballot_title
-from node.views.queries.ballots.proxies import is_barred
+from node.views.queries.ballots.proxies import is_barred, map_missing_proxy_votes
 from node.views.queries.ballots.strongly_affected import map_unseen_annotations
 from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer, find_vote_fate
 from node.views.queries.ballots.vote_obstacles import find_vote_obstacle
@@ -108,6 +108,14 @@ def _list_proxy_requests(facts: BallotFacts) -> Iterator[ActionRequest]:
             yield ActionRequest("vote-again", [proxy], words=describe_last_answer(facts, last, owner))
 
 
+def _list_proxy_reminders(snapshot: CouncilSnapshot, ballot: Ballot) -> Iterator[ActionRequest]:
+    if not isinstance(ballot, ItemBallot):
+        return
+    for proxy, owners in map_missing_proxy_votes(snapshot.council, ballot).items():
+        names = sorted(snapshot.names.person(owner).name for owner in owners)
+        yield ActionRequest("proxy-vote", [proxy], words=snapshot.names.language.format_list(names))
+
+
 def _get_voter_statuses(facts: BallotFacts, *voters: bytes) -> dict[bytes, _VoterStatus]:
     council = facts.council
     ballot = facts.ballot
@@ -184,12 +192,13 @@ def _build_open_item(snapshot: CouncilSnapshot, ballot: Ballot, title: str | Non
     facts = BallotFacts(service, council, ballot)
     voters = _get_voter_statuses(facts, *asked)
     proxies = list(_list_proxy_requests(facts))
+    reminders = list(_list_proxy_reminders(snapshot, ballot))
     requests = {who: status.ask for who, status in voters.items() if status.ask is not None}
     first_time_voters = [who for who, request in requests.items() if request == ActionRequest("vote", [who])]
     others = [request for who, request in requests.items() if request != ActionRequest("vote", [who])]
     dated_requests = tuple(
         request._replace(time=time, by=ballot.opener if request.by is None else request.by)
-        for request in (*proxies, ActionRequest("vote", first_time_voters), *others)
+        for request in (*proxies, ActionRequest("vote", first_time_voters), *others, *reminders)
     )
     answer_format: str | None = None
     if not ballot.secret:
@@ -201,7 +210,7 @@ def _build_open_item(snapshot: CouncilSnapshot, ballot: Ballot, title: str | Non
         until,
         can={"ballot.cast": frozenset(who for who, status in voters.items() if status.can)},
         undoable={"ballot.open": snapshot.members & {ballot.opener} if _is_unused_by_others(ballot) else NO_MEMBERS},
-        answered=frozenset(asked - requests.keys()).difference(*(request.members for request in proxies)),
+        answered=frozenset(asked - requests.keys()).difference(*(request.members for request in proxies + reminders)),
         participants=frozenset(cast.voter for cast in ballot.casts.values()) & snapshot.members,
         page=f"assembly/{format_operation_id(ballot.body.call)}" if isinstance(ballot, ItemBallot) else "",
         has_own_command=isinstance(ballot, ItemBallot),
@@ -282,6 +291,7 @@ FEATURE: Final = Feature(
     item_kinds={
         "vote": ItemKind(5, gettext_noop("You can vote %(until)s."), ("vote",), "b/{id}", "moot ballot cast {id} {how}", vote=True),
         "vote-again": ItemKind(3, gettext_noop("%(words)s You can vote again %(until)s."), ("vote-again",), "b/{id}", "moot ballot cast {id} {how}", vote=True),
+        "proxy-vote": ItemKind(2, gettext_noop("You have not voted on behalf of %(words)s yet. You can do that on the assembly’s page %(until)s."), ("look",), "b/{id}", "moot hall", vote=True),
         "touched": ItemKind(3, gettext_noop("Since you voted, %(name)s has said that this strongly affects them."), ("look-again", "vote-stands"), "b/{id}", "moot ballot show {id}", vote=True),
         "unopenable": ItemKind(3, gettext_noop("This secret vote cannot be counted, because its keys are lost. We have to vote again."), ("look",), "b/{id}", "moot ballot show {id}"),
         "unopened": ItemKind(3, gettext_noop("This vote was not opened. Ask again, with more time."), ("vote-later",), "b/{id}", "moot ballot show {id}"),

@@ -1,9 +1,8 @@
 """End a ballot that was opened by mistake."""
 
-from node.cli.actions.ballots.ballots import check_result_possible, quoted_title
+from node.cli.actions.ballots.ballots import check_result_possible, format_status, quoted_title
 from node.cli.actions.signing import Signer
 from node.cli.actions.wait_for_effect import wait_until
-from node.cli.terminal.formatting import clean_text
 from node.errors import Refused
 from node.views.messages.failure_reasons import BALLOT_WITHDRAWN
 from node.views.schemas.ballots import BallotAnswer
@@ -16,7 +15,7 @@ def withdraw_ballot(signer: Signer, answer: BallotAnswer) -> str:
     """
     title = quoted_title(answer.title)
     if answer.state not in ("waiting", "open"):
-        raise Refused("ballot-over", f"The vote {title} has ended: {clean_text(answer.words)}.")
+        raise Refused("ballot-over", f"The vote {title} has ended: {format_status(answer)}.")
     if answer.endorsement is not None:
         raise Refused("ballot-withdraw", f"The vote {title} cannot be withdrawn: it asks councils to endorse a text.")
     if answer.asks_councils:

@@ -5,6 +5,7 @@ from typing import Final
 import click
 
 from node.cli.actions.ballots.ballots import describe_pledge_needs, pick_ballot, quoted_title
+from node.cli.actions.ballots.proxy_reminders import remind_proxy
 from node.cli.actions.discussion.signed_texts import show_answered_question, show_voted_texts
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_delegate_vote
@@ -290,6 +291,8 @@ def cast(
     on_behalf = "" if signer.seat is None else f" for {clean_text(signer.seat.council_name)}"
     choice_text = "" if answer.secret else f": {clean_text(format_choice(question, chosen))}"
     print_lines(f"{verb}{on_behalf} in {quoted_title(answer.title)}{choice_text or '.'}")
+    if signer.seat is None and not is_node_stopped():
+        remind_proxy(signer.client, answer, signer.me.membership)
     if signer.seat is not None and not is_node_stopped() and _is_split(signer):
         return print_lines("Your council's new instructions do not count here at the moment. To see why: moot doctor")
     if signer.seat is not None and (warning := describe_ignored_vote(answer, signer.me.membership)):

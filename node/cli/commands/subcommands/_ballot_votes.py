@@ -5,12 +5,12 @@ from pathlib import Path
 
 import click
 
-from node.cli.actions.ballots.ballots import pick_ballot, quoted_title
+from node.cli.actions.ballots.ballots import format_status, pick_ballot, quoted_title
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import clean_text, pluralize
+from node.cli.terminal.formatting import pluralize
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
 from node.cli.terminal.selection import pick_council
 from node.errors import Refused
@@ -54,9 +54,7 @@ def votes(caller: CommandContext, ballot: str, file: str) -> None:
         f"/v1/councils/{line.council}/ballots/{pick_ballot(client, line.council, ballot)}", BallotAnswer
     )
     if answer.result is None or answer.result.outcome != "decided":
-        raise Refused(
-            "votes-none", f"No votes of {quoted_title(answer.title)} were counted: {clean_text(answer.words)}."
-        )
+        raise Refused("votes-none", f"No votes of {quoted_title(answer.title)} were counted: {format_status(answer)}.")
     if answer.weighted or answer.drawn or answer.endorsement is not None:
         raise Refused(
             "votes-weighed",

@@ -14,6 +14,7 @@ from node.formats.i18n.languages import TERMINAL_LANGUAGE, Language
 from node.formats.parsing.ballot_question import describe_answer_format, describe_terms, get_rule
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.pledges import read_pledge_question
+from node.views.messages.ballots.assembly_declines import explain_decline
 from node.views.messages.ballots.ballot_events import describe_withdrawal
 from node.views.messages.ballots.door_needs import list_ballot_needs
 from node.views.messages.ballots.opener_choices import describe_people_choices
@@ -383,6 +384,7 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
         raise Refused("ballot-closed", f"This vote is over. To see the result: {command}")
     if standing.state == "declined":
         status = describe_status(service, council, ballot, standing, count_voters(council, ballot))
+        status = explain_decline(status, ballot.declines.values())
         raise Refused("ballot-declined", f"You cannot vote here, because this vote has no effect: {status}.")
     if ballot.drawn:
         raise Refused("choice", "No one has to answer in this vote. Lots are drawn at its deadline.")

@@ -3,6 +3,7 @@
 Members are given by their present memberships. Someone who left and returned is the same person.
 """
 
+from collections import Counter
 from collections.abc import Iterator
 
 from protocol.council.assembly.assemblies import Assembly
@@ -97,3 +98,21 @@ def list_current_votes(council: Council, ballot: ItemBallot) -> dict[Membership,
 def list_represented_voters(council: Council, ballot: ItemBallot) -> set[Membership]:
     """Return the members whose counting vote on an assembly's agenda item was cast by their proxy."""
     return {member for member, vote in list_current_votes(council, ballot).items() if isinstance(vote, ProxyVote)}
+
+
+def map_missing_proxy_votes(council: Council, ballot: ItemBallot) -> dict[Membership, list[Membership]]:
+    """Map each proxy to the members for whom no vote counts yet, and for whom the proxy can still cast one."""
+    pairs = sorted(list_proxies(council, council.assemblies[ballot.body.call]))
+    if not pairs or ballot.assembly is None:
+        return {}
+    votes = list_current_votes(council, ballot)
+    used = Counter(proxy for owner, proxy in pairs if isinstance(votes.get(owner), ProxyVote))
+    missing = dict[Membership, list[Membership]]()
+    for owner, proxy in pairs:
+        if owner in votes or owner not in ballot.roll or used[proxy] >= ballot.assembly.proxies:
+            continue
+        if ballot.secret and (ballot.is_barred(owner) or ballot.is_barred(proxy)):
+            continue
+        if proxy in ballot.roll or ballot.is_without_shares(ballot.place(proxy)):
+            missing.setdefault(proxy, []).append(owner)
+    return missing
