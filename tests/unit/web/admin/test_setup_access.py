@@ -9,7 +9,7 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.serialization.invitation_ticket import Ticket, format_ticket
 from node.errors import Refused
 from node.web.admin import pages
-from node.web.auth.local_users import is_administrator, save_administrator
+from node.web.auth.local_users import is_administrator, is_unclaimed_service, save_administrator
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World, seed
 from tests.support.nodes.homes import run_in_thread
@@ -117,3 +117,15 @@ def test_a_restore_is_refused_if_someone_else_claims_the_node_during_the_upload(
     monkeypatch.setattr(pages, "_save_upload", claim_and_save)
     assert open_browser(node, STRANGER).ask("POST", "/keeper/restore", backup.read_bytes()).status == 403
     assert open_browser(node, NEIGHBOUR).begins(Person("Ben")).status == 200
+
+
+@pytest.mark.parametrize(
+    ("name", "user", "is_open"), [("folkmoot", 104, True), ("folkmoot", 4747, False), ("ana", 104, False)]
+)
+def test_the_account_from_service_install_is_a_service_despite_its_shell(tmp_path, monkeypatch, name, user, is_open):
+    account = pwd.struct_passwd((name, "x", user, user, "", "/", "/bin/sh"))
+    monkeypatch.setattr(pwd, "getpwuid", {user: account}.__getitem__)
+    monkeypatch.setattr("node.web.auth.local_users.get_user", lambda: user)
+    assert is_unclaimed_service(tmp_path) == is_open
+    save_administrator(tmp_path, NEIGHBOUR)
+    assert not is_unclaimed_service(tmp_path)
