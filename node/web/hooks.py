@@ -177,12 +177,14 @@ class PastEvent(NamedTuple):
     time: when it happened, ms.
     words: details, shown after the title.
     address: the path of the page that the line links to.
+    begun: for what ends by itself, the date of the operation that began it (ms), which may arrive after the end.
     """
 
     time: int
     title: str
     words: str
     address: str
+    begun: int = 0
 
 
 class Gathering(NamedTuple):

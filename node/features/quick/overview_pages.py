@@ -75,7 +75,11 @@ def list_question_results(visit: Visit, since: int, only: QuestionFilter | None 
             last = max((time for by_option in times for time in by_option.values()), default=question.until)
             ended = question.until if question.missing else min(last, question.until)
             yield PastEvent(
-                ended, question.title, describe_result(question, reader), f"{visit.path}/quick/{question.ask}"
+                ended,
+                question.title,
+                describe_result(question, reader),
+                f"{visit.path}/quick/{question.ask}",
+                question.time,
             )
 
 

@@ -273,7 +273,7 @@ def _list_rows(visit: Visit, limit: int) -> list[DecisionRow]:
         span *= 3
     rows += [
         DecisionRow(time, title, reader.language.gettext("Not binding. %(result)s", result=words), address)
-        for time, title, words, address in results
+        for time, title, words, address, _ in results
     ]
     return sorted(rows, key=lambda row: -row.time)[:limit]
 
