@@ -1,4 +1,4 @@
-"""Convert the durations and thresholds that programs pass to the library."""
+"""Check and convert the ids, durations and thresholds that programs pass to the library."""
 
 import re
 from collections.abc import Sequence
@@ -12,6 +12,13 @@ Duration: TypeAlias = timedelta | str
 """A length of time. As text, it is written as for commands, such as `"90s"` or `"3d"`."""
 Share: TypeAlias = str | Sequence[str | int]
 """A threshold, written as for commands (`"at_least:2/3"`) or as the API gives it (`["at_least", 2, 3]`)."""
+
+
+def read_id(value: object) -> str:
+    """Return an id for use in a path. Raise `Refused` if it could change the path. The node checks the rest."""
+    if isinstance(value, str) and re.fullmatch(r"[A-Za-z0-9]+", value):
+        return value
+    raise Refused("operation-text", f"{value!r} is not an id. Ids have 59 characters and start with 'bafyrei'.")
 
 
 def read_duration(value: object, name: str) -> int:

@@ -5,7 +5,7 @@ from typing import Any
 from urllib.parse import urlencode
 
 from node.client import ballots
-from node.client.arguments import Duration, read_duration
+from node.client.arguments import Duration, read_duration, read_id
 from node.client.deciding import Deciding
 from node.client.fields import sign_fields
 from node.client.signer import MemberSigner
@@ -81,7 +81,7 @@ class Commissioning(Deciding):
         """Propose or agree that the people drawn for a service become its committee. Return the motion's id."""
 
         def build() -> Form | Reform:
-            it = self._read(f"/services/{service}", dict[str, Any])
+            it = self._read(f"/services/{read_id(service)}", dict[str, Any])
             if it["step"] != "appoint":
                 raise Refused("service-step", "No one who was drawn for this service is waiting to be appointed.")
             name = it["terms"]["committee"]
@@ -107,7 +107,7 @@ class Commissioning(Deciding):
 
         def write(signer: MemberSigner) -> str:
             while not (
-                draft := signer.client.post(f"{signer.path}/services/{service}/draft", asked, BallotDraft)
+                draft := signer.client.post(f"{signer.path}/services/{read_id(service)}/draft", asked, BallotDraft)
             ).ready:
                 if not ballots.wait_until_settled(signer, ballots.read_draft(draft)[0].committee):
                     raise Refused("ballot-epoch", ballots.UNSETTLED)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
+from node.client.arguments import read_id
 from node.client.connection import Client
 from node.client.delegation import round_mandate_start
 from node.client.motions import check_unattended, plan_motion, support
@@ -250,7 +251,7 @@ def read_instruction(signer: MemberSigner, ballot: str, choice: object) -> Instr
     parse_operation_id(ballot)
     for mandate in signer.client.get(f"{signer.path}/mandates", list[MandateAnswer]):
         try:
-            answer = signer.client.get(f"/v1/councils/{mandate.parent}/ballots/{ballot}", BallotAnswer)
+            answer = signer.client.get(f"/v1/councils/{mandate.parent}/ballots/{read_id(ballot)}", BallotAnswer)
         except Refused as refused:
             if not refused.rule.startswith("unknown-"):
                 raise

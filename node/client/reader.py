@@ -6,8 +6,10 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any, Self, TypeVar, overload
 
+import msgspec
+
 from node.client import waiting
-from node.client.arguments import Duration, read_wait
+from node.client.arguments import Duration, read_id, read_wait
 from node.client.connection import Client, Event, UnknownPath
 from node.client.program_files import CursorFile
 from node.client.reconnecting_client import ReconnectingClient
@@ -54,6 +56,13 @@ class Reader:
                 f"The API has no path {path} for a council. "
                 + locate_pages("All paths are listed in docs/reference/api.md."),
             ) from error
+        except Refused as refused:
+            if not isinstance(refused.__cause__, msgspec.ValidationError):
+                raise
+            raise Refused(
+                "answer-type",
+                f"The answer for {path} does not fit the type that was asked for: {refused.__cause__}. If the type is right, check that the node and this library have the same version.",
+            ) from refused
 
     def events(self, cursor: str = "now", *, cursor_file: _Path | None = None) -> Generator[Event, None, None]:
         """Yield what happens in the council, such as each new operation in its log. `alive` events are left out.
@@ -119,7 +128,7 @@ class Reader:
 
         with_casts: include the votes, so that anyone can count again. In an open vote, they show who voted how.
         """
-        path = f"/v1/councils/{self.council}/ballots/{ballot}/certificate{'?casts=true' if with_casts else ''}"
+        path = f"/v1/councils/{self.council}/ballots/{read_id(ballot)}/certificate{'?casts=true' if with_casts else ''}"
         return waiting.retry(lambda: self.client.download(path), self._patience)
 
     def close(self) -> None:

@@ -128,6 +128,11 @@ def submit_operation(client: Client, envelope: "Envelope", contents: "Sequence[C
     outcome = client.send("/v1/operations", Envelope(envelope.operation, inline).encode(), Outcome)
     if outcome.state == "refused":
         raise Refused(outcome.rule or "refused", outcome.message or "The node did not accept this.")
+    if outcome.state == "waiting":
+        raise Refused(
+            "waiting",
+            "This is not in the log, because the node lacks an earlier record on which it builds. Check whether it has arrived before you repeat it.",
+        )
     id_text = format_operation_id(envelope.operation.id)
     council = format_operation_id(envelope.operation.council or envelope.operation.id)
     for index, content in enumerate(contents):

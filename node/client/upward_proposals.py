@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 
+from node.client.arguments import read_id
 from node.client.motions import build_first_adoption
 from node.client.signer import MemberSigner
 from node.errors import Refused
@@ -14,7 +15,7 @@ def fetch_upward_plan(
 ) -> UpwardPlanAnswer:
     """Ask the node how far a version has come on its way to a parent council."""
     parse_operation_id(version)
-    path = f"{signer.path}/upward-proposals/{version}"
+    path = f"{signer.path}/upward-proposals/{read_id(version)}"
     return signer.client.get(path, UpwardPlanAnswer, member=signer.me.membership, parent=parent, matter=matter or None)
 
 

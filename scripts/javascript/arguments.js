@@ -49,9 +49,20 @@ export function readCopiedText(letter, prefix, description) {
   throw new Refused(pieces.length ? "offer-checksum" : "offer", `This is not ${description}. Pass the whole text that starts with "${prefix}".`);
 }
 
+// Return the name that was passed as `once`. Most objects have the same text, and would stand for each other.
+export function readOnce(once) {
+  if (typeof once === "string" || (once.toString && !String(once).includes("[object "))) return String(once);
+  throw new Refused("field", `\`once\` has to be a text, such as an id, not ${inspect(once, { depth: 0 })}.`);
+}
+
 // Refuse the options that a method has not taken, since a misspelt one would change what is signed.
 export function refuseOthers(options) {
   const [name] = Object.keys(options);
   if (name === "0") throw new Refused("field", "The last argument has to be an object with options. Pass several ids or offers as one array.");
   if (name) throw new Refused("field", `This method has no option \`${name}\`.`);
+}
+
+// Warn of such options instead, for methods that programs could always call with them.
+export function warnOfOthers(options) {
+  for (const name of Object.keys(options)) process.emitWarning(`This method has no option \`${name}\`.`);
 }

@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 
 import { readId } from "./arguments.js";
-import { checkTicks, isData, readChoice, warnOfAmbiguousNumbers } from "./choices.js";
+import { checkPlain, checkTicks, isData, readChoice, warnOfAmbiguousNumbers } from "./choices.js";
 import { decode } from "./codec.js";
 import { unhex } from "./ids.js";
 import { pollFor, Refused } from "./node_client.js";
@@ -25,6 +25,7 @@ export function buildBallot(signer, { body, needs, texts }) {
 
 export async function buildVote(signer, ballot, answer, reason) {
   readId(ballot, "ballot");
+  checkPlain(answer);
   const { question, hidden, secret, endorsement } = await signer.get(`/ballots/${ballot}`);
   const isPrivate = hidden || secret;
   if (endorsement) throw new Refused("cast-endorsement", "The member councils answer this ballot. Their members call endorse().");

@@ -17,8 +17,22 @@ const parseWhole = (text) => (/^\s*\d+\s*$/.test(text) ? Number(text) : NaN);
 // Return whether a choice is already in the form that is signed.
 export const isData = (choice) => Array.isArray(choice) && !hasText(choice);
 
+// Return whether a value keeps its meaning as JSON, in which a Map, a Set or a promise is {}, and NaN is null.
+function isPlain(value) {
+  if (typeof value === "number") return Number.isFinite(value);
+  if (Object(value) !== value) return true;
+  const isRecord = Object.prototype.toString.call(value) === "[object Object]" && !(Symbol.iterator in value);
+  return (isRecord || Array.isArray(value)) && Object.values(value).every(isPlain);
+}
+
+// Throw `Refused` for a choice that would be misread, for example as an empty one.
+export function checkPlain(choice) {
+  if (!isPlain(choice)) throw new Refused("choice", "A choice can only consist of texts, finite numbers, arrays and plain objects. Convert a Map with Object.fromEntries and a Set with Array.from, and await a promise.");
+}
+
 // Return the data for a `Choice` (program.d.ts), or throw `Refused`. question: as the API gives it.
 export function readChoice(question, choice) {
+  checkPlain(choice);
   const { answers, rule } = question;
   if (answers.length) {
     const answer = typeof choice === "string" && normalize(choice);

@@ -1,7 +1,7 @@
 // The local API of the running node, for programs on the same computer (docs/reference/api.md).
 import { setMaxListeners } from "node:events";
 import { readFile } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { expandPath } from "./user_paths.js";
@@ -88,7 +88,8 @@ export class NodeClient {
 
   // wait: whether to wait for a node that is not running. By default, only while a stream from `follow` is open.
   constructor(home, wait) {
-    [this.#home, this.#wait] = [expandPath(home), wait];
+    this.#home = resolve(expandPath(home));
+    this.#wait = wait;
     setMaxListeners(0, this.#lifetime.signal);  // Each running request listens.
   }
 

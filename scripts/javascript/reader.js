@@ -2,7 +2,7 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
 
-import { readId, refuseOthers } from "./arguments.js";
+import { readId, refuseOthers, warnOfOthers } from "./arguments.js";
 import { NodeClient, pollFor, Refused, unlessUnknown } from "./node_client.js";
 import { CursorFile } from "./program_files.js";
 
@@ -31,7 +31,8 @@ export class Reader {
     return this.#client.get(this.council, path, query);
   }
 
-  async *events({ cursor = "now", cursorFile, signal } = {}) {
+  async *events({ cursor = "now", cursorFile, signal, ...others } = {}) {
+    warnOfOthers(others);
     const file = new CursorFile(cursorFile);
     try {
       for await (const event of this.#client.follow(this.council, await file.load(cursor), signal)) {
@@ -44,7 +45,8 @@ export class Reader {
     }
   }
 
-  async *operations({ cursor = "start", cursorFile, signal } = {}) {
+  async *operations({ cursor = "start", cursorFile, signal, ...others } = {}) {
+    warnOfOthers(others);
     const file = new CursorFile(cursorFile);
     cursor = await file.load(cursor);
     const changes = this.#client.follow(this.council, undefined, signal);

@@ -1,4 +1,5 @@
 // Sign operations with a program's key, and submit them to one council.
+import { readOnce } from "./arguments.js";
 import { encode } from "./codec.js";
 import { readBody } from "./fields.js";
 import { parseOperation } from "./ids.js";
@@ -34,7 +35,7 @@ export class Signer {
 
   // Return the id from `act`, which signs only what is missing, or the one that is saved under the name `once`.
   decide(verb, act, once) {
-    return once === undefined || once === null ? this.#retry(act) : runOnce(this.#onceFolder, `${this.council} ${verb} ${once}`, () => this.#retry(act));
+    return once === undefined || once === null ? this.#retry(act) : runOnce(this.#onceFolder, `${this.council} ${verb} ${readOnce(once)}`, () => this.#retry(act));
   }
 
   // Return the result of `attempt`, and repeat it while an id has not arrived and the program has patience.
@@ -91,7 +92,7 @@ export class Signer {
 
   // Submit the operation that `build` signs, or the one that is saved under the name `once`, and return its id.
   async write(kind, build, once) {
-    const file = once === undefined || once === null ? null : new OnceFile(this.#onceFolder, `${this.council} ${kind} ${once}`);
+    const file = once === undefined || once === null ? null : new OnceFile(this.#onceFolder, `${this.council} ${kind} ${readOnce(once)}`);
     const saved = await file?.load();
     const operation = saved ?? (await this.#retry(build));
     if (file && !saved && !(await file.create(operation))) return this.write(kind, build, once);

@@ -1,0 +1,91 @@
+"""The libraries refuse an argument that they would misread, and do not blame the node for it."""
+
+import json
+import shutil
+
+import pytest
+from folkmoot import Refused
+from folkmoot.testing import people
+
+from node.client.signer import submit_operation
+from scripts.npm import assemble
+from tests.support.councils.small_councils import Person, World
+from tests.support.nodes.example_programs import QUICK, export_key, run_program
+from tests.support.nodes.homes import Home
+
+pytestmark = pytest.mark.slow
+
+PROGRAM = """
+import { basename, dirname } from "node:path";
+import { Program } from "./package/program.js";
+const [file, ballot, home] = process.argv.slice(2);
+process.chdir(dirname(home));
+const program = await Program.open(file, { home: basename(home) });
+process.chdir("/");
+const calls = [
+  () => program.vote(ballot, new Map([["Oak", 5]])),
+  () => program.vote(ballot, new Set(["Oak"])),
+  () => program.vote(ballot, Promise.resolve({ Oak: 5 })),
+  () => program.vote(ballot, { Oak: NaN }),
+  () => program.comment(ballot, "Paid.", { once: { id: 1 } }),
+  () => program.comment(ballot, "Paid.", { once: 1 }),
+  () => program.vote(ballot, { Oak: 5 }, { onec: "rent" }),
+];
+const results = [];
+for (const call of calls) results.push(await call().then(() => "signed", (error) => error.rule));
+console.log(JSON.stringify(results));
+program.close();
+"""
+
+
+@pytest.fixture(scope="module")
+def mill():
+    with people("ana") as (ana,):
+        yield ana, ana.at(ana.found("Mill", **QUICK))
+
+
+def get_rule(method, *args):
+    with pytest.raises(Refused) as caught:
+        method(*args)
+    return caught.value.rule
+
+
+def test_python_refuses_what_is_no_id(mill):
+    _, program = mill
+    for text in ("Buy a stove", f"{program.council}\n", "Tür", "", "a/b", "?x", None):
+        assert get_rule(program.vote, text, "yes") == "operation-text"
+        for method in (program.certificate, program.wait_for, program.assent, program.propose_up):
+            assert get_rule(method, text) in ("operation-text", "field")
+    assert get_rule(program.get, "/grüne Tür") == "unknown-path"
+    assert get_rule(program.get, "/roll", int) == "answer-type"
+
+
+def test_python_reports_no_success_for_an_operation_that_only_waits(mill):
+    _, program = mill
+    world = World()
+    founding = world.said[0]
+    submit_operation(program.client, founding, founding.contents)
+    for title in ("Lost in a restore", "Built on it"):
+        world.proposal(Person("Ada"), title, "A text.")
+    last = world.said[-1]
+    assert get_rule(submit_operation, program.client, last, last.contents) == "waiting"
+
+
+@pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the package is for it")
+def test_javascript_signs_nothing_that_it_would_misread(mill, tmp_path):
+    ana, program = mill
+    assemble(tmp_path / "package")
+    (tmp_path / "app.mjs").write_text(PROGRAM)
+    key = export_key(ana, program.council, tmp_path / "app.key")
+    ballot = program.open_ballot("Which?", lasts="1d", options=["Oak", "Ash"], rule="score", settings={"best": 5})
+    done = run_program("node", "app.mjs", key, ballot, str(ana.home), folder=tmp_path, home=ana.home)
+    assert done.returncode == 0, done.stderr
+    assert json.loads(done.stdout) == [*["choice"] * 4, "field", "signed", "signed"]
+    assert "no option `onec`" in done.stderr
+
+
+def test_an_empty_list_of_tellers_is_no_comparison(tmp_path):
+    (tmp_path / "proof").touch()
+    done = Home(tmp_path / "home").moot("certificate", "verify", str(tmp_path / "proof"), "--tellers", "")
+    assert done.code == 2
+    assert "at least one key" in done.err
