@@ -19,6 +19,8 @@ from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 from protocol.time_units import DAY_MS
 
+QUIET_MS: Final = 30 * DAY_MS
+"""The time in ms after which pages and emails stop asking about a proposal that no one has answered."""
 _URGENT_PERIOD_MS: Final = DAY_MS
 """The time before the end of a vote at which it moves up the list, in ms."""
 
