@@ -14,8 +14,8 @@ def fetch_upward_plan(
     signer: MemberSigner, version: str, parent: str | None = None, matter: str = ""
 ) -> UpwardPlanAnswer:
     """Ask the node how far a version has come on its way to a parent council."""
-    parse_operation_id(version)
-    path = f"{signer.path}/upward-proposals/{read_id(version)}"
+    parse_operation_id(read_id(version))
+    path = f"{signer.path}/upward-proposals/{version}"
     return signer.client.get(path, UpwardPlanAnswer, member=signer.me.membership, parent=parent, matter=matter or None)
 
 
