@@ -77,6 +77,13 @@ def list_corrected_entries(pairs: list[tuple[bytes, bytes]]) -> dict[bytes, byte
     return corrected
 
 
+def find_waiting_reversal(council: Council, id: bytes) -> bytes | None:
+    """Return the id of the unconfirmed reversal of the entry `id`. None if it has none, or if another one counts."""
+    if any(original == id and council.book.counts(reversal) for original, reversal in _find_reversal_pair(council)):
+        return None
+    return list_corrected_entries(council).get(id)
+
+
 def is_first_reversal(council: Council, entry: SignedEntry[Entry]) -> bool:
     """Return whether `entry` reverses an entry that counts, and that is part of no other correction.
 

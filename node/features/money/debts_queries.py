@@ -230,6 +230,28 @@ def _compute_settlements(council: Council) -> dict[str, list[Transfer]]:
 def list_payments_to_record(council: Council) -> dict[str, list[Transfer]]:
     """Map each currency to the settlement plan (payments that clear all debts) that members could record now.
 
+    A plan covers only confirmed entries, so it would be ignored while a repayment to a former member is unconfirmed.
+    """
+    debts = group_debts_by_currency(council)
+    return {unit: payments for unit, payments in list_new_settlements(council).items() if not debts[unit].returned}
+
+
+def list_blocking_repayments(council: Council) -> list[MemberEntry]:
+    """Return the repayments to former members that have to be confirmed before a new settlement plan is recorded."""
+    debts = group_debts_by_currency(council)
+    ids = {
+        id
+        for unit, one in debts.items()
+        if one.returned and unit in list_new_settlements(council)
+        for id in one.returned
+    }
+    return list_member_entries(entry for entry in council.book.waiting() if entry.id in ids) if ids else []
+
+
+@cached_by_book
+def list_new_settlements(council: Council) -> dict[str, list[Transfer]]:
+    """Map each currency to the settlement plan that is worth suggesting.
+
     A currency is left out if its plan is a single payment, or if an already recorded plan covers all its debts.
     """
     debts = group_debts_by_currency(council)

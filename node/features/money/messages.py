@@ -171,6 +171,14 @@ def _describe_transfer(answer: PartAnswer, reader: Reader, values: dict[str, str
     return language.gettext("%(name)s gave %(other)s %(amount)s.", **values)
 
 
+def describe_blocking_repayment(answer: PartAnswer, reader: Reader) -> str:
+    """Explain that a list of payments cannot be saved yet, and name the repayment that is in the way."""
+    reason = reader.language.gettext(
+        "The list cannot be saved until a treasurer other than the payer confirms this repayment to a former member."
+    )
+    return f"{reason} {describe_entry(answer, reader)}"
+
+
 def describe_entry_state(answer: PartAnswer, reader: Reader) -> str:
     """Describe why a recorded payment does not change the balances, such as `It counts once Ben confirms it.`
 

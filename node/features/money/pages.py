@@ -21,6 +21,7 @@ from node.features.money import queries as paid
 from node.features.money.debts_queries import (
     group_debts_by_currency,
     list_household_debts,
+    list_new_settlements,
     list_payments_to_record,
     parse_households,
 )
@@ -90,7 +91,7 @@ class HouseholdRequest(msgspec.Struct, frozen=True):
 class _SettlementView(NamedTuple):
     """A settlement plan as the page shows it: a short list of payments that clears all debts in one currency.
 
-    gives: the payments, encoded as the page sends them back to record the plan; empty if there are too many to record.
+    gives: the payments, encoded as the page sends them back to record the plan; empty if it cannot be recorded.
     words: the payments as sentences.
     more: how many payments `words` leaves out.
     """
@@ -131,6 +132,7 @@ def show_money(visit: VisitDependency, what: FromQuery[str] = "") -> Response[st
         ],
         coming=messages.describe_coming_amounts(money, reader),
         few=_build_settlements(visit, reader),
+        blocking=[(entry.unit, messages.describe_blocking_repayment(entry, reader)) for entry in money.blocking],
         homes=[
             messages.describe_household_debt(debt, reader)
             for debt in list_household_debts(visit.council, visit.names, visit.me, households)
@@ -227,17 +229,18 @@ def _format_people(people: Sequence[PersonAnswer], reader: Reader) -> str:
 
 
 def _build_settlements(visit: Visit, reader: Reader) -> list[_SettlementView]:
-    """Build the view of each settlement plan that members could record now, one for each currency.
+    """Build the view of each suggested settlement plan, one for each currency.
 
     Of a long plan, only the first payments are listed, starting with the reader's own.
     """
     settlements: list[_SettlementView] = []
-    for unit, payments in list_payments_to_record(visit.council).items():
+    recordable = list_payments_to_record(visit.council)
+    for unit, payments in list_new_settlements(visit.council).items():
         listed = sorted(payments, key=lambda payment: visit.me not in payment[:2])[:_MAX_PAYMENTS]
         omitted = len(payments) - len(listed)
         settlement = _SettlementView(
             unit=unit,
-            gives="" if omitted else _encode_payments(payments),
+            gives="" if omitted or unit not in recordable else _encode_payments(payments),
             words=[_describe_payment(visit, payment, unit, reader) for payment in listed],
             more=omitted,
         )

@@ -161,6 +161,10 @@ class MoneyAnswer(Answer, frozen=True, omit_defaults=True):
     """
     fund: list[FundDebtAnswer] = msgspec.field(default_factory=list)
     """What this member owes the common fund. Left out if that is nothing."""
+    blocking: list[PartAnswer] = msgspec.field(default_factory=list)
+    """Repayments to former members that a treasurer has to confirm before a new list of payments can be saved in their
+    currency. At most 20. Left out if there are none.
+    """
 
 
 class GivenAnswer(Answer, frozen=True):

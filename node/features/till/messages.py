@@ -55,10 +55,17 @@ def describe_balance(answer: PurseAnswer, reader: Reader) -> list[str]:
             sentences.append(language.gettext("At the bank: %(amount)s.", amount=amount))
         else:
             sentences.append(language.gettext("%(place)s: %(amount)s.", place=place.name, amount=amount))
-    if answer.on_way:
-        in_transit = language.money(abs(answer.on_way), answer.unit)
+    if unanswered := answer.on_way - answer.denied:
+        in_transit = language.money(abs(unanswered), answer.unit)
         sentences.append(
             language.gettext("%(amount)s is on its way: not everyone has confirmed it yet.", amount=in_transit)
+        )
+    if answer.denied:
+        sentences.append(
+            language.gettext(
+                "%(amount)s is recorded as paid, but was disputed or withdrawn. If it was not paid, a treasurer can undo it.",
+                amount=language.money(answer.denied, unit),
+            )
         )
     return sentences
 

@@ -137,6 +137,8 @@ class PurseAnswer(Answer, frozen=True, omit_defaults=True):
     """Money in other places, such as the bank. Left out if there is none."""
     stakes: list[StakeAnswer] = msgspec.field(default_factory=list)
     """The members' shares, sorted by name. Left out if there are none."""
+    denied: int = 0
+    """The part of `on_way` that was disputed or withdrawn, and has not been undone. Left out if there is none."""
 
 
 class TillAnswer(Answer, frozen=True):

@@ -1,5 +1,7 @@
 """`moot year undo`: cancel a wrong entry about money that is already in the balances, by recording its reversal."""
 
+from typing import Final
+
 import click
 
 from node.cli.actions.signing import Signer, unlock_signer
@@ -8,14 +10,22 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import now_ms, pluralize, print_json, print_lines
 from node.cli.terminal.selection import pick_operation
 from node.errors import Refused
+from node.features.accounts.entries_command import sign_entries
 from node.features.accounts.schemas import ClosingAnswer
 from node.features.year.schemas import UndoAnswer
 from node.formats.parsing.dates import today
 
+_WAITS: Final = "The correction is recorded, but someone else still has to confirm it."
+
 
 def sign_reversal(signer: Signer, entry: str) -> str:
-    """Sign the reversal of an accounting entry, unless there is one already, and return its id."""
+    """Sign the reversal of an accounting entry, or confirm the one that waits for the signer, and return its id."""
     original = signer.client.get(f"{signer.path}/year/undo/{entry}", UndoAnswer)
+    if original.undone is not None and original.waits_for is not None:
+        if signer.me.membership not in original.waits_for:
+            raise Refused("year-undone", _WAITS)
+        sign_entries(signer, [original.undone], no=False)
+        return original.undone
     if original.undone is not None:
         raise Refused("year-undone", "This entry has already been undone. Now record the right details.")
     if original.undoes is not None:
@@ -64,5 +74,9 @@ def undo(caller: CommandContext, entry: str | None, twice: bool) -> None:
             f"{pluralize(len(reversals), 'duplicate')} undone." if reversals else "There are no duplicates."
         )
     signer = unlock_signer(caller, members_only=True, about=entry)
-    reversal = sign_reversal(signer, pick_operation(signer.client, entry, signer.council.council, ("book.entry",)).id)
+    picked = pick_operation(signer.client, entry, signer.council.council, ("book.entry",))
+    reversal = sign_reversal(signer, picked.id)
+    result = signer.client.get(f"{signer.path}/year/undo/{picked.id}", UndoAnswer)
+    if result.undone is None or result.waits_for is not None:
+        return caller.print_answer({"entry": reversal}, _WAITS)
     return caller.print_answer({"entry": reversal}, "Undone. Now record the right details.")

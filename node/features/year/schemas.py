@@ -4,7 +4,7 @@ from node.features.till.schemas import ContributionAnswer
 from node.views.schemas.base import Answer
 
 
-class UndoAnswer(Answer, frozen=True):
+class UndoAnswer(Answer, frozen=True, omit_defaults=True):
     """The data for undoing an accounting entry about money: the lines of a new entry with the opposite amounts."""
 
     entry: str
@@ -17,6 +17,8 @@ class UndoAnswer(Answer, frozen=True):
     """The id of the entry that the one in question corrects, or null. A correction cannot be undone, but the original
     can be recorded again.
     """
+    waits_for: list[str] | None = None
+    """The membership ids of those who can confirm the entry in `undone`. Left out unless the correction still waits."""
 
 
 class EntryDraft(Answer, frozen=True, omit_defaults=True):

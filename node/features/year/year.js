@@ -57,11 +57,15 @@ export async function dueOf({ say, path }, { day, towards }, formData) {
 }
 
 // Reverse a confirmed entry with one that has the opposite amounts, at most once. Withdraw an unconfirmed entry.
+// If a reversal already waits for the reader, confirm that one.
 export async function putRight({ path, say }, { entries, mine, day }) {
   const replies = [];
   for (const entry of entries.split(" ")) replies.push(await call(`${path}/year/undo/${entry}`, {}));
   const left = replies.filter(({ undone, undoes }) => !undone && !undoes);
-  if (!left.length) throw new Error("already");
+  const waiting = replies.filter((reply) => reply.waits_for);
+  const asked = waiting.filter((reply) => reply.waits_for.length).map(({ undone }) => undone);
+  if (!left.length && !asked.length) throw new Error(waiting.length ? "waits" : "already");
+  if (asked.length) await say("book.sign", { entries: asked.map(parseOperation) }, { needs: asked });
   if (mine) await say("book.sign", { entries: mine.split(" ").map(parseOperation), no: true }, { needs: mine.split(" ") });
   for (const { entry, unit, lines } of left) {
     const reversed = lines.map(([kind, name, amount]) => [kind, unhex(name), amount]);

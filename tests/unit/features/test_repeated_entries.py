@@ -118,6 +118,18 @@ def test_an_undo_that_does_not_count_yet_says_so(mill: Treasury) -> None:
 
 
 @pytest.mark.long
+def test_the_payers_undo_confirms_a_waiting_reversal(mill: Treasury) -> None:
+    before = read_book(mill, "cleo", "money")["owed"]
+    entry = run(mill, "cleo money got 6.17EUR ana --json").json["entry"]
+    first = run(mill, f"cleo year undo {entry}")
+    second = mill.moot("money", "undo", entry, who="cleo")
+    run(mill, f"ana money undo {entry}")
+    assert read_book(mill, "cleo", "money")["owed"] == before
+    assert "still has to confirm" in first.out
+    assert "still has to confirm" in second.err
+
+
+@pytest.mark.long
 def test_two_members_who_each_give_five_euros_get_no_warning(mill: Treasury) -> None:
     assert [run(mill, f"{who} till put 5EUR").err for who in ("ben", "cleo")] == ["", ""]
 

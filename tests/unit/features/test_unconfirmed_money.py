@@ -1,0 +1,68 @@
+"""Tests: pages tell the truth about payments and reversals that do not count yet."""
+
+import pytest
+
+from node.features.money.debts_queries import list_settlement_payments
+from protocol.ids import format_operation_id
+from tests.attacks.councils import membership, remove
+from tests.support.councils.account_entries import confirm_entries, write_entry
+from tests.support.pages.page_client import PageClient, plain_page_text
+from tests.unit.features.test_money_pages import ADA, BEN, CYD, DOV, house, record_payment
+
+__all__ = ["house"]
+
+pytestmark = pytest.mark.trio
+
+
+async def read_page(house: PageClient, path: str) -> str:
+    await house.hears()
+    return plain_page_text(await house.page(BEN, path))
+
+
+async def test_a_list_that_would_be_ignored_cannot_be_saved(house: PageClient) -> None:
+    for creditor in (ADA, CYD, DOV):
+        record_payment(house, BEN, creditor, BEN, 900)
+    repayment = record_payment(house, BEN, BEN, DOV, 400)
+    remove(house.world, DOV, ADA, BEN, CYD)
+    house.world.epoch()
+    page = await read_page(house, "/money")
+    assert "Settle up this way" not in page
+    assert "to a former member. You gave Dov €4.00." in page
+    assert not list_settlement_payments(house.world.council, recordable=True)
+    confirm_entries(house.world, ADA, repayment)
+    page = await read_page(house, "/money")
+    assert "Settle up this way" in page
+    assert "to a former member" not in page
+
+
+async def test_a_denied_payment_is_not_on_its_way(house: PageClient) -> None:
+    till = ("place", "till")
+    denied = write_entry(house.world, ADA, (till, 900), (BEN, -900), unit="EUR")
+    write_entry(house.world, ADA, (till, 200), (CYD, -200), unit="EUR")
+    confirm_entries(house.world, BEN, denied, no=True)
+    page = await read_page(house, "/till")
+    assert "€2.00 is on its way" in page
+    assert "€9.00 is recorded as paid" in page
+    write_entry(house.world, ADA, (till, -900), (BEN, 900), unit="EUR", on=denied, needs=(denied,))
+    page = await read_page(house, "/till")
+    assert "€2.00 is on its way" in page
+    assert "recorded as paid" not in page
+
+
+async def test_undo_confirms_a_waiting_reversal_unless_another_one_counts(house: PageClient) -> None:
+    entry = record_payment(house, CYD, BEN, CYD, 900)
+    record_payment(house, CYD, CYD, BEN, 900, on=entry)
+    await house.hears()
+    path = f"/year/undo/{format_operation_id(entry)}"
+    _, answer = await house.press(BEN, path, {})
+    assert answer["waits_for"] == [format_operation_id(membership(house.world, BEN))]
+    _, answer = await house.press(CYD, path, {})
+    assert answer["waits_for"] == []
+    record_payment(house, BEN, CYD, BEN, 900, on=entry)
+    await house.hears()
+    _, answer = await house.press(BEN, path, {})
+    assert "waits_for" not in answer
+
+
+async def test_the_file_chooser_offers_ofx_and_qif(house: PageClient) -> None:
+    assert ".ofx,.qfx,.qif" in await house.page(ADA, "/year/bank")
