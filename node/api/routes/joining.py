@@ -70,6 +70,8 @@ def _answer_pending(local: NodeContext, pending: PendingJoin, prefer: str | None
 def take_back(local: NodeDependency, request_id: FromPath[str]) -> Accepted:
     """Withdraw a request to join that has not arrived yet, or stop fetching a council.
 
+    This only deletes this node's record. If the request is already `delivered`, the members can still grant it.
+
     request_id: the `request` of a `JoinAnswer`.
     """
     request = parse_operation_id(request_id)

@@ -125,6 +125,23 @@ def wait_for_motion(
     return wait_until(client, council, poll, seconds, "the motion is still open", tell=announce, counted=True)
 
 
+def raise_if_failed(client: Client, path: str, operation: str) -> None:
+    """Raise `Refused` if the node says that an operation, such as a vote, has not done what it was signed for."""
+    progress = client.get(f"{path}/operations/{operation}/progress", ProgressAnswer)
+    if progress.state == "failed":
+        raise Refused(progress.rule or "failed", clean_text(progress.words))
+
+
+def raise_if_lapsed(client: Client, path: str, *motions: MotionAnswer) -> None:
+    """Raise `Refused` if one of these motions can no longer pass, unless the same was decided in another way.
+
+    Commands with `--wait` call this after printing their answer, which scripts read in either case.
+    """
+    for motion in motions:
+        if motion.state == "lapsed":
+            raise_if_failed(client, path, motion.motion)
+
+
 def wait_for_effect(client: Client, path: str, operation: str, seconds: float | None) -> EffectAnswer:
     """Wait until an operation has taken effect in a signed state (epoch) of the council, and return the effect.
 

@@ -9,7 +9,7 @@ from node.cli.actions.members.request_output import show_requests
 from node.cli.actions.motions.motions import wait_for_decision, withdraw_duplicate_assents
 from node.cli.actions.motions.sole_decisions import alone_option, explain_missing_say
 from node.cli.actions.signing import check_can_sign, connect_to_node, unlock_signer
-from node.cli.actions.wait_for_effect import describe_motion_status, wait_until
+from node.cli.actions.wait_for_effect import describe_motion_status, raise_if_lapsed, wait_until
 from node.cli.terminal.advice import is_read_at_terminal, print_advice
 from node.cli.terminal.context import (
     CommandContext,
@@ -107,6 +107,8 @@ def command(
                 print_lines(describe_motion_status(answer, explain_missing_say(signer)))
     if caller.as_json:
         print_json({"motions": motions})
+    if wait:
+        raise_if_lapsed(client, f"/v1/councils/{line.council}", *motions)
     return None
 
 

@@ -45,7 +45,7 @@ from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_o
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
 from node.formats.texts.paragraphs import normalize_line_breaks
-from node.views.schemas import ProposalAnswer, VersionAnswer
+from node.views.schemas import FileAnswer, ProposalAnswer, VersionAnswer
 
 
 class _Amendment(NamedTuple):
@@ -175,6 +175,8 @@ def command(caller: CommandContext, /, proposal: str, text: str | None, file: st
         return sign(signer, amendment, new_text)
     if base.text is None and not base.erased:
         raise Refused("text-missing", "The text has not arrived on this computer yet. Try again later.")
+    if not suggest:
+        _list_kept_files(amendment)  # Refuse before the user has typed a text.
     with edit_text(base.text or "") as edited:
         _check_new(signer, amendment, edited, rivals=not suggest)
         confirm(_format_changes(amendment, edited), "Suggest this change?" if suggest else "Propose this text?")
@@ -280,16 +282,25 @@ def _sign_suggestion(signer: Signer, amendment: _Amendment, text: str) -> None:
     )
 
 
+def _list_kept_files(amendment: _Amendment) -> list[FileAnswer]:
+    """Return the files that a new version takes over. Raise `Refused` if one of them has not arrived."""
+    if amendment.without_files:
+        return []
+    new_names = {file_name(path) for path, _ in amendment.files} - {""}
+    kept = [file for file in amendment.base.files if file.state != "erased" and file.name not in new_names]
+    if any(file.state != "here" for file in kept):
+        raise Refused(
+            "text-missing",
+            "An attached file has not arrived on this computer yet, so nothing was signed. Try again later, or add --without-files to drop all earlier files.",
+        )
+    return kept
+
+
 def _sign_version(signer: Signer, amendment: _Amendment, text: str) -> None:
     proposal = amendment.proposal
     base = amendment.base
     paths = [path for path, _ in amendment.files]
-    new_names = {file_name(path) for path in paths} - {""}
-    kept = [
-        file
-        for file in base.files
-        if file.state == "here" and file.name not in new_names and not amendment.without_files
-    ]
+    kept = _list_kept_files(amendment)
     contents_path = f"{signer.path}/operations/{base.version}/contents"
     attachments = [b"".join(signer.client.read(f"{contents_path}/{file.index}")) for file in kept]
     version = signer.sign(

@@ -140,6 +140,8 @@ def test_a_request_to_join_can_be_withdrawn(hall: Home, tmp_path: Path) -> None:
     ticket = hall.sign("--as", "ana", "invite", "--json").json["ticket"]
     with run_in_thread(tmp_path / "away") as away:
         away.home.person("eve")
+        peer = hall.moot("node", "status", "--json").json["peer"]
+        assert away.home.moot("node", "peers", "away", peer).code == 0
         away.home.sign("join", ticket)
         asked = away.home.moot("council", "list").out.split()[1].rstrip(":")
         done = away.home.moot("leave", "-c", asked)

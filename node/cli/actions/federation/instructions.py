@@ -16,7 +16,7 @@ from node.cli.actions.motions.motions import confirm_and_sign, fetch_motion_stat
 from node.cli.actions.motions.sole_decisions import explain_missing_say
 from node.cli.actions.open_questions import fetch_answerable
 from node.cli.actions.signing import Signer
-from node.cli.actions.wait_for_effect import describe_motion_status
+from node.cli.actions.wait_for_effect import describe_motion_status, raise_if_lapsed
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes
 from node.cli.terminal.selection import pick_operation
@@ -130,11 +130,13 @@ def _show_binding_status(signer: Signer, description: str, motions: Sequence[str
     undecided = [one for one in helpers if one.state != "effective"]
     if not undecided or not (answer.met or answer.state == "effective"):
         print_lines(describe_motion_status(answer, explain_missing_say(signer, answer.effect)))
-        return
-    weakest = min(undecided, key=lambda one: one.yes)
-    insisting = replace(weakest, words=f"insist on our answer, {description}")
-    print_lines(describe_motion_status(insisting, explain_missing_say(signer, weakest.effect)))
-    print_lines("So far, our answer does not bind our delegate.")
+    else:
+        weakest = min(undecided, key=lambda one: one.yes)
+        insisting = replace(weakest, words=f"insist on our answer, {description}")
+        print_lines(describe_motion_status(insisting, explain_missing_say(signer, weakest.effect)))
+        print_lines("So far, our answer does not bind our delegate.")
+    if params["wait"]:
+        raise_if_lapsed(signer.client, signer.path, answer)
 
 
 def _note_second_reason(signer: Signer, effect: "Instruct", same: Sequence[MotionAnswer]) -> None:

@@ -13,7 +13,7 @@ from node.cli.actions.federation.delegates import describe_ignored_vote, find_in
 from node.cli.actions.federation.seats import get_seats
 from node.cli.actions.members.consequences import warn_of_handover
 from node.cli.actions.signing import Signer, connect_to_node, is_node_stopped, unlock_signer
-from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tellers, wait_until
+from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tellers, raise_if_failed, wait_until
 from node.cli.terminal.advice import is_read_at_terminal, make_pasteable
 from node.cli.terminal.common_options import reason_option
 from node.cli.terminal.confirmation import is_at_terminal
@@ -275,7 +275,7 @@ def cast(
     vote_state, answer = _wait_for_vote_state(signer, path, cast_id, answer.needed if wait else 0, seconds)
     if caller.as_json:
         progress = signer.client.get(f"{signer.path}/operations/{cast_id}/progress", ProgressAnswer)
-        return print_json(
+        print_json(
             {
                 "ballot": id_text,
                 "cast": cast_id,
@@ -287,9 +287,20 @@ def cast(
                 "counts": not draft.against_instruction,
             }
         )
+    else:
+        _show_vote(signer, answer, draft, "" if answer.secret else f": {clean_text(answer_text)}")
+    if wait:
+        raise_if_failed(signer.client, signer.path, cast_id)
+    return
+
+
+def _show_vote(signer: Signer, answer: BallotAnswer, draft: CastDraft, choice_text: str) -> None:
+    """Print what has become of a vote that was just signed.
+
+    choice_text: a colon and the answer, or empty if that is secret.
+    """
     verb = "You changed your vote" if draft.revision else "You voted"
     on_behalf = "" if signer.seat is None else f" for {clean_text(signer.seat.council_name)}"
-    choice_text = "" if answer.secret else f": {clean_text(format_choice(question, chosen))}"
     print_lines(f"{verb}{on_behalf} in {quoted_title(answer.title)}{choice_text or '.'}")
     if signer.seat is None and not is_node_stopped():
         remind_proxy(signer.client, answer, signer.me.membership)
@@ -368,9 +379,7 @@ def _wait_for_vote_state(
         if own_cast is None and not tellers:
             return "cast", answer
         if own_cast is None:  # The ballot shows another vote instead, or none.
-            progress = signer.client.get(f"{signer.path}/operations/{cast}/progress", ProgressAnswer)
-            if progress.state == "failed":
-                raise Refused(progress.rule or "failed", clean_text(progress.words))
+            raise_if_failed(signer.client, signer.path, cast)
             return None
         has_ended = not answer.is_undecided
         return (own_cast.stands, answer) if own_cast.seen >= tellers or has_ended else None

@@ -7,6 +7,7 @@ import msgspec
 
 from node.cli.actions.motions.motions import sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.actions.wait_for_effect import raise_if_lapsed
 from node.cli.terminal.common_options import moves_in_council
 from node.cli.terminal.consent import get_consent
 from node.cli.terminal.context import CommandContext
@@ -79,8 +80,7 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
         if all(step.effect != encode(named.data()).hex() for step in repair.steps):
             motion = sign_in_favour(signer, named, [], None)
     end_dry_run()
-    if wait and motion is not None:
-        wait_for_decision(signer, motion, seconds)
+    awaited = [wait_for_decision(signer, motion, seconds)] if wait and motion is not None else []
     rest = _fetch_repair(signer)
     counts = [
         f"{step.agree} of the {step.needed} members needed agree: {clean_text(step.words)}."
@@ -100,6 +100,7 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
             f"Once enough members have agreed, apply again: moot seat apply FILE -c {council_argument(signer.client, signer.council.council)}"
         )
     caller.print_answer(rest, "\n".join(counts) or "As far as this computer knows, there is nothing to repair.")
+    raise_if_lapsed(signer.client, signer.path, *awaited)
 
 
 def _fetch_repair(signer: Signer) -> RepairAnswer:
