@@ -24,7 +24,10 @@ class ArrivalTimes:
         self._rows = array("q")
         self._times = array("q")
         for name, time in sorted(facts.items()):
-            self.add(int(name.removeprefix(ARRIVAL_PREFIX)), int(time))
+            row = name.removeprefix(ARRIVAL_PREFIX)
+            # A repair copies facts unchecked, so a damaged one would stay for good.
+            if row.isdecimal() and time.isdigit() and max(int(row), int(time)) <= LAST_ROW:
+                self.add(int(row), int(time))
 
     def add(self, row: int, time: int) -> None:
         """Record that the operations from `row` on arrived at `time`."""

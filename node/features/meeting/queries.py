@@ -19,6 +19,7 @@ from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.cache import cached_by_subject
 from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.views.queries.motions.redundant_actions import list_absent_members
+from node.views.queries.news_times import NewsTimes
 from node.views.schemas.news import NewsAnswer
 from protocol.council.council import Council
 from protocol.council.household.meetings import Meeting
@@ -217,10 +218,19 @@ def list_past_lines(service: CouncilSource, council: Council, since: int = 0) ->
 
 
 @hooks.list_news.implement
-def list_news(service: CouncilSource, council: Council, since: int) -> Iterator[NewsAnswer]:
-    """Yield a news item about the minutes of each meeting that ended after `since` (ms)."""
+def list_news(service: CouncilSource, council: Council, since: int, times: NewsTimes | None) -> Iterator[NewsAnswer]:
+    """Yield a news item about the minutes of each meeting that ended after `since` (ms), or whose end is new."""
+    recorded = set[str]()
+    if times is not None:
+        since -= MAX_DURATION  # A meeting ends before that is signed.
+        recorded = {
+            format_operation_id(one.id)
+            for one in list_meetings(council)
+            if one.held is not None and one.held.time > times.start and times.is_new(one.held.time)
+        }
     for begun, line in list_past_lines(service, council, since):
-        yield NewsAnswer(kind="minutes", time=begun, people=[], on=line.meeting, text=line.where)
+        if times is None or line.meeting in recorded or times.is_new(line.ended or begun):
+            yield NewsAnswer(kind="minutes", time=begun, people=[], on=line.meeting, text=line.where)
 
 
 @cached_by_subject(lambda council: council.meetings)

@@ -17,6 +17,7 @@ from node.views.pending.feature import (
     PendingItem,
     Responsibility,
 )
+from node.views.queries.news_times import find_last_arrived, get_arrival
 from protocol.council.household.orders import Order
 from protocol.ids import format_operation_id
 from protocol.time_units import DAY_MS
@@ -40,9 +41,9 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         organizer = snapshot.members & {order.by}
         missed: list[ActionRequest] = []
         for member, request in order.late.items():
-            time = max(request.time, order.sent.time if order.sent else 0)
-            if member != order.by and not snapshot.has_passed(time + _WEEK):
-                missed.append(ActionRequest("missed", [member], time, order.by, fresh=True))
+            cause = find_last_arrived(snapshot.service, council, (request.id, (order.sent or request).id))
+            if member != order.by and not snapshot.has_passed(get_arrival(snapshot.service, council, cause) + _WEEK):
+                missed.append(ActionRequest("missed", [member], council.time_of(cause), order.by, fresh=True))
         if order.sent is not None:
             unbilled = (
                 organizer

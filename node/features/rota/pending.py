@@ -25,6 +25,7 @@ from node.views.pending.feature import (
     QuickAnswer,
     Responsibility,
 )
+from node.views.queries.news_times import find_last_arrived, get_arrival
 from protocol.council.household.rota import RotaOperation, Shift
 from protocol.council.household.rota_lists import get_shift_list_period, list_shifts
 from protocol.council.operations.rota import ShiftList
@@ -49,9 +50,11 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     for list_id in {shift.of: None for shift in upcoming}:
         yield _build_list_item(snapshot, list_id, [shift for shift in upcoming if shift.of == list_id])
     for kind, recipient, shift, operation in list_changed_shifts(council, upcoming):
-        if not snapshot.has_passed(operation.time + _WEEK):
+        taken = shift.taken[1] if shift.taken else operation
+        cause = find_last_arrived(snapshot.service, council, (operation.id, taken.id))
+        if not snapshot.has_passed(get_arrival(snapshot.service, council, cause) + _WEEK):
             request = ActionRequest(
-                kind, [recipient], operation.time, shift.who, _format_shift(snapshot, shift), fresh=True
+                kind, [recipient], council.time_of(cause), shift.who, _format_shift(snapshot, shift), fresh=True
             )
             yield PendingItem(format_operation_id(operation.id), (request,), until=operation.time + _WEEK)
 

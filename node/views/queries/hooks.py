@@ -13,6 +13,7 @@ from node.support.hook_registry import find_hook, function_hook, list_hook, stat
 if TYPE_CHECKING:
     from node.engine.councils.visitor_view import CouncilSource
     from node.views.messages.people import PeopleNames
+    from node.views.queries.news_times import NewsTimes
     from node.views.schemas.news import NewsAnswer
     from protocol.council.council import Council
     from protocol.council.discussion.proposals import Proposal
@@ -52,8 +53,8 @@ def preload_data(service: CouncilSource, council: Council, /) -> Iterator[None]:
 
 
 @list_hook("queries")
-def list_news(service: CouncilSource, council: Council, since: int, /) -> Iterable[NewsAnswer]:
-    """List what happened after `since`, for the home page, the API and `moot`."""
+def list_news(service: CouncilSource, council: Council, since: int, times: NewsTimes | None, /) -> Iterable[NewsAnswer]:
+    """List what happened after `since`, for the home page, the API and `moot`. With `times`, only what is new."""
 
 
 @list_hook("queries")

@@ -87,12 +87,12 @@ def list_news(
         lambda: _list_new_members(service, council, names, me, since, is_new),
         lambda: _list_departed_councils(service, council, names, me, since),
         lambda: _list_departures_above(service, council, me, since),
-        lambda: hooks.list_news.collect(service.faults, service, council, since),
     ]
     news = list[NewsAnswer]()
     for number, part in enumerate(parts):
         with service.faults.isolate("features", f"part {number} of the news"):
             news.extend(item for item in part() if is_new(item.time))
+    news.extend(hooks.list_news.collect(service.faults, service, council, since, times))
     return news
 
 

@@ -5,6 +5,8 @@ caused it by its date, so the items of plug-ins need nothing more. All times are
 """
 
 from bisect import bisect_left
+from collections.abc import Iterable, Sequence
+from functools import cached_property
 from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -17,16 +19,36 @@ _LONGEST_DELAY_MS: Final = 365 * DAY_MS
 """How far before the mark a search may begin, since authors choose their dates."""
 
 
+def get_arrival(service: CouncilSource, council: Council, operation: bytes) -> int:
+    """Return when an operation reached this node. For the first sync, or without a record, return its date."""
+    arrivals = service.get_arrival_times()
+    rows = service.get_rows(council.id)
+    date = council.time_of(operation)
+    fetched = arrivals.get_time(rows[0])
+    arrived = arrivals.get_time(rows[council.dag.rows[operation]])
+    if not arrived or (date <= fetched and arrived <= fetched + _FIRST_SYNC_MS):
+        return date
+    return arrived if date > service.clock() else max(date, arrived)
+
+
+def find_last_arrived(service: CouncilSource, council: Council, operations: Iterable[bytes]) -> bytes:
+    """Return the operation that completes a notice which needs all of `operations`."""
+    return max(operations, key=lambda id: (get_arrival(service, council, id), council.time_of(id)))
+
+
 class NewsTimes:
-    """What is new after `mark` in the councils that a reader can see. With a mark of 0, dates alone decide."""
+    """What is new after `mark` in the councils that a reader can see. With a mark of 0, dates alone decide.
+
+    Its cost grows with the operations since the mark, so share one among all items of a request.
+    """
 
     def __init__(self, service: CouncilSource, mark: int) -> None:
         self._service = service
         self._mark = mark
         self._now = service.clock()
         self._arrivals = service.get_arrival_times()
-        self._row_by_date = [self._map_arrived(council) for council in service.councils.values() if mark]
-        oldest = min((min(dates) - 1 for dates in self._row_by_date if dates), default=mark)
+        self._arrived = [self._list_arrived(council) for council in service.councils.values()] if mark else []
+        oldest = min((min(dates) - 1 for dates, _ in self._arrived if dates), default=mark)
         self.start = min(mark, max(oldest, mark - _LONGEST_DELAY_MS, 0))
         """The date after which to search for news."""
 
@@ -35,31 +57,43 @@ class NewsTimes:
 
         opened: when the reader last opened the item's own page.
         """
-        return self.get_time(date) > max(self._mark, opened)
+        mark = max(self._mark, opened)
+        return mark < date <= self._now or self.get_time(date) > mark
 
     def get_time(self, date: int) -> int:
         """Return when an item with this date became news. An arrival before the mark may be ignored."""
         if date > self._now:
-            return self._find_early_arrival(date) or date
+            return self._arrivals.get_time(self._row_by_future_date.get(date, 0)) or date
         # Never before its date, or a member could hide what falls due by signing something with that date in advance.
         return max([date, *(self._arrivals.get_time(rows[date]) for rows in self._row_by_date if date in rows)])
 
-    def _map_arrived(self, council: Council) -> dict[int, int]:
-        """Map the dates of the operations that arrived after the mark to their rows, without the first sync."""
+    def _list_arrived(self, council: Council) -> tuple[Sequence[int], Sequence[int]]:
+        """Return the dates and the rows of the operations that arrived after the mark, without the first sync."""
         rows = self._service.get_rows(council.id)
         dates = council.dag.time
         fetched = self._arrivals.get_time(rows[0])
         first = bisect_left(rows, self._arrivals.find_first_row(self._mark))
         synced = bisect_left(rows, self._arrivals.find_first_row(fetched + _FIRST_SYNC_MS), first)
-        arrived = {dates[index]: rows[index] for index in range(first, synced) if dates[index] > fetched}
-        arrived.update(zip(dates[synced:], rows[synced:], strict=False))
-        return arrived
+        early = [index for index in range(first, synced) if dates[index] > fetched]
+        if not early:
+            return dates[synced:], rows[synced:]
+        return [*(dates[index] for index in early), *dates[synced:]], [
+            *(rows[index] for index in early),
+            *rows[synced:],
+        ]
 
-    def _find_early_arrival(self, date: int) -> int:
-        """Return when the last operation with a date in the future arrived, or 0."""
-        row = 0
-        for council in self._service.councils.values():
-            if date in council.dag.time:
-                from_end = council.dag.time[::-1].index(date)
-                row = max(row, self._service.get_rows(council.id)[-1 - from_end])
-        return self._arrivals.get_time(row)
+    @cached_property
+    def _row_by_date(self) -> list[dict[int, int]]:
+        return [dict(zip(dates, rows, strict=False)) for dates, rows in self._arrived if dates]
+
+    @cached_property
+    def _row_by_future_date(self) -> dict[int, int]:
+        """The last row with each date that is still to come."""
+        now = self._now
+        postdated = [
+            (date, row)
+            for council in self._service.councils.values()
+            for date, row in zip(council.dag.time, self._service.get_rows(council.id), strict=False)
+            if date > now
+        ]
+        return dict(sorted(postdated))

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from node.views.messages.discussion.attachments import proposal_title
 from node.views.messages.motions.frozen_labels import find_rule_label
 from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.news_times import get_arrival
 from node.web.hooks import PastEvent
 from node.web.visits import Visit
 from protocol.council.council import Council
@@ -22,7 +23,8 @@ def list_label_news(visit: Visit, since: int) -> Iterator[PastEvent]:
             continue
         labels = (one for one in council.beside.about(subject) if isinstance(one.body, Classify))
         last = max(labels, key=lambda one: council.dag.rows[one.id])
-        time = _estimate_arrival(council, last)
+        # Older programs recorded no arrivals, so the estimate is still needed.
+        time = max(get_arrival(visit.service, council, last.id), _estimate_arrival(council, last))
         if time <= since or last.author == visit.me or (label := find_rule_label(council, subject)).is_frozen:
             continue
         name = visit.names.person(label.author).name

@@ -2,13 +2,17 @@
 
 import json
 import shutil
+from datetime import UTC
 
 import pytest
 
+from node.engine.storage.arrival_times import format_arrival_name
+from node.formats.parsing.dates import today
 from node.web.notifications.email_delivery import MailServer
 from node.web.notifications.email_digests import send_emails
 from node.web.opened_pages import get_page_key
 from node.web.read_marks import get_discussion_key
+from tests.support.assemblies.small_assemblies import ADA, BEN, DOV
 from tests.support.pages.late_arrivals import (
     CYD,
     DAY,
@@ -17,11 +21,13 @@ from tests.support.pages.late_arrivals import (
     arrive_after_a_look,
     count_tellings,
     is_news_after_opening_its_page,
+    offline,
     open_reader,
     serving,
 )
 from tests.support.services.chat_server import run_chat_server
 from tests.support.services.notification_services import FakeMailServer
+from tests.unit.features.test_rota_pages import propose_rota
 from tests.unit.plugins.test_running_plugins import ask_api
 from tests.unit.web.notifications.test_chat_messages import LocalConnector, connect_chat, post_due_news, read_text
 
@@ -183,3 +189,79 @@ async def test_news_from_a_fast_clock_can_be_marked_as_read(tmp_path):
         mill.world.clock -= DAY - HOUR
         looks = [await reader.look(), await reader.look()]
     assert [word in said for said in looks] == [True, False]
+
+
+async def read_twice(mill: Mill, reader, word: str) -> list[bool]:
+    told = []
+    for _ in range(2):
+        mill.world.clock += 2 * HOUR
+        told.append(word in (await reader.look()).lower())
+    return told
+
+
+@pytest.mark.parametrize(("channel", "is_late"), [("terminal", False), ("pages", True)])
+async def test_a_look_after_a_meeting_began_does_not_hide_its_minutes(tmp_path, channel, is_late):
+    mill = Mill()
+    world = mill.world
+    async with open_reader(tmp_path, mill, channel) as reader:
+        world.clock += HOUR
+        meeting = world.say(ADA, "meet.call", {"at": world.clock})
+        start = {"on": meeting, "begun": world.clock}
+        world.say(ADA, "meet.hold", start, (meeting,))
+        world.clock += HOUR
+        await reader.look()
+        mill.mention()
+        await reader.house.hears()
+        world.clock += HOUR
+        world.say(ADA, "meet.hold", {**start, "ended": world.clock - 500, "people": [2, 1]}, (meeting,))
+        if is_late:
+            world.clock += HOUR
+            with offline(reader.house):
+                assert await reader.look()
+        assert await read_twice(mill, reader, "minutes") == [True, False]
+
+
+def miss_an_order(mill: Mill) -> str:
+    world = mill.world
+    body = {"title": 0, "until": world.clock + DAY, "money": "EUR", "articles": [["Jam", "", 400, 1, 0]]}
+    order = world.say(ADA, "order.open", body, texts=("Jam",))
+    request = world.say(BEN, "order.say", {"order": order, "wants": [[0, 1, 1]]}, (order,))
+    world.say(CYD, "order.say", {"order": order, "wants": [[0, 1, 1]]}, (order,))
+    world.clock -= 60_000
+    world.say(ADA, "order.sent", {"order": order, "says": [request]}, (order, request))
+    return "too late"
+
+
+def hand_over_a_shift(mill: Mill) -> str:
+    world = mill.world
+    world.say(ADA, "rota.task", {"task": "Cooking", "days": list(range(7))})
+    first = today(world.clock + 20 * DAY, UTC)
+    mill.text, rota = propose_rota(world, first, people=[[mill.member(CYD), 1]], shifts=[[0, 0, 0]])
+    mill.decision()
+    offer = world.say(CYD, "rota.swap", {"list": rota, "shift": 0}, (rota,))
+    world.clock += HOUR
+    world.say(DOV, "rota.take", {"swap": offer}, (offer,))
+    return "taking over from you"
+
+
+@pytest.mark.parametrize("act", [miss_an_order, hand_over_a_shift])
+async def test_the_week_of_a_notice_begins_when_its_last_operation_arrives(tmp_path, act):
+    mill = Mill()
+    async with open_reader(tmp_path, mill, "pages") as reader:
+        mill.world.clock += HOUR
+        mill.mention()
+        word = act(mill)
+        delayed = mill.world.said.pop()
+        mill.world.clock += 9 * DAY
+        assert word not in await reader.look()
+        mill.world.said.append(delayed)
+        assert await read_twice(mill, reader, word) == [True, False]
+
+
+async def test_a_damaged_time_of_arrival_is_ignored(tmp_path):
+    mill = Mill()
+    async with open_reader(tmp_path, mill, "pages") as reader:
+        word = await arrive_after_a_look(mill, reader, "decision")
+        reader.house.node.store.save_facts({format_arrival_name(2): b"17\0", "arrived:0x": b"1"})
+    async with open_reader(tmp_path, mill, "pages") as reader:
+        assert word in await reader.read()
