@@ -61,7 +61,7 @@ def _get_recording_time(diary: Diary, act: Act) -> int:
     """Return when a ballot's tellers can use an act. It may first need an epoch of their successors."""
     story = diary.story
     signed = _get_signing_time(diary, act)
-    if act.method != "answer" or story.last_team == story.counting_team:
+    if act.method not in ("answer", "finish_removal") or story.last_team == story.counting_team:
         return signed
     arrivals = sorted(_get_arrival(diary, act, name, signed) for name in story.last_team)
     return arrivals[len(arrivals) // 2]

@@ -179,3 +179,20 @@ def test_one_of_three_tellers_does_not_count_a_member_whose_removal_the_others_c
     outages = (SLEEP, replace(SLEEP, name="t1", how="clock ahead"))
     verdict = check(Story("plain", (*VOTES, *REMOVAL), 3, outages=outages))
     assert verdict.name == "held", verdict.details
+
+
+def test_a_teller_whose_clock_is_behind_reports_an_answer_that_it_records_after_the_end():
+    answers = ((DAY, Act("answer", (0, "yes"))), (4 * DAY - MINUTE, Act("answer", (3, "yes"))))
+    outages = (
+        Outage("t0", "restart", 4 * DAY - 2 * MINUTE, -5 * SECOND, unset_for=3 * MINUTE),
+        Outage(COMMUNE, "sleep", 4 * DAY - 3 * MINUTE, HOUR),
+    )
+    verdict = check(Story("endorsement", answers, outages=outages))
+    assert verdict.name == "held", verdict.details
+
+
+def test_a_former_teller_without_a_line_misses_a_removal_that_its_successor_records_in_the_extension():
+    outages = (replace(NO_LINE, name="t1", end=MINUTE), replace(NO_LINE, begin=END - 10 * SECOND, end=2 * DAY))
+    story = Story("plain", (*VOTES, *REMOVAL), changes=((3 * MINUTE, ("t1",)),), outages=outages)
+    verdict = check(story)
+    assert (verdict.name, verdict.limits) == ("excepted", {"tellers miss the only extension"}), verdict.details

@@ -118,7 +118,20 @@ class Valley(Scene, ValleyVote):
             author = seed("node", self.valley.below[0].world.teller.name)
             for ballot, seat in list(list_unreported_standpoints(self.council, self.now)):
                 self.tell(name, author, "seat.tell", {"ballot": ballot, "seat": seat}, ballot)
-        return super()._poll(name)
+        has_worked = super()._poll(name)
+        if has_worked:
+            self._report_as_teller(name)
+        return has_worked
+
+    def _report_as_teller(self, name: str) -> None:
+        """Let a teller's node report what `hall` no longer does, if the ballot is still open by its own clock."""
+        computer = self[name]
+        council = computer.council
+        if computer.ahead >= 0 or all(teller.node != computer.node for teller in council.head.tellers):
+            return
+        due = set(list_unreported_standpoints(council, self.now + computer.ahead))
+        for ballot, seat in sorted(due.difference(list_unreported_standpoints(council, self.now))):
+            self.tell(name, computer.seed, "seat.tell", {"ballot": ballot, "seat": seat}, ballot)
 
     def _describe(self, point: Standpoint) -> tuple[int, str]:
         place = self.valley.seats.index(point.seat)
