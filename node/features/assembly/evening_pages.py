@@ -285,7 +285,7 @@ def draft_openings(
     notice = queries.build_notice(visit.council, called)
     rules = visit.council.charter.assembly
     if rules is None or not notice.ids:
-        raise Refused("item-notice", "The counting computers did not receive the invitation in time.")
+        raise Refused("item-notice", "This node has no confirmation that the tellers had the invitation in time.")
     items = queries.list_items(visit.service, visit.council, called)
     return [
         _draft_opening(visit, called, items[index], notice.ids, 1000 * rules.vote, data)

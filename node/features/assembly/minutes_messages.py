@@ -93,6 +93,7 @@ class AssemblyMinutes(NamedTuple):
     """The minutes of an assembly, in sentences. Those that do not apply are empty.
 
     warning: why the assembly could not decide anything.
+    unconfirmed: what people read instead of `warning` if this node may only be behind.
     notice: how early the invitation came.
     chairs: who called and who chaired the assembly.
     span: when voting began and ended.
@@ -102,6 +103,7 @@ class AssemblyMinutes(NamedTuple):
     when: str
     where: str | None
     warning: str
+    unconfirmed: str
     notice: str
     chairs: str
     attendance: str

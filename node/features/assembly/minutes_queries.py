@@ -15,6 +15,7 @@ from node.features.assembly.messages import (
     format_time,
 )
 from node.features.assembly.minutes_messages import AssemblyMinutes, CountedVote, ItemMinutes, TextMinutes, VoteMinutes
+from node.features.assembly.notice_queries import has_missed_notice
 from node.features.assembly.queries import ItemStatus
 from node.features.assembly.round_queries import get_vote_state, list_office_changes
 from node.features.assembly.share_messages import add_shares, count_answers, describe_share_changes, format_counts
@@ -83,6 +84,7 @@ def build_minutes(
         when=format_time(assembly.body.begins, reader),
         where=queries.load_place(source.service, council, assembly),
         warning=warning,
+        unconfirmed=_describe_missing_confirmation(source, assembly) if notice.at is None else "",
         notice="" if notice.at is None else describe_notice(assembly.body.begins, notice.at, rules, reader),
         chairs=_describe_chairs(source, assembly, is_held=not warning),
         attendance=_describe_attendance(items, reader.language),
@@ -104,6 +106,14 @@ def _describe_obstacle(source: MinutesSource, assembly: Assembly, *, is_noticed:
     if is_noticed:
         return ""
     return language.gettext("The invitation was not confirmed in time, so this assembly could not decide anything.")
+
+
+def _describe_missing_confirmation(source: MinutesSource, assembly: Assembly) -> str:
+    """Say that an assembly which has begun is unconfirmed, unless the log shows that its invitation came too late."""
+    now = source.service.clock()
+    if queries.get_stage(assembly, now) in ("called", "cancelled") or has_missed_notice(source.council, assembly, now):
+        return ""
+    return source.reader.language.gettext("This assembly is unconfirmed.")
 
 
 def _describe_chairs(source: MinutesSource, assembly: Assembly, *, is_held: bool) -> str:

@@ -32,23 +32,47 @@ def find_notice_state(council: Council, assembly: Assembly, now: int) -> NoticeS
         return "confirmed"
     if now <= get_notice_start(council, assembly):
         return "support" if queries.needs_support(council, assembly) else "sent"
-    return "late" if _has_missed_notice(council, assembly, now) else "unconfirmed"
+    return "late" if has_missed_notice(council, assembly, now) else "unconfirmed"
 
 
-def _has_missed_notice(council: Council, assembly: Assembly, now: int) -> bool:
+def has_missed_notice(council: Council, assembly: Assembly, now: int) -> bool:
     """Return whether the log shows that too few tellers can have confirmed an invitation in time.
 
-    A teller builds on its own log, so a node that has its later operation would also have its confirmation.
+    A teller builds on its own log, so a node that has its later operation would also have its confirmation. That says
+    nothing about the tellers before it, whose confirmations still count.
     """
     start = get_notice_start(council, assembly)
     if assembly.time - _CLOCK_TOLERANCE_MS > start:
         return True
-    dag = council.dag
-    later = {standing for standing, time in zip(dag.standing, dag.time, strict=True) if start < time <= now}
     confirmed = {teller for teller, time in assembly.confirmed.values() if time <= start}
-    missed = {council.standings.all[standing].key for standing in later} - confirmed
-    link = council.branch.links[-1]
-    return sum(teller.key not in missed for teller in link.tellers) < TELLER_PROFILES[link.profile].q
+    missed = _map_later_times(council, assembly, now).keys() - confirmed
+    return all(
+        sum(teller.key not in missed for teller in link.tellers) < TELLER_PROFILES[link.profile].q
+        for link in council.branch.links[assembly.epoch :]
+    )
+
+
+def _map_later_times(council: Council, assembly: Assembly, now: int) -> dict[bytes, int]:
+    """Map the key of each teller that has signed something since the notice period began to the first such date."""
+    start = get_notice_start(council, assembly)
+    tellers = {teller.key for link in council.branch.links[assembly.epoch :] for teller in link.tellers}
+    times = dict[bytes, int]()
+    for standing, time in zip(council.dag.standing, council.dag.time, strict=True):
+        if start < time <= now and (key := council.standings.all[standing].key) in tellers:
+            times.setdefault(key, time)
+    return times
+
+
+def list_problem_times(council: Council, assembly: Assembly, now: int) -> list[int]:
+    """List the dates of the events that made an invitation unconfirmed or void, in ms."""
+    state = find_notice_state(council, assembly, now)
+    if state == "rules":
+        terms = [(one.assembly, one.behaviour.assemblies_convened) for one in council.charters]
+        changes = [epoch for epoch in range(assembly.epoch + 1, len(terms)) if terms[epoch] != terms[epoch - 1]]
+        return [council.time_of(council.branch.links[epoch].operation) for epoch in changes]
+    if state == "late":
+        return [*_map_later_times(council, assembly, now).values()]
+    return [get_notice_start(council, assembly) + 1] if state == "unconfirmed" else []
 
 
 def describe_notice_problem(council: Council, assembly: Assembly, now: int, language: Language) -> str:

@@ -47,6 +47,7 @@ def assembly_minutes(local: NodeDependency, council: FromPath[str], assembly: Fr
             for one in minutes.items
         ],
         seals=minutes.seals,
+        unconfirmed=f"{minutes.when}. {minutes.unconfirmed}" if minutes.unconfirmed else None,
     )
 
 

@@ -40,3 +40,5 @@ class AssemblyMinutesAnswer(Answer, frozen=True):
     items: list[AssemblyItemAnswer]
     seals: list[str]
     """The seals of its proof. There are several if the tellers changed during the assembly."""
+    unconfirmed: str | None = None
+    """What to show instead of `headline` if the tellers' confirmation may only be missing on this node."""

@@ -6,6 +6,7 @@ from litestar.params import FromPath
 from node.features.assembly import queries
 from node.features.assembly.evening_pages import list_open_votes
 from node.features.assembly.minutes_pages import build_result_text, find_voted_text
+from node.features.assembly.notice_queries import describe_notice_problem
 from node.features.assembly.pages import list_agenda
 from node.web import hooks
 from node.web.components.ballots.voted_texts import make_impersonal
@@ -34,6 +35,7 @@ def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Respo
         changed=text and make_impersonal(build_quick_change(visit, parse_operation_id(text.version))),
         others=votes[1:],
         last=last,
+        problem=describe_notice_problem(visit.council, called, reader.now, reader.language),
         voted=None if last is None else find_voted_text(visit, last),
         result=None if last is None else build_result_text(visit, last),
         poster={"address": address.host, "code": render_address_code(address.origin)} if address.secure else None,

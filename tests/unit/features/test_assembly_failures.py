@@ -5,21 +5,28 @@ import re
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from node.features.assembly import calendar
+from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from node.features.assembly.notice_queries import find_notice_state
 from node.runtime.run import read_clock
+from node.web.notifications.chat_messages import build_news
+from node.web.notifications.chat_rooms import ChatRoom
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, sign_new_teller
 from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Teller
+from tests.support.federations.federations import decide
 from tests.support.nodes.homes import run_in_thread
+from tests.support.pages.late_arrivals import Pages
 from tests.support.pages.page_client import PageClient, open_pages
 from tests.unit.cli.test_assembly_votes import build_home
 from tests.unit.features.test_assembly_notices import list_announced
 from tests.unit.features.test_assembly_rounds import read
-from tests.vectors.council_histories import PunctualWitness, cast_in_ballot
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change
 
 
 def call_while_teller_is_off(us: AssemblyCouncil) -> bytes:
@@ -56,6 +63,74 @@ async def test_an_assembly_is_unconfirmed_until_its_teller_signs_something_later
 
 
 @pytest.mark.trio
+@pytest.mark.parametrize("cause", ["late", "rules"])
+async def test_warnings_are_news_to_a_member_who_has_read_the_invitation(tmp_path: Path, cause: str) -> None:
+    us = AssemblyCouncil()
+    teller = us.tellers.pop()
+    us.call(ROOF, after=16 * DAY)
+    async with open_pages(tmp_path, us.world) as hall:
+        now = Pages(hall)
+        assert "has called an assembly" in await now.look()
+        us.world.clock += 3 * DAY
+        assert "is unconfirmed:" in await now.look()
+        assert "is unconfirmed:" not in await now.look()
+        us.world.clock += DAY
+        if cause == "rules":
+            rules = build_assembly_rules(SUGGESTED_RULES["coop-de"]) | {"proxies": 0}
+            decide(us.world, [ADA, BEN, CYD, DOV], charter_change(us.world, assembly=rules))
+        else:
+            us.tellers.append(teller)
+            leave(us.world, DOV)
+        us.wait(MINUTE)
+        assert "can decide nothing:" in await now.look()
+
+
+def test_a_new_teller_is_no_evidence_against_the_old_tellers_confirmation() -> None:
+    us = AssemblyCouncil()
+    call = call_while_teller_is_off(us)
+    us.world.insert(sign_new_teller(us.world, ADA, BEN, CYD))
+    us.tellers[:] = [TellerTasks(us.world.council, Teller("barn").seed, PunctualWitness())]
+    leave(us.world, DOV)
+    us.wait(10 * MINUTE)
+    council = us.world.council
+    assert len(council.head.members) == 3
+    assert find_notice_state(council, council.assemblies[call], us.world.clock) == "unconfirmed"
+
+
+@pytest.mark.trio
+async def test_the_chat_is_invited_again_when_the_confirmation_arrives(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    us.call(ROOF, after=17 * DAY)
+    confirmation = us.world.said.pop()
+    assert confirmation.operation.kind == "teller.noticed"
+    us.world.clock += DAY - us.world.clock % DAY + 19 * 60 * MINUTE
+    room = ChatRoom(None, "en", us.member(ADA), 0)
+    async with open_pages(tmp_path, us.world) as hall:
+        for arrived, expected in (([], "You are invited"), ([], "is unconfirmed"), ([confirmation], "You are invited")):
+            us.world.said.extend(arrived)
+            await hall.hears()
+            news = build_news(hall.hall, hall.node.service.councils[us.world.council.id], room)
+            assert news is not None
+            assert expected in str(news.message)
+            room = replace(room, told=news.told)
+            us.world.clock += 3 * DAY
+
+
+@pytest.mark.trio
+async def test_minutes_and_the_big_screen_claim_no_lateness_without_evidence(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = call_while_teller_is_off(us)
+    us.reach(call)
+    async with open_pages(tmp_path, us.world) as hall:
+        for page in ("", "/minutes", "/sheet", "/wall"):
+            text = await read(hall, ADA, build_assembly_path(call) + page)
+            assert "is unconfirmed" in text
+            assert "could not decide" not in text
+        _, reply = await hall.press(ADA, f"{build_assembly_path(call)}/openings", {"items": [0]})
+        assert "is unconfirmed" in str(reply)
+
+
+@pytest.mark.trio
 async def test_an_item_can_be_opened_again_after_the_teller_was_replaced(tmp_path: Path) -> None:
     us = AssemblyCouncil()
     call = us.call(ROOF)
@@ -81,6 +156,7 @@ async def test_a_proxy_is_reminded_until_everyone_has_a_vote(tmp_path: Path) -> 
     cast_in_ballot(us.world, vote, BEN, "yes")
     async with open_pages(tmp_path, us.world) as hall:
         assert "on behalf of Cyd and Dov yet" in await read(hall, BEN, "")
+        assert "on behalf of Cyd and Dov yet" in await read(hall, BEN, f"/b/{format_operation_id(vote)}")
         body = {"ballot": vote, "revision": 0, "choice": "no", "for": us.member(CYD)}
         us.world.say(BEN, "proxy.cast", body, (vote, appointment))
         assert "on behalf of Dov yet" in await read(hall, BEN, "")
@@ -118,9 +194,12 @@ def test_minutes_are_those_of_the_assembly_that_voted(tmp_path: Path) -> None:
     us.reach(held)
     cast_in_ballot(us.world, us.open(held, 0), ADA, "yes")
     us.wait(5 * MINUTE)
+    unconfirmed = format_operation_id(call_while_teller_is_off(us))
     home = build_home(tmp_path, us)
     with run_in_thread(tmp_path):
         done = home.moot("minutes", "assembly", "--json")
+        assert "is unconfirmed" in home.moot("minutes", unconfirmed).out
+        assert "not confirmed in time" in json.loads(home.moot("minutes", unconfirmed, "--json").out)["outcome"]
     assert json.loads(done.out)["assembly"]["line"]["assembly"] == format_operation_id(held)
 
 
@@ -133,8 +212,10 @@ def test_commands_give_a_second_chair_a_reason_and_remind_a_proxy(tmp_path: Path
     first = format_operation_id(us.open(call, 0, minutes=120))
     second = format_operation_id(us.open(call, 0, BEN, minutes=120))
     home = build_home(tmp_path, us)
+    assert "on behalf of Cyd" in home.sign("vote", first, "no", "--offline", str(tmp_path / "vote.txt")).err
+    assert "on behalf of Cyd" in home.moot("ballot", "show", first).err
     with run_in_thread(tmp_path):
-        assert "on behalf of Cyd" in home.sign("vote", first, "yes").err
+        assert "on behalf of Cyd" in home.sign("vote", first, "yes", "--json").err
         shown = home.moot("ballot", "show", second, "--details").out
         assert "already has another vote" in shown
         assert not re.search(r"(because|:) item\b", shown)

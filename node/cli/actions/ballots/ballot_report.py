@@ -2,6 +2,7 @@
 
 from node.cli.actions.answer_hints import is_answer_offered, suggest_command, suggest_vote
 from node.cli.actions.ballots.ballots import BallotHints, fetch_ballot_changes, show_ballot, show_ballot_comments
+from node.cli.actions.ballots.proxy_reminders import remind_proxy
 from node.cli.actions.federation.asked import find_asked
 from node.cli.actions.federation.endorsement_output import describe_answer_command
 from node.cli.actions.output import get_voter_reader, list_own_voters
@@ -26,6 +27,9 @@ def show_ballot_report(caller: CommandContext, client: Client, answer: BallotAns
         off=answer.state == "closed" and is_counting_stopped(client, path),
         changes=fetch_ballot_changes(client, answer),
     )
+    if answer.takes_votes:
+        for voter in list_own_voters(caller, client, answer):
+            remind_proxy(client, answer, voter.voter.membership)
     show_ballot_comments(client, answer)
     if answer.state in ("waiting", "closed") and (hint := describe_offline_tellers(client, path)):
         print_lines(hint)

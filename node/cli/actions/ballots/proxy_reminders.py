@@ -8,6 +8,8 @@ from node.views.schemas.pending import TurnAnswer
 
 def remind_proxy(client: Client, answer: BallotAnswer, membership: str) -> None:
     """Name the members for whom someone who has voted still has to vote, if there are any."""
+    if not isinstance(answer.needed_turnout, str):  # Only the votes of an assembly have one.
+        return
     items = client.get(f"/v1/councils/{answer.council}/turns", list[TurnAnswer], membership=membership, each="true")
     for item in items:
         if item.id == answer.ballot and item.kind == "proxy-vote":

@@ -274,6 +274,7 @@ def cast(
     cast_id = cast_vote(signer, id_text, draft, chosen, reason)
     vote_state, answer = _wait_for_vote_state(signer, path, cast_id, answer.needed if wait else 0, seconds)
     if caller.as_json:
+        remind_proxy(signer.client, answer, signer.me.membership)
         progress = signer.client.get(f"{signer.path}/operations/{cast_id}/progress", ProgressAnswer)
         print_json(
             {
@@ -302,8 +303,7 @@ def _show_vote(signer: Signer, answer: BallotAnswer, draft: CastDraft, choice_te
     verb = "You changed your vote" if draft.revision else "You voted"
     on_behalf = "" if signer.seat is None else f" for {clean_text(signer.seat.council_name)}"
     print_lines(f"{verb}{on_behalf} in {quoted_title(answer.title)}{choice_text or '.'}")
-    if signer.seat is None and not is_node_stopped():
-        remind_proxy(signer.client, answer, signer.me.membership)
+    remind_proxy(signer.client, answer, signer.me.membership)
     if signer.seat is not None and not is_node_stopped() and _is_split(signer):
         return print_lines("Your council's new instructions do not count here at the moment. To see why: moot doctor")
     if signer.seat is not None and (warning := describe_ignored_vote(answer, signer.me.membership)):
