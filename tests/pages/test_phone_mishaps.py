@@ -116,6 +116,22 @@ def ask_to_join(phones, hall, name):
     return phone, read_words(phone)
 
 
+def read_key(phone):
+    """Return the public key that a browser has stored."""
+    return phone.evaluate("""async () => (await import(`${STATIC}/ids.js`)).personText(
+      (await (await import(`${STATIC}/browser_storage.js`)).kept("device")).publicKey)""")
+
+
+def write_down(tablet, words):
+    """Follow the link to the stored words, and confirm that they are on paper."""
+    tablet.get_by_role("link", name="Write down your 24").click()
+    assert read_words(tablet) == words
+    number = int(tablet.get_by_text("what is word").inner_text().split()[-1].rstrip("?"))
+    tablet.locator("#word").fill(words.split()[number - 1])
+    with tablet.expect_navigation():
+        tablet.get_by_role("button", name="Yes, I have").click()
+
+
 def test_joining_with_old_words_keeps_words_that_are_not_on_paper_yet(phones, hall):
     dora, unwritten = ask_to_join(phones, hall, "Dora")
     only_copy = words_to_seed(unwritten).hex()
@@ -133,28 +149,71 @@ def test_joining_with_old_words_keeps_words_that_are_not_on_paper_yet(phones, ha
 
 def test_a_member_is_not_given_the_key_of_an_applicant_who_used_the_same_tablet(phones, hall):
     tablet, words = ask_to_join(phones, hall, "Emil")
-    read_key = """async () => (await import(`${STATIC}/ids.js`)).personText(
-      (await (await import(`${STATIC}/browser_storage.js`)).kept("device")).publicKey)"""
-    emils = tablet.evaluate(read_key)
+    emils = read_key(tablet)
     tablet.goto(f"{hall.url}/phone")
     tablet.get_by_label("Your 24 recovery words").fill(seed_to_words(CLEO.seed))
     tablet.get_by_role("button", name="It’s me").click()
     expect(tablet.locator("#said")).to_contain_text("holds other recovery words")
-    tablet.get_by_role("link", name="Write down your 24").click()
-    assert read_words(tablet) == words
-    number = int(tablet.get_by_text("what is word").inner_text().split()[-1].rstrip("?"))
-    tablet.locator("#word").fill(words.split()[number - 1])
-    with tablet.expect_navigation():
-        tablet.get_by_role("button", name="Yes, I have").click()
+    write_down(tablet, words)
     tablet.goto(f"{hall.url}/phone")
     tablet.get_by_label("Your 24 recovery words").fill(seed_to_words(CLEO.seed))
     tablet.get_by_role("button", name="It’s me").click()
     expect(tablet.locator("#said")).to_contain_text("Someone has asked to join")
-    assert tablet.evaluate(read_key) == emils
+    assert read_key(tablet) == emils
     with tablet.expect_response("**/phones") as enrolled:
         tablet.get_by_role("button", name="It’s me").click()
     assert enrolled.value.ok
     assert enrolled.value.request.post_data_json["device"] != emils
+
+
+@pytest.mark.parametrize(("name", "button"), [("Finn", "Show what to type"), ("Gita", "Ask to join")])
+def test_neither_pairing_nor_a_second_applicant_takes_an_applicants_key(phones, hall, name, button):
+    tablet, words = ask_to_join(phones, hall, name)
+    first_key = read_key(tablet)
+    is_pairing = button == "Show what to type"
+
+    def begin(letter):
+        if is_pairing:
+            tablet.goto(f"{hall.url}/phone")
+            tablet.get_by_text("My key is on a computer").click()
+        else:
+            open_invitation(tablet, hall, ADA, hall.world.council.id, letter)
+            tablet.get_by_label("Your name").fill("Hugo")
+        tablet.get_by_role("button", name=button).click()
+
+    begin("a letter for Hugo")
+    expect(tablet.get_by_text("holds other recovery words")).to_be_visible()
+    write_down(tablet, words)
+    begin("another letter for Hugo")
+    expect(tablet.get_by_text("Someone has asked to join")).to_be_visible()
+    assert read_key(tablet) == first_key
+    tablet.get_by_role("button", name=button).click()
+    if is_pairing:
+        expect(tablet.locator("#digits")).to_be_visible()
+        expect(tablet.get_by_text("Someone has asked to join")).to_be_hidden()
+    else:
+        assert read_words(tablet) != words
+    assert read_key(tablet) != first_key
+
+
+def test_a_hidden_answer_is_gone_even_if_the_copies_cannot_be_deleted(phones):
+    ben = phones.of(BEN)
+    phones.aside(ben)
+    stored = ben.evaluate("""async () => {
+      const { clear, keep, kept } = await import(`${STATIC}/browser_storage.js`);
+      await keep("vote on a tree", { isSealed: true, words: "Quince" });
+      indexedDB.databases = () => { throw new Error("The storage has failed."); };
+      const [{ status }] = await Promise.allSettled([clear()]);
+      return [status, await kept("device"), (await kept("vote on a tree")).words];
+    }""")
+    assert stored == ["rejected", None, ""]
+
+
+def test_a_quotation_keeps_no_direction_mark_of_a_name(phones):
+    ben = phones.of(BEN)
+    phones.aside(ben)
+    quote = "async (text) => new (await import(`${STATIC}/effect_formats.js`)).EffectFormats().formatProse(text)"
+    assert ben.evaluate(quote, "Ask \u200e\u2068ليلى\u2069") == ben.evaluate(quote, "Ask ليلى")
 
 
 def test_a_pin_that_was_typed_for_one_answer_signs_no_other(phones, hall):

@@ -200,16 +200,20 @@ async function unsubscribe() {
 
 const PERSONAL_NAMES = /^(device|words|bell|start|(said|councils|delivered|above|asked|cast|refused|picked|draft|later|left|out|signed) .*)$/;
 
+// Signed votes stay until they are sent, but a hidden one must not name its answer.
+async function forgetHiddenAnswers() {
+  for (const [name, vote] of await readEntries("vote ")) if (vote?.isSealed) await change(name, (stored) => ({ ...stored, words: "" }));
+}
+
 // Delete what belongs to one person: the keys, the person key if it is not on paper yet, hidden votes, drafts, and
 // copies of logs.
 export async function clear() {
   unsubscribe().catch(() => {});  // do not wait for the push service: the hall stops sending to this phone anyway
   await forgetPages().catch(() => {});  // the keys have to go anyway
+  await forgetHiddenAnswers().catch(() => {});  // as above
   // All at once, since a page leaves as soon as the key is gone, and nothing would delete the rest.
   await readThenWrite((store) => store.getAllKeys(), (store, stored) => {
     for (const name of stored) if (PERSONAL_NAMES.test(name)) store.delete(name);
   });
   await forgetCopies();
-  // Signed votes stay until they are sent, but a hidden one must not name its answer.
-  for (const [name, vote] of await readEntries("vote ")) if (vote?.isSealed) await change(name, (stored) => ({ ...stored, words: "" }));
 }
