@@ -84,6 +84,14 @@ def find_waiting_reversal(council: Council, id: bytes) -> bytes | None:
     return list_corrected_entries(council).get(id)
 
 
+def list_surplus_reversals(council: Council, id: bytes) -> list[bytes]:
+    """Return the ids of the unanswered reversals that would undo the entry `id` again, once it has been undone."""
+    book = council.book
+    first = list_corrected_entries(council).get(id)
+    others = [entry for entry in book.waiting() if entry.body.on == id and entry.id != first]
+    return [entry.id for entry in others if find_reversed_entry(book, entry) and not book.said(entry.id, no=True)]
+
+
 def is_first_reversal(council: Council, entry: SignedEntry[Entry]) -> bool:
     """Return whether `entry` reverses an entry that counts, and that is part of no other correction.
 

@@ -24,6 +24,7 @@ def sign_reversal(signer: Signer, entry: str) -> str:
     if original.undone is not None and original.waits_for is not None:
         if signer.me.membership not in original.waits_for:
             raise Refused("year-undone", _WAITS)
+        _reject_surplus(signer, original)
         sign_entries(signer, [original.undone], no=False)
         return original.undone
     if original.undone is not None:
@@ -33,8 +34,19 @@ def sign_reversal(signer: Signer, entry: str) -> str:
             "year-undone",
             "This entry undid another one, and cannot be undone itself. If the other one was right after all, record it again.",
         )
+    _reject_surplus(signer, original)
     lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in original.lines]
     return signer.sign("book.entry", day=today(now_ms()).isoformat(), unit=original.unit, lines=lines, on=entry)
+
+
+def _reject_surplus(signer: Signer, original: UndoAnswer) -> None:
+    if entries := [id for id, asked in original.surplus.items() if signer.me.membership in asked]:
+        sign_entries(signer, entries, no=True)
+
+
+def _is_undone(signer: Signer, entry: str) -> bool:
+    answer = signer.client.get(f"{signer.path}/year/undo/{entry}", UndoAnswer)
+    return answer.undone is not None and answer.waits_for is None
 
 
 @click.command("undo", short_help="Undo an incorrect entry.")
@@ -64,19 +76,18 @@ def undo(caller: CommandContext, entry: str | None, twice: bool) -> None:
         raise click.UsageError("Name the wrong entry, or use --twice to undo all duplicates.")
     if entry is None:
         signer = unlock_signer(caller, members_only=True)
-        reversals = [
-            sign_reversal(signer, duplicate)
-            for duplicate in signer.client.get(f"{signer.path}/year/closing", ClosingAnswer).twice
-        ]
+        duplicates = signer.client.get(f"{signer.path}/year/closing", ClosingAnswer).twice
+        reversals = [sign_reversal(signer, duplicate) for duplicate in duplicates]
         if caller.as_json:
             return print_json({"entries": reversals})
+        if not all(_is_undone(signer, duplicate) for duplicate in duplicates):
+            return print_lines(_WAITS)
         return print_lines(
             f"{pluralize(len(reversals), 'duplicate')} undone." if reversals else "There are no duplicates."
         )
     signer = unlock_signer(caller, members_only=True, about=entry)
     picked = pick_operation(signer.client, entry, signer.council.council, ("book.entry",))
     reversal = sign_reversal(signer, picked.id)
-    result = signer.client.get(f"{signer.path}/year/undo/{picked.id}", UndoAnswer)
-    if result.undone is None or result.waits_for is not None:
+    if not _is_undone(signer, picked.id):
         return caller.print_answer({"entry": reversal}, _WAITS)
     return caller.print_answer({"entry": reversal}, "Undone. Now record the right details.")

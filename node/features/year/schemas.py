@@ -1,5 +1,7 @@
 """The API's answers for treasurers who request contributions, or undo or replace an entry."""
 
+import msgspec
+
 from node.features.till.schemas import ContributionAnswer
 from node.views.schemas.base import Answer
 
@@ -19,6 +21,10 @@ class UndoAnswer(Answer, frozen=True, omit_defaults=True):
     """
     waits_for: list[str] | None = None
     """The membership ids of those who can confirm the entry in `undone`. Left out unless the correction still waits."""
+    surplus: dict[str, list[str]] = msgspec.field(default_factory=dict)
+    """The ids of up to 20 other waiting reversals, each with the membership ids of those who can confirm it. Reject
+    them when you undo the entry, or it may be undone twice. Left out if there are none.
+    """
 
 
 class EntryDraft(Answer, frozen=True, omit_defaults=True):

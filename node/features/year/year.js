@@ -57,20 +57,29 @@ export async function dueOf({ say, path }, { day, towards }, formData) {
 }
 
 // Reverse a confirmed entry with one that has the opposite amounts, at most once. Withdraw an unconfirmed entry.
-// If a reversal already waits for the reader, confirm that one.
-export async function putRight({ path, say }, { entries, mine, day }) {
+// If a reversal already waits for the reader, confirm that one. Reject any others, which would undo the entry twice.
+export async function putRight({ path, say }, { entries, mine, day, waits }) {
   const replies = [];
   for (const entry of entries.split(" ")) replies.push(await call(`${path}/year/undo/${entry}`, {}));
   const left = replies.filter(({ undone, undoes }) => !undone && !undoes);
   const waiting = replies.filter((reply) => reply.waits_for);
   const asked = waiting.filter((reply) => reply.waits_for.length).map(({ undone }) => undone);
   if (!left.length && !asked.length) throw new Error(waiting.length ? "waits" : "already");
+  for (const reply of replies) {
+    const surplus = Object.keys(reply.surplus ?? {});
+    if (surplus.length) await say("book.sign", { entries: surplus.map(parseOperation), no: true }, { needs: surplus });
+  }
   if (asked.length) await say("book.sign", { entries: asked.map(parseOperation) }, { needs: asked });
   if (mine) await say("book.sign", { entries: mine.split(" ").map(parseOperation), no: true }, { needs: mine.split(" ") });
   for (const { entry, unit, lines } of left) {
     const reversed = lines.map(([kind, name, amount]) => [kind, unhex(name), amount]);
     await say("book.entry", { day, unit, lines: reversed, on: parseOperation(entry) }, { needs: [entry] });
   }
+  for (const { entry } of [...left, ...waiting]) {
+    const after = await call(`${path}/year/undo/${entry}`, {});
+    if (!after.undone || after.waits_for) return { told: waits };
+  }
+  return {};
 }
 
 // The report is a text like any other. `book.close` contains its balances.

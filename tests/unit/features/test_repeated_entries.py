@@ -130,6 +130,15 @@ def test_the_payers_undo_confirms_a_waiting_reversal(mill: Treasury) -> None:
 
 
 @pytest.mark.long
+def test_the_treasurer_is_not_asked_to_undo_an_entry_again(mill: Treasury) -> None:
+    entry = run(mill, "ana till put 8.13EUR --json").json["entry"]
+    surplus = run(mill, f"cleo year undo {entry} --json").json["entry"]
+    assert surplus in [one["entry"] for one in read_book(mill, "ana", "till")["asked"]]
+    assert run(mill, f"ana year undo {entry}").out.startswith("Undone.")
+    assert surplus not in [one["entry"] for one in read_book(mill, "ana", "till")["asked"]]
+
+
+@pytest.mark.long
 def test_two_members_who_each_give_five_euros_get_no_warning(mill: Treasury) -> None:
     assert [run(mill, f"{who} till put 5EUR").err for who in ("ben", "cleo")] == ["", ""]
 
