@@ -4,10 +4,12 @@ import json
 import os
 
 import pytest
+from folkmoot import Person
 
 from node.cli.actions.motions import motions
 from node.cli.commands.subcommands import _ballot_cast
 from node.client import Client
+from node.views.schemas import Outcome
 from node.views.schemas.ballots import BallotAnswer
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.support.nodes.two_computers import WAIT, wait_until
@@ -67,6 +69,16 @@ def test_a_delivered_request_is_neither_corrected_nor_cancelled(hall, laptop):
         assert (done.code, done.out) == (1, "")
         assert "already have your request" in done.err
     assert len(list_joining(laptop)) == 1
+
+
+def test_the_library_warns_that_the_earlier_request_stands(hall, caplog):
+    hall.person("ben")
+    ticket = hall.sign("--as", "ana", "invite", "--json").json["ticket"]
+    ben = Person("ben", hall.path, passphrase=PASSPHRASE)
+    request = ben.join(ticket, letter="Helo.")
+    assert "earlier request" not in caplog.text
+    assert ben.join(ticket, letter="Hello.") == request
+    assert "The earlier request stands" in caplog.text
 
 
 def test_only_ones_own_request_is_cancelled(hall, laptop):
@@ -133,7 +145,10 @@ def test_a_tellers_offer_founds_only_one_council(hall, laptop):
     nonce = hall.moot("council", "nonce", "--json").json["nonce"]
     offer = laptop.moot("node", "teller", nonce, "--json").json["offer"]
     found = ("council", "found", "--people", "12", "--nonce", nonce, "--teller", offer, "--name")
-    hall.sign(*found, "Bran")
+    council = hall.sign(*found, "Bran", "--json").json["council"]
+    client = Client(hall.config)
+    founding = b"".join(client.read(f"/v1/councils/{council}/operations/{council}/envelope"))
+    assert client.send("/v1/operations", founding, Outcome).state != "refused"
     done = attempt(hall, "ana", *found, "Barn")
     assert done.code == 1
     assert "moot council nonce" in done.err

@@ -44,13 +44,7 @@ def submit_join_request(
         role = f"{full_name}, applicant"
         plan_operation(client, council, ticket.name, role, "council.request", body, contents)
         end_dry_run()
-    return submit_request(client, ticket, body, contents, _warn_of_earlier_request)
-
-
-def _warn_of_earlier_request() -> None:
-    print_notes(
-        "You have already asked with this invitation. The earlier request stands, and its name and letter have not changed. If they are wrong, tell a member."
-    )
+    return submit_request(client, ticket, body, contents, print_notes)
 
 
 def choose_distinct_name(client: Client, council: str, name: str, person: str) -> str:

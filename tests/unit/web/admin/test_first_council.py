@@ -210,6 +210,7 @@ def test_an_applicant_cannot_found_a_second_council(empty: tuple[RunningNode, Br
     assert browser.ask("POST", "/begin/asked", {}).said == {"state": "waiting"}
     page = browser.ask("GET", "/").said
     assert "You have asked to join." in page
+    assert "they can still let you in" in page
     assert 'id="begin"' not in page
     assert browser.begins(ANA).said["rule"] == "joining"
     assert browser.ask("POST", "/begin/taken-back", {}).status == 200
