@@ -92,6 +92,20 @@ def test_pressing_i_will_bring_it_twice_without_a_connection_still_says_so(phone
     assert count_operations(hall, "list.mark")["list.mark"] > 0
 
 
+def test_the_last_tick_is_sent_if_an_earlier_one_may_have_arrived(phones):
+    phone = phones.new()
+    phones.aside(phone)
+    script = """async () => {
+      const { createName, listQueued, store } = await import(`${STATIC}/outbox.js`);
+      const owner = { publicKey: Uint8Array.of(1) };
+      for (const [state, steps] of [["taken", { signed: {} }], ["free", {}], ["taken", {}]]) {
+        await store(owner, createName(), { kind: "list.mark", owner: "01", needs: ["salad"], body: { state }, steps });
+      }
+      return (await listQueued(owner)).map(([, item]) => item.body.state);
+    }"""
+    assert phone.evaluate(script) == ["taken"]
+
+
 def test_waiting_messages_keep_their_order_when_the_clock_is_corrected(phones, hall):
     ben = phones.of(BEN)
     ben.goto(hall.proposes(ADA, "A porch swing", "Of oak."))
