@@ -6,6 +6,7 @@ from typing import Final
 from node.features.app.proposal_apps_queries import App, list_used_apps
 from node.views.messages.discussion.attachments import title_text
 from node.views.queries.discussion.hidden_comments import is_hidden
+from node.views.queries.news_times import get_arrival
 from node.web import hooks, operation_hooks
 from node.web.hooks import PastEvent
 from node.web.visits import Visit
@@ -19,7 +20,7 @@ _MAX_TITLE_LENGTH: Final = 90
 
 @hooks.list_latest_events.implement
 def list_latest_events(visit: Visit, since: int) -> Iterator[PastEvent]:
-    """Yield news for the home page: for each app in use, the author and title of the latest post by another member.
+    """Yield news for the home page: for each app in use, the post by another member that arrived last.
 
     An app is an HTML file that a member has attached to a proposal, and in which members can post data.
 
@@ -27,7 +28,7 @@ def list_latest_events(visit: Visit, since: int) -> Iterator[PastEvent]:
     """
     for app in list_used_apps(visit.service, visit.council, visit.names, since):
         if entries := _list_new_entries(visit, app, since):
-            last, title = entries[-1]
+            last, title = max(reversed(entries), key=lambda one: get_arrival(visit.service, visit.council, one[0].id))
             shown = title if len(title) <= _MAX_TITLE_LENGTH else f"{title[: _MAX_TITLE_LENGTH - 1]}…"
             summary = f"{visit.names.person(last.author).name}: {shown}"
             yield PastEvent(last.time, app.title, summary, f"{visit.path}/{app.page}")

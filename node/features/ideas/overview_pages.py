@@ -113,7 +113,11 @@ def list_question_results(visit: Visit, since: int, only: QuestionFilter | None 
     for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=since, only=only):
         if question.over and not question.back and question.title is not None:
             yield PastEvent(
-                question.until, question.title, describe_result(question, reader), f"{visit.path}/ideas/{question.ask}"
+                question.until,
+                question.title,
+                describe_result(question, reader),
+                f"{visit.path}/ideas/{question.ask}",
+                question.time,
             )
 
 

@@ -28,6 +28,7 @@ from node.views.pending.feature import (
     PendingItem,
     Responsibility,
 )
+from node.views.queries.news_times import get_arrival
 from protocol.council.household.meetings import Meeting
 from protocol.ids import format_operation_id
 
@@ -71,7 +72,9 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         if base_kind != "called":
             # Of several meetings in progress, the one that began last is listed first.
             kind = "today" if meeting in in_progress and meeting is not last else base_kind
-            time = meeting.at + MAX_DELAY if base_kind == "unheld" else meeting.said.time
+            time = meeting.said.time
+            if base_kind == "unheld":
+                time = max(meeting.at + MAX_DELAY, get_arrival(snapshot.service, snapshot.council, meeting.said.id))
             fresh = base_kind in ("uncalled", "unheld")
             request = ActionRequest(kind, recipients, time, meeting.said.author, when, fresh=fresh)
             if meeting.off and _is_today(snapshot, meeting.before):

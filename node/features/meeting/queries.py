@@ -220,14 +220,14 @@ def list_past_lines(service: CouncilSource, council: Council, since: int = 0) ->
 @hooks.list_news.implement
 def list_news(service: CouncilSource, council: Council, since: int, times: NewsTimes | None) -> Iterator[NewsAnswer]:
     """Yield a news item about the minutes of each meeting that ended after `since` (ms), or whose end is new."""
-    recorded = set[str]()
+    recorded = dict[str, int]()
     if times is not None:
-        since -= MAX_DURATION  # A meeting ends before that is signed.
         recorded = {
-            format_operation_id(one.id)
+            format_operation_id(one.id): _get_start_time(one)
             for one in list_meetings(council)
             if one.held is not None and one.held.time > times.start and times.is_new(one.held.time)
         }
+        since = min([since, *recorded.values()]) - 1  # A meeting's end can be signed days later.
     for begun, line in list_past_lines(service, council, since):
         if times is None or line.meeting in recorded or times.is_new(line.ended or begun):
             yield NewsAnswer(kind="minutes", time=begun, people=[], on=line.meeting, text=line.where)

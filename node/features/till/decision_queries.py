@@ -20,6 +20,7 @@ from node.views.queries.ballots.ballot_results import build_result_line, list_pl
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.cache import cache_value
 from node.views.queries.motions.decisions import list_decisions
+from node.views.queries.news_times import NewsTimes
 from protocol.codec import decode
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council
@@ -216,16 +217,22 @@ _list_last_payments = cache_value(_compute_last_payments, lambda council: (get_s
 def list_overspending(
     service: CouncilSource, council: Council, names: PeopleNames, since: int
 ) -> Iterator[tuple[int, DecisionMoney]]:
-    """Yield the decisions whose payments went over their allocation after `since` (ms), each with that time."""
+    """Yield the decisions whose payments went over their allocation after `since` (ms), each with that time.
+
+    Payments are added up in the order of their arrival, since a late one with an early date can cause the excess.
+    """
+    times: NewsTimes | None = None
     for last, id in _list_last_payments(council):
         if last <= since:
             return
         money = build_decision_money(service, council, names, id, 0)
         left = {one.unit: one.paid - one.excess for one in money.sums if one.excess}
         parts = [part for part in get_spending(council).paid[id] if part.entry.body.unit in left]
-        for time, unit, amount in sorted(
-            (council.book.confirmed_at(one.id), one.body.unit, part) for one, part in parts
-        ):
+        if not parts:
+            continue
+        times = times or NewsTimes(service, since)
+        payments = [(council.book.confirmed_at(one.id), one.body.unit, part) for one, part in parts]
+        for _, (time, unit, amount) in sorted((times.get_time(one[0]), one) for one in payments):
             left[unit] -= amount
             if left[unit] < 0:
                 if time > since:

@@ -6,6 +6,7 @@ Examples are choosing a delegate, deciding how to vote in a parent's ballot, and
 from collections.abc import Iterator
 from typing import Final
 
+from node.engine.councils.history_index import list_entries
 from node.engine.councils.representation import find_acting_person
 from node.engine.federation.endorsement_ballots import compute_request_time
 from node.formats.i18n.languages import gettext_noop
@@ -38,6 +39,7 @@ from node.views.queries.federation.seats import find_seat
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.redundant_actions import list_absent_members
 from node.views.queries.motions.twins import group_twins
+from node.views.queries.news_times import get_arrival
 from node.views.schemas import PersonAnswer
 from node.views.schemas.ballots import SeatVote
 from node.views.schemas.endorsements import AskedAnswer, EndorsementAnswer
@@ -183,7 +185,7 @@ def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
                 mandate.parent, (ActionRequest(kind, snapshot.members, words=mandate.parent_name),), can=can
             )
         elif mandate.until is not None and snapshot.has_passed(mandate.until - MANDATE_WARNING_MS):
-            since = max(mandate.until - MANDATE_WARNING_MS, mandate.since or 0)
+            since = max(mandate.until - MANDATE_WARNING_MS, mandate.since or 0, _get_mandate_arrival(snapshot, parent))
             yield PendingItem(
                 mandate.parent, tuple(_build_ending_requests(snapshot, mandate, since)), until=mandate.until, can=can
             )
@@ -195,6 +197,14 @@ def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
                 says=_DELEGATE_PHONE_LOST,
             )
             yield PendingItem(mandate.parent, (request,), can=can, is_optional=True)
+
+
+def _get_mandate_arrival(snapshot: CouncilSnapshot, parent: bytes) -> int:
+    """Return when this node learnt who the current delegates in a parent council are, in ms."""
+    council = snapshot.council
+    entries = list_entries(council, "mandate")
+    epoch = max((number for number, one in entries if one["kind"] == "mandate" and one["parent"] == parent), default=0)
+    return get_arrival(snapshot.service, council, council.branch.links[epoch].operation)
 
 
 def _build_ending_requests(snapshot: CouncilSnapshot, mandate: MandateAnswer, since: int) -> Iterator[ActionRequest]:

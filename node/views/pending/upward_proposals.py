@@ -7,6 +7,7 @@ from node.formats.i18n.languages import gettext_noop
 from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.views.queries.federation.mandates import list_delegate_seats
 from node.views.queries.federation.upward_proposals import list_current_proposals
+from node.views.queries.news_times import NewsTimes
 from node.views.schemas.upward_proposals import UpwardProposalAnswer
 from protocol.ids import parse_operation_id
 from protocol.time_units import DAY_MS
@@ -16,8 +17,11 @@ _ASKING_PERIOD: Final = 30 * DAY_MS
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    for text in list_current_proposals(snapshot.service, snapshot.council, snapshot.now - _ASKING_PERIOD):
-        request = _ask_delegate(snapshot, text) if text.awaits_delegate else _tell_of_withdrawal(snapshot, text)
+    if not snapshot.council.head.parents:
+        return
+    times = NewsTimes(snapshot.service, snapshot.now - _ASKING_PERIOD)
+    for text in list_current_proposals(snapshot.service, snapshot.council, times.start):
+        request = _ask_delegate(snapshot, text) if text.awaits_delegate else _tell_of_withdrawal(snapshot, text, times)
         if request is not None:
             page = f"p/{text.proposal}?text={text.version}"
             yield PendingItem(text.version, (request,), text.title, page=page, is_optional=True, has_own_command=True)
@@ -39,13 +43,15 @@ def _ask_delegate(snapshot: CouncilSnapshot, text: UpwardProposalAnswer) -> Acti
     return ActionRequest("take-up", delegates, text.time, text.by, text.destination_name, fresh=is_old)
 
 
-def _tell_of_withdrawal(snapshot: CouncilSnapshot, text: UpwardProposalAnswer) -> ActionRequest | None:
+def _tell_of_withdrawal(
+    snapshot: CouncilSnapshot, text: UpwardProposalAnswer, times: NewsTimes
+) -> ActionRequest | None:
     """Return the news that either a text or its copy was withdrawn lately. None if both were, or neither."""
     copy = text.last_copy
     if copy is None or (text.withdrawn_at and copy.withdrawn_at):
         return None
     time = text.withdrawn_at or copy.withdrawn_at
-    if time is None or snapshot.has_passed(time + _ASKING_PERIOD):
+    if time is None or snapshot.has_passed(times.get_time(time) + _ASKING_PERIOD):
         return None
     author = snapshot.council.talk.proposals[parse_operation_id(text.proposal)].author
     if not copy.withdrawn:
