@@ -27,7 +27,7 @@ __all__ = ["DECLINED", "check_ballot_end"]
 
 DECLINED: Final = "its tellers declined it"
 _KNOWN_LIMIT: Final = "it waits for a liar, since an honest teller was exchanged before it had accepted"
-"""The one way in which a ballot may stay without an end. docs/limits/council.md lists it."""
+"""The one way in which a ballot may stay without an end. docs/limit-catalogue.md lists it."""
 
 
 def check_ballot_end(story: Story, id: bytes, now: int) -> str:

@@ -123,7 +123,7 @@ def _check_new_decisions(story: Story) -> None:
         named_keys = _list_named_keys(story, ballot)
         if outcome != DECLINED or spent_keys.isdisjoint(named_keys):
             raise Violation("decisions", f"a new ballot is not decided: {outcome}")
-        # docs/limits/council.md lists this case. Each such key excuses only one ballot.
+        # docs/limit-catalogue.md lists this case. Each such key excuses only one ballot.
         spent_keys -= named_keys
         story.tally["new ballots that had to be opened again"] += 1
         ballot = members.open(story.hall, members.draw_ballot(story.hall, sort="secret"))

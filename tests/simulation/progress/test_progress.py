@@ -47,7 +47,7 @@ def test_tellers_finish_their_work_once_the_faults_stop(seeds):
 
 @pytest.mark.long
 def test_a_secret_ballot_that_one_honest_teller_closed_as_withdrawn_lapses_with_a_true_reason():
-    """The liar is needed to decrypt it then, which docs/limits/council.md lists."""
+    """The liar is needed to decrypt it then, which docs/limit-catalogue.md lists."""
     result = run_story(Scenario("upheaval", "4", 7000506))
     assert result.violation is None
     assert result.story.tally[f"outcome: {BALLOT_NOT_OPENED}"] > 0
