@@ -172,7 +172,7 @@ def _describe_council(age: Mapping[str, Any]) -> dict[str, str]:
         "the first view of *Now* after a start": _time(age["now"]),
         "preparing the other pages in the background": _time(age["ahead"][0]),
         "writing everyone's daily email": _time(age["mail"]),
-        "one member votes, and then everyone opens *Now*": _time(age["vote"]),
+        "one member votes, and then everyone opens *Now*: 45 pages in all": _time(age["vote"]),
     }
 
 
