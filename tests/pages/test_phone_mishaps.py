@@ -1,10 +1,12 @@
 """A phone loses nothing to a second press, a corrected clock, an interrupted update or another user."""
 
 import time
+from pathlib import Path
 
 import pytest
 from playwright.sync_api import expect
 
+import node.features.app
 from node.engine.home.recovery_words import seed_to_words, words_to_seed
 from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, drop_response, intercept_next, run_hall
@@ -12,6 +14,7 @@ from tests.pages.messages import send_message
 from tests.pages.other_councils import IDA, JON, KIM, found_council_of_three
 from tests.pages.raw_requests import post_json, sign_in_headers
 from tests.pages.votes import expect_queued
+from tests.pages.waiting import wait_for_app
 from tests.support.councils.small_councils import Person
 from tests.support.pages.offline_phones import count_operations, nothing_waits, phone_with_worker, wait_until_cached
 from tests.support.pages.phone_votes import cast_of
@@ -272,3 +275,23 @@ def test_a_ranking_reads_out_a_name_with_dollar_signs_as_it_is(phones, hall):
     ben.goto(hall.asks("Where do we eat?", "schulze-winning/1", ["Bistro ($$)", "Canteen ($)", "At home"]))
     ben.get_by_role("button", name="Bistro").click()
     assert "Bistro ($$)" in ben.locator("#told").text_content()
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("name", "word"), [("cakes", "bring"), ("tools", "lend")])
+def test_example_apps_leave_out_what_members_have_hidden(phones, hall, name, word):
+    council = hall.world.council.id
+    page = (Path(node.features.app.__file__).parent / "examples" / f"{name}.html").read_text()
+    app = hall.node.say(ADA, council, "proposal.open", {"title": 0, "text": 1, "files": [2]}, [name, "Try it.", page])
+    needs = [format_operation_id(app)]
+    body = {"on": app, "version": app, "word": word, "title": 0}
+    rude = hall.node.say(CLEO, council, "app.say", body, ["Something rude"], needs)
+    hall.node.say(CLEO, council, "app.say", body, ["Something kind"], needs)
+    hiding = {"on": rude, "hidden": True, "reason": 0}
+    for who in (ADA, BEN):
+        hall.node.say(who, council, "talk.hide", hiding, ["Rude."], [format_operation_id(rude)])
+    ben = phones.of(BEN)
+    ben.goto(f"{hall.path}/a/{format_operation_id(app)}")
+    shown = wait_for_app(ben).locator("body")
+    expect(shown).to_contain_text("Something kind")
+    assert "Something rude" not in shown.inner_text()
