@@ -81,8 +81,9 @@ class TellerKeyExchange:
         """Start the background tasks. The `PeerConnections` must be running."""
         self._tasks = IsolatedNursery(nursery, "peers", self._service.faults)
         self._service.teller_keys.fetch = self._ask_for_draft
-        for task in (self._follow_logs, self._follow_connections, self._keep_asking):
-            self._tasks.keep_running(task)
+        self._tasks.keep_running(self._follow_logs)
+        self._tasks.keep_running(self._follow_connections)
+        self._tasks.keep_running(self._keep_asking)
 
     async def _answer(self, stream: Stream) -> None:
         if self._service.teller is not None:
