@@ -27,7 +27,7 @@ _MAX_SECONDS: Final = 300
 _MAX_BYTES: Final = 1 << 30
 _MAX_READERS: Final = 2
 """Caps the memory of all readers together. With only one, a single slow file would keep everyone waiting."""
-_READERS: Final = trio.lowlevel.RunVar[trio.CapacityLimiter]("upload_readers")
+_READERS: Final = trio.lowlevel.RunVar[trio.CapacityLimiter | None]("upload_readers")
 _WORKER_PROGRAM: Final = (
     "import sys; sys.path[:] = sys.argv[1:]; from node.support.upload_worker import main; main({}, {})"
 )
