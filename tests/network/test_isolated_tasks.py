@@ -47,7 +47,6 @@ _NOT_RUN_HERE: Final = {
     "_run_survey": "asks unchosen peers for their rules: tests/network/test_large_councils.py",
     "_ask_for_rules": "asks one unchosen peer for its rules: tests/network/test_large_councils.py",
     "_ask": "looks for a relay to a missing peer: tests/network/test_relay.py",
-    "_ask_in_background": "asks a teller for its key, perhaps after the end: tests/network/test_teller_keys.py",
     "_check": "wakes a resting teller: tests/network/test_hosted_federation.py",
     "_deliver": "shows a reading pass to one peer: tests/network/test_reading_passes.py",
     "_close_double": "comes where two nodes dial each other: tests/network/test_surplus_connections.py",
