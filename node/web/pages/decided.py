@@ -261,7 +261,8 @@ def _list_rows(visit: Visit, limit: int) -> list[DecisionRow]:
     reader = get_reader(visit)
     decisions = list_decisions(visit.service, visit.council, most=limit, above=True)
     rows = faults.build_each("features", "a line under Decided", decisions, lambda one: build_decision_row(visit, one))
-    rows += [DecisionRow(*event) for event in hooks.list_past_events.collect_first(faults, limit, visit)]
+    events = hooks.list_past_events.collect_first(faults, limit, visit)
+    rows += [DecisionRow(event.time, event.title, event.words, event.address) for event in events]
     # Features select questions by time, so look further back until the list is full.
     span = _FIRST_SPAN_MS
     while True:
