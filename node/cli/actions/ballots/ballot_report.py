@@ -29,7 +29,8 @@ def show_ballot_report(caller: CommandContext, client: Client, answer: BallotAns
     )
     if answer.takes_votes:
         for voter in list_own_voters(caller, client, answer):
-            remind_proxy(client, answer, voter.voter.membership)
+            if voter.voter.membership is not None:
+                remind_proxy(client, answer, voter.voter.membership)
     show_ballot_comments(client, answer)
     if answer.state in ("waiting", "closed") and (hint := describe_offline_tellers(client, path)):
         print_lines(hint)
