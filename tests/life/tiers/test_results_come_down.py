@@ -6,6 +6,7 @@ from types import SimpleNamespace
 
 import msgspec
 import pytest
+import trio
 
 from node.engine.p2p.results import RESULTS_PROTOCOL, ResultExchange
 from node.engine.p2p.retry_interval import RetryIntervals
@@ -206,16 +207,23 @@ async def test_a_region_that_shares_no_debate_reports_only_its_texts_down_the_ti
     ):
         for node, tiers in ((upper, (top, north)), (lower, (north, mill)), (member, (mill,)), (stranger, (mill,))):
             await submit(node, [one for tier in tiers for one in all_envelopes(tier.world)])
-        await connect_pairs((lower, upper), (member, lower))
+        exchanges = []
         for node in (lower, member):
             node.host.stop_handling(RESULTS_PROTOCOL)
             connections = node.peer_connections
             reports = ReportExchange(node.service)
-            await ResultExchange(
-                node.host, reports, RetryIntervals(), connections.contact, connections.handle_violation
-            ).fetch()
-        rows = list_decisions(member.service, member.service.councils[mill.council.id], above=True)
-        (row,) = (one for one in rows if one.title in (VOTE, TEXT))
+            exchanges.append(
+                ResultExchange(node.host, reports, RetryIntervals(), connections.contact, connections.handle_violation)
+            )
+        rows = []
+        with trio.fail_after(120):
+            while not rows:  # Like a node, ask again if a request fails, as when a new connection is replaced.
+                await connect_pairs((lower, upper), (member, lower))
+                for exchange in exchanges:
+                    await exchange.fetch()
+                decisions = list_decisions(member.service, member.service.councils[mill.council.id], above=True)
+                rows = [one for one in decisions if one.title in (VOTE, TEXT)]
+        (row,) = rows
         assert (row.title, row.council, row.outcome.state, bool(row.reported_by)) == (TEXT, top.id, "holds", True)
 
         reports = ReportExchange(upper.service)
