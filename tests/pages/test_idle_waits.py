@@ -7,7 +7,9 @@ import pytest
 
 from tests.pages.halls import Phones
 from tests.pages.idle_waits import NothingLeftToDo, idle_limit
+from tests.pages.time_limit import OutOfTime, time_limit
 from tests.pages.webkit import expect
+from tests.support.pages.intercepted_requests import take
 
 pytestmark = pytest.mark.long
 WORK_THEN_ANSWER = """
@@ -40,3 +42,12 @@ def test_a_wait_goes_on_while_a_detached_process_works(phones: Phones) -> None:
     with idle_limit(0.6):
         phone.goto(f"http://127.0.0.1:{port}")
     expect(phone.get_by_role("heading")).to_have_text("At last")
+
+
+def test_endless_polling_and_an_endless_call_fail_and_leave_the_browser_usable(phones: Phones) -> None:
+    phone = phones.new()
+    with pytest.raises(OutOfTime), time_limit(0.2):
+        take(phone, [])
+    with pytest.raises(OutOfTime), time_limit(0.2):
+        phone.evaluate("() => (self.endless = new Promise(() => {}))")
+    assert phone.evaluate("1 + 1") == 2
