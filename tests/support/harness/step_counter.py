@@ -7,6 +7,8 @@ from dataclasses import dataclass
 from types import FrameType
 from typing import Any
 
+from trio.lowlevel import current_task, in_trio_task
+
 from tests.support.harness.libsodium_cache import uncached_libsodium
 
 __all__ = ["InstructionCount", "count_instructions"]
@@ -20,12 +22,18 @@ class InstructionCount:
 
 
 @contextmanager
-def count_instructions() -> Iterator[InstructionCount]:
-    """Count the bytecode instructions of all functions that are called within the block."""
+def count_instructions(*, only_this_task: bool = False) -> Iterator[InstructionCount]:
+    """Count the bytecode instructions of all functions that are called within the block.
+
+    only_this_task: whether to leave out other Trio tasks, such as a node's timers, which fire more often under load.
+    """
     counter = InstructionCount()
+    task = current_task() if only_this_task else None
 
     def trace(frame: FrameType, event: str, _: Any) -> Any:
         if event == "call":
+            if task is not None and not (in_trio_task() and current_task() is task):
+                return None
             frame.f_trace = trace  # Otherwise newer Pythons miss instructions in a function's first call.
             frame.f_trace_lines = False
             frame.f_trace_opcodes = True

@@ -18,7 +18,7 @@ async def count_steps(home, size):
             vote.cast_next()
             await hall.hears()
             await trio.testing.wait_all_tasks_blocked()  # Other tasks would run while the page waits for its turn.
-            with count_instructions() as count:
+            with count_instructions(only_this_task=True) as count:
                 page = await hall.page(reader, path)
             assert "Shall we?" in page
             steps[name] = count.steps
@@ -59,7 +59,7 @@ async def test_the_poster_with_its_qr_code_adds_little_to_the_cost_of_a_vote(tmp
             hall.hall.public_address = address
             await hall.page(reader, path)
             await trio.testing.wait_all_tasks_blocked()
-            with count_instructions() as count:
+            with count_instructions(only_this_task=True) as count:
                 page = await hall.page(reader, path)
             assert ('class="segno"' in page) == address.secure
             steps.append(count.steps)

@@ -243,7 +243,7 @@ async def test_work_for_a_discussion_does_not_grow_with_the_rest_of_the_log(tmp_
         for _ in range(2):
             await ben.open(path)
             await wait_all_tasks_blocked()  # Other tasks would run while the page waits for its turn.
-            with count_instructions() as count:
+            with count_instructions(only_this_task=True) as count:
                 assert len(list_new(await house.page(BEN, path, **first_visit))) == 2
             steps.append(count.steps)
             for _ in range(150):

@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
 async def count_steps(view):
     await wait_all_tasks_blocked()  # What the node does about new operations is no cost of the page.
-    with count_instructions() as count:
+    with count_instructions(only_this_task=True) as count:
         await view()
     return count.steps
 

@@ -295,7 +295,7 @@ async def test_old_decisions_hardly_add_to_the_cost_of_a_search_or_of_decided(tm
                 give_role(number)
                 await hall.hears()
                 await wait_all_tasks_blocked()  # Other tasks would run while the page waits for its turn.
-                with count_instructions() as count:
+                with count_instructions(only_this_task=True) as count:
                     await hall.page(ADA, path)
                 counts.append(count.steps)
     assert all(old < 1.2 * young for young, old in steps.values()), steps
