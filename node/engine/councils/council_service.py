@@ -35,7 +35,7 @@ from node.engine.councils.submission_result import AlreadyStored, Outcome, Rejec
 from node.engine.councils.teller_consent import GROUP_NONCE_PREFIX, RESTORED_FACT, is_open_offer, may_be_lost_in_restore
 from node.engine.councils.teller_key_answers import TellerKeyAnswers
 from node.engine.councils.unlisted_keys import UnlistedKeys
-from node.engine.councils.validation import OperationValidator, ReceiptTimer, UnsavedChange
+from node.engine.councils.validation import BUNDLE_SOURCE, OperationValidator, ReceiptTimer, UnsavedChange
 from node.engine.storage.metadata import JoinState, PendingJoin
 from node.engine.storage.store import Store, StoreBatch
 from node.errors import Refused, StoreFailed
@@ -250,14 +250,14 @@ class CouncilService(CouncilReader):
         An operation that founds a council is accepted from a local user, or from a peer if this node follows the
         council or agreed to be its teller. Raises `StoreFailed` if the disk fails.
 
-        source: the node key of the peer that sent them, or None for a local user.
+        source: the node key of the peer that sent them, `BUNDLE_SOURCE`, or None for a local user.
         """
         if len(envelopes) <= JOB_SIZE:
             await trio.lowlevel.checkpoint()
             decoded = decode_incoming(envelopes)
             validity = [item.operation.signed() if self._is_new(item) else None for item in decoded]
             # A local batch is inserted in one step. Otherwise this node's teller could act on only part of it.
-            step = _MAX_STEP if source is not None else inf
+            step = inf if source in (None, BUNDLE_SOURCE) else _MAX_STEP
             return await self._insert_in_steps(list(zip(decoded, envelopes, validity, strict=True)), source, step=step)
         with self.open_intake(source) as intake:
             return [*await intake.put(envelopes), *await intake.finish()]

@@ -18,6 +18,7 @@ from functools import cache
 from itertools import islice
 from math import inf
 from time import monotonic
+from typing import Final
 
 from node.engine.councils.branch_evidence import BranchEvidence
 from node.engine.councils.decoding import IncomingOperation
@@ -34,6 +35,7 @@ from node.engine.councils.submission_result import (
 )
 from node.engine.storage.store import Store, StoreBatch
 from node.errors import Refused
+from protocol import ids
 from protocol.council import operation_outcomes
 from protocol.council.batch_insert import insert_simple_operations
 from protocol.council.charter import UnknownRules
@@ -43,6 +45,12 @@ from protocol.errors import Malformed, Refusal
 from protocol.log.operation import Envelope, Operation, decode_envelope
 from protocol.log.waiting_operations import WaitingQueue
 from protocol.tellers.deferred_work import DeferredWork
+
+BUNDLE_SOURCE: Final = ids.digest(b"bundle")
+"""The source of operations that a local user brings from another node's log. No node has this key.
+
+They count as local, except that one which only a peer may send counts as a peer's, since later ones may build on it.
+"""
 
 ReceiptTimer = Callable[[bytes, Sequence[bytes]], Sequence[tuple[bytes, int]]]
 """A function that takes a council's id and the ids of its new operations, and returns arrival times to save.
@@ -137,8 +145,9 @@ class OperationValidator:
         """
         outcomes: list[Outcome] = []
         deadline = inf if change.time_limit is None else monotonic() + change.time_limit
+        sender = None if source == BUNDLE_SOURCE else source
         while len(outcomes) < len(operations) and not (outcomes and monotonic() > deadline):
-            outcomes += self._insert_simple(operations, len(outcomes), source, change)
+            outcomes += self._insert_simple(operations, len(outcomes), sender, change)
             if len(outcomes) < len(operations):
                 envelope, data, is_signed = operations[len(outcomes)]
                 if not isinstance(envelope, Rejected):
@@ -201,21 +210,21 @@ class OperationValidator:
     ) -> Outcome:
         operation = envelope.operation
         stored = self._stored.get(operation.council or operation.id)
+        sender = None if source == BUNDLE_SOURCE else source
         if stored is None:
-            return self._add_new_council(envelope, data, is_signed, source, change)
+            return self._add_new_council(envelope, data, is_signed, sender, change)
         if operation.id in stored.council.dag.rows:
             if filled := stored.fill_attachments(envelope, change.batch):
-                change.completed_operations.append((stored.council.id, operation.id, source))
+                change.completed_operations.append((stored.council.id, operation.id, sender))
                 change.events.append((stored.council.id, [AttachmentsArrived(operation.id, filled)]))
             return AlreadyStored(operation.id, stored.council.id)
         if not (operation.signed() if is_signed is None else is_signed):
             return Rejected(operation.id, Refusal("signature", "the operation's signature is not its author's."))
-        # Operations from peers are kept, without the attachments that have no room.
-        if source is None and stored.quota.is_exceeded_by(envelope):
-            return Rejected(operation.id, _build_quota_refusal(stored.council))
-        if source is None and _is_unsealed_vote(stored.council, operation):
-            return Rejected(operation.id, _UNSEALED_VOTE)
-        outcome = self._insert(stored, envelope, data, source, change)
+        if sender is None and (refusal := _find_local_refusal(stored, envelope)) is not None:
+            if source is None:
+                return Rejected(operation.id, refusal)
+            sender = source  # Operations from peers are kept, without the attachments that have no room.
+        outcome = self._insert(stored, envelope, data, sender, change)
         if isinstance(outcome, Accepted) and self.waiting:
             self._insert_waiting(operation.id, change)
         return outcome
@@ -232,9 +241,7 @@ class OperationValidator:
         stored = self._stored.get(operation.council or operation.id)
         if stored is None:
             return _check_founding(envelope)
-        refusal = _build_quota_refusal(stored.council) if stored.quota.is_exceeded_by(envelope) else None
-        if refusal is None and _is_unsealed_vote(stored.council, operation):
-            refusal = _UNSEALED_VOTE
+        refusal = _find_local_refusal(stored, envelope)
         prediction = stored.council.foresee(envelope)
         match prediction:
             case operation_outcomes.KnownOperation():
@@ -422,6 +429,13 @@ def _list_simple_operations(
                 return
         collected_envelopes.append((envelope, data))
         yield operation
+
+
+def _find_local_refusal(stored: StoredCouncil, envelope: Envelope) -> Refusal | None:
+    """Return why a local user may not submit an operation that a peer could send, or None."""
+    if stored.quota.is_exceeded_by(envelope):
+        return _build_quota_refusal(stored.council)
+    return _UNSEALED_VOTE if _is_unsealed_vote(stored.council, envelope.operation) else None
 
 
 def _is_unsealed_vote(council: Council, operation: Operation) -> bool:
