@@ -95,7 +95,11 @@ def test_an_applicant_with_a_taken_name_is_asked_to_add_to_it(hall: Home, monkey
         "There is already a Ben here. How can people tell you apart? Add it with --as-name, such as 'Ben from flat 4'"
         in asked.err
     )
+    assert "you need a new invitation" in asked.err
+    assert "earlier request stands" in hall.sign("--as", "eve", "join", ticket, "--as-name", "Ben from flat 2").err
+    ticket = hall.sign("--as", "ana", "invite", "--json").json["ticket"]
     assert "already" not in hall.sign("--as", "eve", "join", ticket, "--as-name", "Ben from flat 2").err
+    assert "Ben from flat 2" in hall.moot("--as", "ana").out
 
 
 def test_people_are_reminded_of_what_they_can_assent_to(hall: Home) -> None:

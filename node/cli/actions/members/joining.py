@@ -62,6 +62,8 @@ def choose_distinct_name(client: Client, council: str, name: str, person: str) -
     while answer.asks:
         if not (sys.stdin.isatty() and sys.stderr.isatty()):
             print_notes(clean_text(f"{answer.asks} Add it with --as-name, {answer.such}"))
+            if not is_dry_run():
+                print_notes("This request keeps the name that you gave. To change it, you need a new invitation.")
             return name
         qualifier = ask(clean_text(" ".join(filter(None, [answer.asks, answer.such]))))
         answer = client.get(path, NameAnswer, name=name, apart=qualifier, person=person)
