@@ -77,7 +77,7 @@ def list_problem_times(council: Council, assembly: Assembly, now: int) -> list[i
 
 def describe_notice_problem(council: Council, assembly: Assembly, now: int, language: Language) -> str:
     """Say that an assembly can decide nothing, or is unconfirmed. Empty otherwise, and once it has had a vote."""
-    if any(vote.accepted() for vote in assembly.votes.values()):
+    if assembly.has_accepted_vote:
         return ""
     state = find_notice_state(council, assembly, now)
     if state in VOID_STATES:
