@@ -7,11 +7,25 @@ import msgspec
 from .annotations import Day
 from .base import Body, Bytes32
 
-__all__ = ["ROTA_BODIES", "ROTA_KINDS", "TASK_TYPES", "Part", "Say", "ShiftList", "Swap", "Take", "Task", "Week"]
+__all__ = [
+    "MAX_LIST_DAYS",
+    "ROTA_BODIES",
+    "ROTA_KINDS",
+    "TASK_TYPES",
+    "Part",
+    "Say",
+    "ShiftList",
+    "Swap",
+    "Take",
+    "Task",
+    "Week",
+]
 
 TaskType = Literal["heavy", "plain", "pleasant", "leading"]
 TASK_TYPES: Final[tuple[TaskType, ...]] = ("heavy", "plain", "pleasant", "leading")
 """The types of a task. `leading` means that it lets a member decide, teach or speak for the others."""
+MAX_LIST_DAYS: Final = 400
+"""The longest period of a `rota.list`."""
 
 Called = Annotated[str, msgspec.Meta(min_length=1, max_length=60)]
 """A task's name, which is also its only id: members who use the same name mean the same task."""
@@ -80,7 +94,7 @@ class ShiftList(Body, frozen=True):
 
     on: Bytes32
     day: Day
-    days: Annotated[int, msgspec.Meta(ge=1, le=400)]
+    days: Annotated[int, msgspec.Meta(ge=1, le=MAX_LIST_DAYS)]
     tasks: Annotated[list[tuple[Called, TaskType]], msgspec.Meta(min_length=1, max_length=100)]
     people: Annotated[
         list[tuple[Bytes32, Annotated[int, msgspec.Meta(ge=1, le=1600)]]], msgspec.Meta(min_length=1, max_length=200)
