@@ -14,7 +14,7 @@ from node.views.messages.json_data import get_reason
 from node.views.messages.tellers.key_checks import check_motion_keys
 from node.views.queries.discussion.text_changes import list_effects
 from node.views.queries.motions.obsolete_motions import find_misleading_reason
-from node.views.queries.motions.riders import compute_riders_key, has_riders_to_read
+from node.views.queries.motions.riders import compute_riders_key, has_riders_to_read, list_riders
 from node.views.queries.motions.twins import group_twins
 from node.views.schemas import AgreeingAnswer
 from node.web.visits import Visit
@@ -32,7 +32,7 @@ def format_seen(council: Council, what: str = "", texts: Iterable[str] = ()) -> 
     """
     shown = list(texts)
     for id in map(parse_operation_id, what.split()[:1]):
-        shown += [compute_riders_key(council, _get_version(council, id)), _find_code(council, id)]
+        shown += [compute_riders_key(list_riders(council, _get_version(council, id))), _find_code(council, id)]
     return " ".join(_compute_key(text) for text in shown if text)
 
 
@@ -56,7 +56,7 @@ def limit_to_seen(visit: Visit, id: bytes, plan: AgreeingAnswer, seen: str | Non
     if (
         keys.is_contradicted
         or is_misleading
-        or (seen is None and has_riders_to_read(council, _get_version(council, id), visit.me))
+        or (seen is None and has_riders_to_read(list_riders(council, _get_version(council, id)), visit.me))
     ):
         if plan.given or plan.crossed:
             return held  # The member can still withdraw.
@@ -108,7 +108,7 @@ def _describe_changes(visit: Visit, id: bytes, seen: str) -> dict[str, str]:
     if not is_seen(code, seen):
         return describe_new_code(visit, code)
     version = _get_version(visit.council, id)
-    riders = compute_riders_key(visit.council, version)
+    riders = compute_riders_key(list_riders(visit.council, version))
     if is_seen(riders, seen):
         return {}
     heading = visit.names.language.gettext("What is decided with this text has changed.")

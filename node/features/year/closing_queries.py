@@ -38,9 +38,11 @@ def describe_closings(service: CouncilSource, council: Council, version: bytes) 
 def list_riders(council: Council, version: bytes) -> list[hooks.Rider]:
     """List a version's closings, of which the first applies."""
     confirmed = [entry.id for entry in _list_confirmed_entries(council.book, version)]
-    riders = [hooks.Rider(close.body, confirmed, close.author) for close in council.book.closes(version)]
-    # The entries are the same for all, and would be hashed again with each rider.
-    return riders[:MAX_CHECKED_CLOSINGS] + [rider._replace(confirmed=()) for rider in riders[MAX_CHECKED_CLOSINGS:]]
+    # Only the first carries the entries. They are the same for all, and would be hashed again with each rider.
+    return [
+        hooks.Rider(close.body, () if index else confirmed, close.author)
+        for index, close in enumerate(council.book.closes(version))
+    ]
 
 
 def _has_too_many_closings(book: Book, version: bytes) -> bool:

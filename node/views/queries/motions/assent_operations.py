@@ -22,7 +22,7 @@ from node.views.queries.discussion.proposal_status import (
 )
 from node.views.queries.federation.parent_membership import find_prior_join_motion
 from node.views.queries.motions.later_answers import follow_last_answers
-from node.views.queries.motions.riders import compute_riders_key, has_riders_to_read
+from node.views.queries.motions.riders import compute_riders_key, has_riders_to_read, list_riders
 from node.views.queries.motions.twins import group_twins, list_alike_motions, list_covered_motions
 from node.views.schemas import AgreeingAnswer
 from protocol.council.council import Council
@@ -56,7 +56,7 @@ def build_assent_plan(service: CouncilSource, council: Council, target: bytes, m
         plan = _build_covering_plan(council, target, me, service.clock())
         effect = _get_effect(council.motions[target])
         if isinstance(effect, Adopt) and settled is None:
-            plan = replace(plan, riders=compute_riders_key(council, effect.version))
+            plan = replace(plan, riders=compute_riders_key(list_riders(council, effect.version)))
             return _limit_to_withdrawal(council, effect.proposal, plan, me)
         return plan
     if target in council.talk.proposal_of:
@@ -131,11 +131,12 @@ def build_version_plan(
     if version not in proposal.versions:
         raise Refused("motion-version", "That version does not belong to this proposal.")
     plan = _build_text_plan(service, council, proposal, version, me, holds, matter)
+    riders = list_riders(council, version)
     return replace(
         plan,
         version=format_operation_id(version),
-        riders=compute_riders_key(council, version),
-        riders_to_read=has_riders_to_read(council, version, me),
+        riders=compute_riders_key(riders),
+        riders_to_read=has_riders_to_read(riders, me),
     )
 
 

@@ -12,7 +12,7 @@ from node.views.queries.federation.instructions import list_instruction_motions,
 from node.views.queries.members.invitations import list_choices_to_withdraw
 from node.views.queries.motions.assent_history import group_instructions
 from node.views.queries.motions.later_answers import follow_last_answers
-from node.views.queries.motions.riders import compute_riders_key
+from node.views.queries.motions.riders import compute_riders_key, list_riders
 from node.views.queries.motions.twins import list_covered_motions, list_own_assents
 from node.views.schemas import AgreeingAnswer
 from node.views.schemas.mandates import TellingAnswer
@@ -39,7 +39,11 @@ def build_motion_plan(
     """
     rivals = group_instructions(council).get((effect.parent, effect.ballot), []) if isinstance(effect, Instruct) else []
     plan = follow_last_answers(council, _list_missing_steps(council, effect, me, now, unread), me, rivals)
-    return replace(plan, riders=compute_riders_key(council, effect.version)) if isinstance(effect, Adopt) else plan
+    return (
+        replace(plan, riders=compute_riders_key(list_riders(council, effect.version)))
+        if isinstance(effect, Adopt)
+        else plan
+    )
 
 
 def _list_missing_steps(
