@@ -52,12 +52,12 @@ class NewsTimes:
         self.start = min(mark, max(oldest, mark - _LONGEST_DELAY_MS, 0))
         """The date after which to search for news."""
 
-    def is_new(self, date: int, opened: int = 0) -> bool:
+    def is_new(self, date: int, opened: int | None = None) -> bool:
         """Return whether an item with this date is news.
 
         opened: when the reader last opened the item's own page.
         """
-        mark = max(self._mark, opened)
+        mark = self._mark if opened is None else max(self._mark, opened)
         return mark < date <= self._now or self.get_time(date) > mark
 
     def get_time(self, date: int) -> int:
