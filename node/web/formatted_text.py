@@ -81,9 +81,8 @@ def render_member_text(text: str | None, *own_origins: str) -> Markup:
 def render_plain_text(text: str) -> Markup:
     """Render a member's text at less cost: without links or formatting, but with its words in the same order."""
     normalized = normalize_line_breaks(text[:MAX_TEXT_LENGTH])
-    marks = CONTROL_OR_MARK.findall(normalized)
-    if len(marks) > _MAX_PLAIN_MARKS:
-        normalized = normalized.translate({ord(mark): format_code_point(mark) for mark in set(marks)})
+    if code_points := _map_excess_marks(normalized, _MAX_PLAIN_MARKS):
+        normalized = normalized.translate(code_points)
     if not _RIGHT_TO_LEFT.search(normalized):  # Then no paragraph needs a direction of its own.
         return Markup(f"<p>{_escape_lines(reveal_controls(normalized))}</p>")
     return Markup("\n").join(
@@ -100,14 +99,18 @@ def render_paragraphs(text: str | None, *own_origins: str, anchors: bool = False
     normalized = normalize_line_breaks((text or "")[:MAX_TEXT_LENGTH])
     links = _LinkAllowance()
     blocks = [_render_paragraph(normalized, one, own_origins, links) for one in list_paragraphs(normalized)]
-    marks = CONTROL_OR_MARK.findall(normalized)
-    if len(marks) > _MAX_MARKS:
-        code_points = {ord(mark): format_code_point(mark) for mark in set(marks)}
+    if code_points := _map_excess_marks(normalized, _MAX_MARKS):
         blocks = [Markup(str(block).translate(code_points)) for block in blocks]
     for index, block in enumerate(blocks if anchors else ()):
         if block.startswith('<p class="heading'):
             blocks[index] = Markup(f'<p id="s{index}" role="heading" aria-level="2"') + block[2:]
     return blocks
+
+
+def _map_excess_marks(text: str, limit: int) -> dict[int, str]:
+    """Return a table for `str.translate` that shows a text's marks as code points. Empty for up to `limit` marks."""
+    marks = CONTROL_OR_MARK.findall(text)
+    return {ord(mark): format_code_point(mark) for mark in set(marks)} if len(marks) > limit else {}
 
 
 def remove_formatting(text: str) -> str:
