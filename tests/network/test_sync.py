@@ -142,6 +142,22 @@ async def test_nodes_sync_after_a_partition(tmp_path: Path) -> None:
             await wait_until_in_sync(id, ada, ben, operations=len(world.said) + 80)
 
 
+@pytest.mark.parametrize(("dialler", "listener"), [(ADA, BEN), (BEN, ADA)], ids=["Ada", "Ben"])
+async def test_nodes_sync_as_soon_as_they_connect(tmp_path: Path, dialler: Person, listener: Person) -> None:
+    world = council_of(ADA, BEN)
+    id = world.council.id
+    for who in (ADA, BEN):
+        async with run_node_of(tmp_path, who) as node:
+            await submit(node, all_envelopes(world))
+            await write_operation(node, who, id, "comment.write", {"on": id, "text": 0}, (id,), texts=(who.name,))
+    # After the restart, nothing waits to be pushed, and no regular round comes during the test.
+    pace = replace(QUICK, every=86_400, visit=86_400)
+    with trio.fail_after(GUARD):
+        async with run_node_of(tmp_path, dialler, pace=pace) as one, run_node_of(tmp_path, listener, pace=pace) as two:
+            await connect_pairs((one, two))
+            await wait_until_in_sync(id, one, two, operations=len(world.said) + 2)
+
+
 @pytest.mark.slow
 async def test_new_operations_reach_all_connected_nodes(tmp_path: Path) -> None:
     world = council_of(ADA, BEN, CLEO)
