@@ -5,8 +5,6 @@ import signal
 import time
 from pathlib import Path
 
-import pytest
-
 from node.client import Client
 from node.client.cancellation import pace_attempts
 from node.engine.home.config import load_config
@@ -17,6 +15,7 @@ from tests.pages.gateways import run_gateway_and_hall
 from tests.pages.halls import ADA, BEN, CLEO, RunningHall, run_adas_node
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.support.councils.small_councils import Person, World
+from tests.support.harness.repetitions import covered_by
 
 
 def allow_short_votes(world: World) -> None:
@@ -36,7 +35,9 @@ def is_reachable(hall: RunningHall) -> bool:
     return True
 
 
-@pytest.mark.exhaustive
+@covered_by(
+    "tests/unit/engine/tellers/test_phones_behind_a_gate.py::test_waiting_votes_count_if_the_gate_returns_near_the_end"
+)
 def test_second_computer_does_not_stand_in_for_a_silent_gate(tmp_path: Path) -> None:
     with run_gateway_and_hall(tmp_path, past=allow_short_votes) as (gate, hall), run_adas_node(tmp_path / "ada", hall):
         council = hall.world.council.id

@@ -277,7 +277,6 @@ def test_a_ranking_reads_out_a_name_with_dollar_signs_as_it_is(phones, hall):
     assert "Bistro ($$)" in ben.locator("#told").text_content()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("name", "word"), [("cakes", "bring"), ("tools", "lend")])
 def test_example_apps_leave_out_what_members_have_hidden(phones, hall, name, word):
     council = hall.world.council.id

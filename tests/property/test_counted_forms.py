@@ -13,6 +13,7 @@ from node.formats.file_formats.spreadsheets.text_tables import parse_rows
 from protocol.counting.elections import ApprovalElection
 from protocol.errors import Malformed
 from tests.support.files.random_forms import COMMA_OPTIONS, PLAIN_OPTIONS, build_form
+from tests.support.harness.repetitions import repetitions
 
 pytestmark = pytest.mark.slow
 
@@ -76,7 +77,7 @@ def follow_advice(cells: list[str], votes: list[list[str]]) -> Counter[str]:
             cells[row] = "; ".join(votes[row]) + ";"
 
 
-@pytest.mark.parametrize("forms", [20, pytest.param(200, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("forms", repetitions([20, 200], quick=1, long=0))
 def test_following_the_advice_of_each_refusal_gives_the_true_totals(forms: int) -> None:
     corrected = 0
     for options in ADVISED_OPTIONS:

@@ -13,6 +13,7 @@ from node.web.notifications.email_digests import send_emails
 from node.web.opened_pages import get_page_key
 from node.web.read_marks import get_discussion_key
 from tests.support.assemblies.small_assemblies import ADA, BEN, DOV
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.late_arrivals import (
     CYD,
     DAY,
@@ -39,15 +40,15 @@ _EVENTS = {
     "pages": ("invitation", "cancellation", "mention", "question", "decision", "departure"),
     "push": ("invitation", "cancellation", "mention", "proposal"),
 }
-_CASES = [
-    pytest.param(channel, event, marks=() if event in ("cancellation", "question") else pytest.mark.exhaustive)
-    for channel, events in _EVENTS.items()
-    for event in events
-]
+_CASES = sorted(
+    ((channel, event) for channel, events in _EVENTS.items() for event in events),
+    key=lambda case: case[1] not in ("cancellation", "question"),
+)
 
 
-@pytest.mark.parametrize(("channel", "event"), _CASES)
-async def test_a_delay_does_not_change_what_is_told(tmp_path, channel, event):
+@pytest.mark.parametrize("case", repetitions(_CASES, quick=4, long=0), ids="-".join)
+async def test_a_delay_does_not_change_what_is_told(tmp_path, case):
+    channel, event = case
     at_once = await count_tellings(tmp_path / "at-once", channel, event, is_late=False)
     assert at_once[0]
     assert await count_tellings(tmp_path / "late", channel, event) == at_once

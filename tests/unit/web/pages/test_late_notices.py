@@ -26,6 +26,7 @@ from tests.support.federations.federations import (
     found_test_commune,
     seat_council,
 )
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.late_arrivals import HOUR, Mill, Pages, offline
 from tests.support.pages.page_client import open_pages
 from tests.unit.features.test_app_html import PAGE, propose_files
@@ -266,10 +267,8 @@ _STORIES = (
 
 
 @pytest.mark.trio
-@pytest.mark.parametrize("delivery", ["delayed", pytest.param("prompt", marks=pytest.mark.exhaustive)])
-@pytest.mark.parametrize(
-    "story", [pytest.param(one, marks=() if one in _QUICK else pytest.mark.exhaustive) for one in _STORIES]
-)
+@pytest.mark.parametrize("delivery", repetitions(["delayed", "prompt"], quick=1, long=0))
+@pytest.mark.parametrize("story", repetitions(_STORIES, quick=len(_QUICK), long=0))
 async def test_a_notice_is_told_once(tmp_path, story, delivery):
     steps = story()
     setting = next(steps)
