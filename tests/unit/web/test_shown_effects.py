@@ -34,7 +34,7 @@ def test_every_deciding_kind_has_a_sentence(tmp_path):
 
 def test_only_codes_and_recovery_words_forbid_translation():
     tags = [tag for path in NODE.rglob("*.html") for tag in re.findall(r'<[^<]*translate="no"', path.read_text())]
-    allowed = re.compile(r'<(samp|code|input|textarea|ol class="words|p class="compared"|b class="digits")')
+    allowed = re.compile(r'<(samp|code|input|textarea|ol class="words|p class="compared"|b class="(digits|host-name)")')
     assert tags
     assert [tag for tag in tags if not allowed.match(tag)] == []
 

@@ -7,6 +7,7 @@ from types import SimpleNamespace
 import pytest
 from msgspec import structs
 
+from node.engine.home.keystore import NodeKeys
 from node.views.queries.tellers.teller_replacements import list_replacements
 from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES, VERSIONS
@@ -26,7 +27,7 @@ from tests.support.councils.real_charters import (
     build_hosted_charter,
     build_setup_charter,
 )
-from tests.support.councils.small_councils import Person, Teller, build_epoch_operation, wire
+from tests.support.councils.small_councils import Person, Teller, build_epoch_operation, seed, wire
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import decide
 from tests.vectors.door_cases import SIX, found_with_four_voters
@@ -91,9 +92,9 @@ class Dispute:
 
 
 @asynccontextmanager
-async def open_dispute(home, **charter):
+async def open_dispute(home, keys=None, **charter):
     street = Street(build_setup_charter(**charter), 7)
-    async with open_pages(home, street.world) as pages:
+    async with open_pages(home, street.world, keys=keys) as pages:
         yield Dispute(street, pages)
 
 
@@ -305,13 +306,16 @@ async def test_choosing_this_computer_agrees_to_no_motion_that_also_names_others
         assert offer["motion"] == format_operation_id(motion)
 
 
-async def test_offer_of_another_key_in_the_name_of_this_computer_is_not_shown(tmp_path):
-    async with open_dispute(tmp_path) as dispute:
+async def test_offer_of_another_key_in_the_name_of_this_computer_cannot_be_signed(tmp_path):
+    async with open_dispute(tmp_path, NodeKeys(seed("node", "attic"), seed("teller", "attic"))) as dispute:
         hand_over(dispute)
         change = claim_node(dispute.council, dispute.pages.node.service.node)
         dispute.make_offer(dispute.council.compose_replacement(change))
         await dispute.pages.hears()
-        assert "collects signatures" not in await dispute.pages.page(dispute.others[1], "/computers")
+        page = await dispute.pages.page(dispute.others[1], "/computers")
+        assert "Do not sign this change" in page
+        assert "collects signatures" not in page
+        assert 'data-act="signOffer"' not in page
 
 
 async def test_one_member_keeps_only_a_few_overtaken_offers_open_and_cannot_end_one_that_others_signed(tmp_path):

@@ -407,7 +407,12 @@ def test_guides_and_texts_quote_current_button_and_page_names() -> None:
         *(name for text in forms for name in re.findall(r"“([A-Z][^”%{]+)”", text)),
         *(name for text in guides for name in re.findall(r"(?<![*\w])\*([A-Z][^*\n]+)\*(?!\*)", text)),
     }
-    assert {name for name in quoted if known.fullmatch(name) is None} - elsewhere == examples
+    headings = {
+        name
+        for name in ("Install Folkmoot", "Add an administrator")
+        if f"# {name}\n" in (ROOT / "docs/guides/install.md").read_text()
+    }
+    assert {name for name in quoted if known.fullmatch(name) is None} - elsewhere - headings == examples
 
 
 def test_comments_on_paper_votes_in_existing_logs_are_recognised() -> None:

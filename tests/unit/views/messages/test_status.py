@@ -453,6 +453,7 @@ TURNS: list[tuple[TurnAnswer, str, tuple[str, ...]]] = [
     (make_pending_item("renewed"), "Ben has lost their phone and recovery words, and has new ones.", ("look",)),
     (make_pending_item("vote"), "You can vote until 8 this evening.", ("vote",)),
     (make_pending_item("vote-again", words="For now, “No” counts."), "For now, “No” counts. You can vote again until 8 this evening.", ("vote-again",)),
+    (make_pending_item("proxy-vote", words="Cleo"), "You have not voted on behalf of Cleo yet. You can do that on the assembly’s page until 8 this evening.", ("look",)),
     (make_pending_item("touched"), "Since you voted, Ben has said that this strongly affects them.", ("look-again", "vote-stands")),
     (make_pending_item("deed"), "You took this on, and it is due. How is it going?", ("tell",)),
     (make_pending_item("again"), "We wanted to look at this again. Is it still right?", ("say", "propose-else")),
