@@ -172,8 +172,7 @@ class MonthScenario:
         """
         self.until(self.hall, lambda: self.ballot(place).state != "waiting")
         self.clock.reach(self.ballot(place).deadline)
-        # The teller takes that jump for a stall, and listens for late votes. A further jump would make it extend the vote.
-        self.hall.client.wait(None, lambda: self.ballot(place).is_final or None, PATIENCE)
+        self.until(self.hall, lambda: self.ballot(place).is_final)
         return self.ballot(place)
 
     def ballot(self, place: str) -> BallotAnswer:

@@ -143,5 +143,7 @@ def use_clock(clock: Clock | None = None) -> Iterator[Clock]:
         "clock_gettime_ns": clock.since_start,  # If only the wall clock jumped, it would seem to have been set.
         "monotonic_ns": lambda: clock.since_start(time.CLOCK_MONOTONIC),  # Or the computer would seem to have slept.
     }
-    with mock.patch.multiple(time, **patches):
+    # A teller would take each jump for a stall, and extend a vote if they go on for a minute after its deadline.
+    no_stalls = mock.patch("node.engine.tellers.stalls._MIN_STALL_SECONDS", float("inf"))
+    with no_stalls, mock.patch.multiple(time, **patches):
         yield clock

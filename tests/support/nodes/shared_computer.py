@@ -1,14 +1,10 @@
 """A council whose members run their commands on one computer."""
 
 import contextlib
-import time
 from collections.abc import Iterator
-from functools import partial
 from pathlib import Path
 from typing import Any
-from unittest import mock
 
-from node.engine.tellers.stalls import StallWatch
 from tests.support.harness.clocks import Clock, use_clock
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
 
@@ -69,9 +65,7 @@ def found_mill(folder: Path, *options: str) -> Iterator[Hall]:
 
     options: of `moot council found`.
     """
-    # A jump to a deadline would look like a stall, after which the teller listens for 40 real seconds.
-    real_stalls = mock.patch("node.runtime.run.StallWatch", partial(StallWatch, run_clock=time.perf_counter))
-    with real_stalls, use_clock() as clock, run_in_thread(folder / "home", clock) as node:
+    with use_clock() as clock, run_in_thread(folder / "home", clock) as node:
         hall = Hall(node.home, clock)
         spans = ("--notice", "0", "--discussion", "0", "--grace", "1s", "--quorum", "at_least:1/2")
         size = ("--template", "working-group", "--min", "2", "--reason", "few")
