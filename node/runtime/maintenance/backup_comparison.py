@@ -62,10 +62,14 @@ def list_losses(
 
 
 def _compare_manifests(old: Manifest, new: Manifest) -> Iterator[str]:
-    if SETTINGS_FILE in old.files and SETTINGS_FILE not in new.files:
+    if _has_settings(old) and not _has_settings(new):
         yield SETTINGS_FILE
     changed = [name for name, digest in old.files.items() if digest not in (new.files.get(name), _EMPTY_DIGEST)]
     yield from _describe_count(sum(map(is_receipt, changed)), "receipt", "receipts")
+
+
+def _has_settings(manifest: Manifest) -> bool:
+    return manifest.files.get(SETTINGS_FILE, _EMPTY_DIGEST) != _EMPTY_DIGEST
 
 
 def _compare_keys(tar: tarfile.TarFile, old: Manifest, small_files: dict[str, bytes]) -> Iterator[str]:

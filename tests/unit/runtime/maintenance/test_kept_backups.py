@@ -83,6 +83,17 @@ def test_a_changed_bit_of_a_key_does_not_cost_the_good_one(tmp_path):
     assert "ben" in held_in(tmp_path / "stick")
 
 
+def test_emptied_settings_keep_the_backup_once(tmp_path):
+    home, _ = used_home(tmp_path, people=())
+    file = tmp_path / "stick" / "mill.backup"
+    before = file.read_bytes()
+    home.config.settings_path.write_bytes(b"")
+    assert "(settings.toml), so it is kept" in ok(home.moot("backup", str(file))).out
+    ok(home.moot("backup", str(file)))
+    (kept,) = list_kept_backups(file)
+    assert kept.path.read_bytes() == before
+
+
 def test_restoring_an_older_backup_does_not_cost_the_newer_one(tmp_path):
     home, world = used_home(tmp_path)
     file = tmp_path / "stick" / "mill.backup"
