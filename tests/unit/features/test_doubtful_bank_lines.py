@@ -59,7 +59,7 @@ def test_an_invoice_that_was_recorded_with_its_receipt_counts_once(ana: Treasury
 
 def test_a_payment_is_not_taken_for_the_sum_of_two_others(ana: Treasury) -> None:
     ana.bring("camt", [WATER, NOVAK, OHM], 103100)
-    file = ana.bring("camt", [Line("2025-05-04", 10000, "Pia Quist", "two months", "home:flat 03"), POWER], 110000)
+    file = ana.bring("camt", [Line(NOVAK.day, 10000, "Pia Quist", "two months", "home:flat 03"), POWER], 110000)
     assert ana.places()["bank"] + sum(line["amount"] for line in ana.list_open(file)) == 115600
 
 
@@ -89,7 +89,7 @@ def test_two_accounts_pay_the_same_fee(ana: Treasury, kind: str) -> None:
 
 
 def test_a_shared_first_name_does_not_credit_the_wrong_household(ana: Treasury) -> None:
-    berg = Line("2025-05-04", 5000, "Maria Berg", "fee", "later")
+    berg = Line(NOVAK.day, 5000, "Maria Berg", "fee", "later")
     ana.bring("camt", [WATER, berg, NOVAK, POWER], 103100)
     file = ana.save("mt940", [WATER, berg, NOVAK, POWER], 103100)
     assert "MARIA BERG" in [line["who"] for line in ana.list_open(file)]
