@@ -61,6 +61,12 @@ def is_deposit_account(kind: str, name: bytes) -> bool:
     return kind == HOUSEHOLD_ACCOUNT and bool(find_deposit_owner(kind, name.decode()))
 
 
+def _is_cash_movement(body: Entry) -> bool:
+    """Return whether an imported entry is cash taken to or from the bank, and not a transfer that was typed as cash."""
+    is_between_places = all(kind == PLACE_ACCOUNT for kind, _, _ in body.lines)
+    return body.on is None and (is_between_places or body.heading == COUNT_HEADING)
+
+
 @cached_by_standing_entry
 def _list_money_entries(entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
     return entry if is_money(entry.body.unit) else None
@@ -133,25 +139,28 @@ class BankBook:
     def guess_payers(self, imported: dict[bytes, set[bytes]]) -> dict[str, CounterAccount]:
         """Map each payer to the account to which most of their recent payments were booked.
 
-        The payer is the first line of an accounting entry's text, as the bank wrote it.
+        The payer is the first line of an accounting entry's text, as the bank wrote it. Cash that was taken to or from
+        the bank counts against the payer's other accounts, but is never guessed.
 
         imported: the hash of each imported payment -> the ids of its entries.
         """
         ids = set().union(*imported.values())
-        by_payer = defaultdict[str, list[CounterAccount]](list)
+        by_payer = defaultdict[str, list[CounterAccount | None]](list)
         for entry in _list_money_entries(self._council):
-            if entry.id in ids and entry.body.heading != COUNT_HEADING:
-                text = attachment_text(self._service, self._council, entry.id, entry.body.text) or ""
-                sides = [(kind, name) for kind, name, _ in entry.body.lines if kind != PLACE_ACCOUNT]
-                # Deposits and shares are paid only once, so the payer's next payment is for something else.
-                is_shares = entry.body.heading == SHARES_HEADING
-                if text and len(sides) == 1 and not is_deposit_account(*sides[0]) and not is_shares:
-                    by_payer[normalize_words(text.partition("\n")[0])].append(
-                        CounterAccount(*sides[0], entry.body.heading)
-                    )
+            if entry.id not in ids or not (text := self._get_text(entry)):
+                continue
+            payer = normalize_words(text.partition("\n")[0])
+            sides = [(kind, name) for kind, name, _ in entry.body.lines if kind != PLACE_ACCOUNT]
+            # Deposits and shares are paid only once, so the payer's next payment is for something else.
+            is_shares = entry.body.heading == SHARES_HEADING
+            is_count = entry.body.heading == COUNT_HEADING
+            if _is_cash_movement(entry.body):
+                by_payer[payer].append(None)
+            elif len(sides) == 1 and not is_deposit_account(*sides[0]) and not is_shares and not is_count:
+                by_payer[payer].append(CounterAccount(*sides[0], entry.body.heading))
         recent = {payer: accounts[-_RECENT_PAYMENTS:] for payer, accounts in by_payer.items()}
         most_common = {payer: Counter(accounts).most_common(1)[0] for payer, accounts in recent.items()}
-        return {payer: side for payer, (side, count) in most_common.items() if count * 2 > len(recent[payer])}
+        return {payer: side for payer, (side, count) in most_common.items() if side and count * 2 > len(recent[payer])}
 
     def map_names(self) -> dict[str, CounterAccount]:
         """Map normalized names to the accounts of members, households and reserves, for matching payers by name.

@@ -196,6 +196,20 @@ def test_cash_that_is_taken_to_the_bank_leaves_the_cash_box_once(is_counted: boo
     assert places(desk) == {"till": 5000, "bank": 115000}
 
 
+@pytest.mark.parametrize("is_counted", [False, True])
+def test_a_deposit_is_not_income_because_an_old_one_was_recorded_so(is_counted: bool) -> None:
+    """0.4.0 had no category for cash that is taken to the bank."""
+    desk = new_desk()
+    type_cash(desk, "2025-01-01", 100000, heading="count")
+    if is_counted:
+        type_cash(desk, "2025-02-28", -10000, heading="count")
+    january, february, march = (Line(f"2025-0{month}-10", 10000, "Cash machine") for month in (1, 2, 3))
+    bring(desk, "camt", [january])
+    bring(desk, "camt", [february], 10000, "--is=Cash machine=place:till")
+    bring(desk, "camt", [march._replace(account="place:till")], 20000)
+    assert places(desk) == {"till": 80000, "bank": 30000}
+
+
 def test_the_rest_of_a_divided_day_hides_no_missing_fee() -> None:
     desk = new_desk()
     bring(desk, "camt", [Line("2025-04-01", 5000, "Pia Quist", "fee", "later")], 100000)
