@@ -54,7 +54,11 @@ def plan_opening(book: BankBook, statement: Statement, new: Sequence[Payment], m
         return OpeningPlan(not older, stated, start)
     day = min(entry.body.day for entry in openings)
     ends_at_opening = statement.balance == Balance(day, unit, amount)
-    is_earliest = first <= day and (not older or ends_at_opening)
+    last = max(payment.day for payment in statement.payments)
+    lacks_payments = any(entry.body.mark and first < entry.body.day < last for entry in entries) and not matched
+    # A file with none of its period's recorded payments is another account's, and so is its balance.
+    is_foreign = stated is not None and lacks_payments
+    is_earliest = first <= day and (not older or ends_at_opening) and not is_foreign
     reversals = [
         (
             format_operation_id(entry.id),

@@ -110,6 +110,14 @@ def test_a_wrong_name_starts_no_further_account(kind: str, place: str) -> None:
     assert place in places(desk)
 
 
+def test_another_accounts_file_does_not_replace_the_opening_balance() -> None:
+    desk = new_desk()
+    bring(desk, "camt", JANUARY, 100000)
+    savings = [Line(day, 120, "Valley Bank", "interest") for day in ("2026-01-02", "2026-03-31")]
+    bring(desk, "camt", savings, 700000)
+    assert places(desk) == {"bank": 137140}
+
+
 def test_a_monthly_fee_that_both_accounts_pay_does_not_suggest_the_wrong_account() -> None:
     desk = new_desk()
     fees = [Line(f"2026-0{month}-26", -590, "Valley Bank", "account fee") for month in (1, 2, 3)]
