@@ -4,6 +4,7 @@ Whoever does so becomes an administrator, and can then download a backup with al
 """
 
 from node.engine.home.replace_home import serves_other_groups
+from node.views.queries.node_key_proofs import KEYS_OFFERED_FACT
 from node.web.auth.local_users import (
     find_request_user,
     is_administrator,
@@ -34,6 +35,7 @@ def _is_in_use(hall: Hall) -> bool:
     return bool(
         hall.service.councils
         or hall.service.list_pending_joins()
+        or hall.local.service.load_fact(KEYS_OFFERED_FACT) is not None
         or hall.storage.is_restoring
         or hall.storage.rescue.find_state(hall.local.clock()) is not None
         or any(config.keys_dir.glob("*.key"))

@@ -68,7 +68,7 @@ def test_a_node_belongs_to_the_person_who_runs_it(node, shells):
     assert open_browser(node, NODE_USER).begins(Person("Ana")).status == 200
 
 
-@pytest.mark.parametrize("use", ["key", "teller", "host"])
+@pytest.mark.parametrize("use", ["key", "teller", "nonce", "host"])
 def test_a_service_needs_an_administrator_once_it_is_used(node, use):
     browser = open_browser(node, STRANGER)
     for path in ("/", "/keeper/back", "/keeper/rescue"):
@@ -77,6 +77,8 @@ def test_a_service_needs_an_administrator_once_it_is_used(node, use):
         node.home.person("ana")
     elif use == "teller":
         assert node.home.moot("node", "teller", format_operation_id(seed("a council"))).code == 0
+    elif use == "nonce":
+        assert node.home.moot("node", "teller", seed("a new council").hex()).code == 0
     else:
         (node.home.config.home / "rooms" / "abcdefghjk").mkdir(parents=True)
     assert_refused(browser)
