@@ -67,6 +67,19 @@ def _is_cash_movement(body: Entry) -> bool:
     return body.on is None and (is_between_places or body.heading == COUNT_HEADING)
 
 
+def _is_later_count(count: Entry, payment: Payment) -> bool:
+    """Return whether the cash was counted after a payment was taken to or from the bank.
+
+    Statements have no times. A count of the same day is later if the payment explains most of what it found.
+    """
+    if count.unit != payment.unit:
+        return False
+    if count.day != payment.day:
+        return count.day > payment.day
+    found = sum_moved(count, _CASH_BOX)
+    return 2 * abs(found + payment.amount) < abs(found)
+
+
 @cached_by_standing_entry
 def _list_money_entries(entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
     return entry if is_money(entry.body.unit) else None
@@ -291,8 +304,8 @@ class BankBook:
         return attachment_text(self._service, self._council, entry.id, entry.body.text) or ""
 
     def _is_counted_after(self, payment: Payment) -> bool:
-        """Return whether a count has corrected the cash box on a later day than a payment's."""
-        return any(count.body.unit == payment.unit and count.body.day > payment.day for count in self._cash_counts)
+        """Return whether a count has corrected the cash box after a payment."""
+        return any(_is_later_count(count.body, payment) for count in self._cash_counts)
 
     def _is_counted_since(self, entry: SignedEntry[Entry]) -> bool:
         """Return whether a count has corrected the cash box since an entry was accepted."""

@@ -196,6 +196,15 @@ def test_cash_that_is_taken_to_the_bank_leaves_the_cash_box_once(is_counted: boo
     assert places(desk) == {"till": 5000, "bank": 115000}
 
 
+@pytest.mark.parametrize(("found", "left"), [(-15000, 5000), (-15200, 4800), (-200, 4800), (300, 5300)])
+def test_a_count_on_the_day_of_a_deposit_takes_it_from_the_cash_box_once(found: int, left: int) -> None:
+    desk = new_desk()
+    type_cash(desk, "2025-04-01", 20000, heading="count")
+    type_cash(desk, "2025-05-02", found, heading="count")
+    bring(desk, "camt", [Line("2025-05-02", 15000, "Deposit", "cash", "place:till")], 100000)
+    assert places(desk) == {"till": left, "bank": 115000}
+
+
 @pytest.mark.parametrize("is_counted", [False, True])
 def test_a_deposit_is_not_income_because_an_old_one_was_recorded_so(is_counted: bool) -> None:
     """0.4.0 had no category for cash that is taken to the bank."""
