@@ -1,5 +1,5 @@
 // The votes and withdrawals that the server says it has accepted, until they are in this phone's copy (copy_page.js).
-import { forget, keep, kept, listEntries } from "../base/browser_storage.js";
+import { forget, keepIfSignedIn, kept, listEntries } from "../base/browser_storage.js";
 import { decode } from "../base/codec.js";
 import { hex } from "../base/ids.js";
 import { hash } from "../base/operation.js";
@@ -14,7 +14,7 @@ export async function noteSent(signed) {
     const [header] = decode(bytes), [, council, author, , , , kind, body] = decode(header);
     if (!Object.hasOwn(SUBJECTS, kind) || hex(author) !== hex(device.publicKey)) continue;
     const subject = hex(body[SUBJECTS[kind]]), name = `signed ${hex(council)} ${kind} ${subject}`;
-    await keep(name, { name, id: hex(await hash(header)), kind, subject });
+    await keepIfSignedIn(name, { name, id: hex(await hash(header)), kind, subject });
   }
 }
 

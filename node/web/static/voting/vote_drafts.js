@@ -1,7 +1,7 @@
 // @ts-check
 // The data with which the next vote or proxy is signed. It is stored, so that people who have seen a ballot can still
 // vote while the hall is offline.
-import { forget, keep, kept, names } from "../base/browser_storage.js";
+import { forget, keepIfSignedIn, kept, names } from "../base/browser_storage.js";
 import { hex, operationText, unhex } from "../base/ids.js";
 import { isTemporary, unlessSilent } from "../sending/retries.js";
 import { listFoundRecords, restoreRecords } from "../copy/signed_records.js";
@@ -91,7 +91,7 @@ export async function loadDraft(device, sequence, { address, request, enclosed, 
 }
 
 /** @type {(vote: string, voteData: VoteData) => Promise<unknown>} */
-export const storeDraft = (vote, voteData) => keep(`asked ${vote}`, { ...voteData, records: listFoundRecords(), since: Date.now() });
+export const storeDraft = (vote, voteData) => keepIfSignedIn(`asked ${vote}`, { ...voteData, records: listFoundRecords(), since: Date.now() });
 /** @param {string} vote */
 export const hasDraft = async (vote) => Boolean((await kept(`asked ${vote}`))?.records);
 
