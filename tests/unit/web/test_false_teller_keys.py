@@ -61,6 +61,17 @@ async def test_other_keys_get_warnings_and_no_yes_once_their_computers_have_answ
 
 
 @pytest.mark.trio
+async def test_the_step_from_one_teller_to_four_gets_no_yes_with_false_keys(tmp_path):
+    us = FiveComputers().appoint("Ada")
+    id = us.propose("Ada Ben! Dan! Eva!")
+    async with open_pages(tmp_path, us) as pages:
+        assert await read(pages, PATHS["motion"].format(id)) == (["unconfirmed"], True)
+        us.report_keys(pages.node.service)
+        assert await read(pages, PATHS["motion"].format(id)) == (["false"], False)
+        assert not await press_yes(pages, "motion", id)
+
+
+@pytest.mark.trio
 async def test_the_computers_own_offers_decide_over_false_keys_in_the_log(tmp_path):
     us = FiveComputers().appoint("Ada Ben! Dan! Eva!")
     repair = us.propose(FOUR)
