@@ -11,6 +11,7 @@ from tests.pages.test_first_council import ANA, open_browsers
 from tests.support.councils.small_councils import Person
 from tests.support.files.recovery_words import reveals_key
 from tests.support.pages.local_browser import Browser as Here
+from tests.support.pages.stored_words import check_press_waits_for_paper
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
@@ -29,6 +30,9 @@ def test_a_member_adds_and_offers_her_laptop_without_sending_her_words(
         laptop.goto(own.url)
         laptop.get_by_role("link", name="Join or restore").click()
         laptop.get_by_text("I am already a member").click()
+        laptop.get_by_label("The web address").fill(hall.url)
+        laptop.get_by_label("Your 24 recovery words").fill(seed_to_words(ANA.seed))
+        check_press_waits_for_paper(laptop, "Add this computer")
         for address, who, sentence in (
             ("ftp://localhost", ANA, "Type the address as your phone shows it"),
             (hall.url, Person("Eve"), "No member at that address"),

@@ -18,6 +18,7 @@ from tests.pages.waiting import wait_for_app
 from tests.support.councils.small_councils import Person
 from tests.support.pages.offline_phones import count_operations, nothing_waits, phone_with_worker, wait_until_cached
 from tests.support.pages.phone_votes import cast_of
+from tests.support.pages.stored_words import check_press_waits_for_paper, read_words, write_down
 
 pytestmark = pytest.mark.long
 
@@ -44,13 +45,6 @@ def open_invitation(phone, hall, inviter, council, label):
     letter = {"invitation": format_operation_id(invitation), "seed": key.seed.hex()}
     reply = post_json(hall, f"/c/{format_operation_id(council)}/letters", letter, **sign_in_headers(hall, inviter))
     phone.goto(f"{hall.url}/open#{reply.json['digits']}")
-
-
-def read_words(phone):
-    """Return the recovery words that a page shows, once it shows them."""
-
-    expect(phone.locator("#words li")).to_have_count(24)
-    return " ".join(phone.locator("#words li").all_inner_texts())
 
 
 def wait_for_form(phone):
@@ -139,16 +133,6 @@ def read_key(phone):
       (await (await import(`${STATIC}/browser_storage.js`)).kept("device")).publicKey)""")
 
 
-def write_down(tablet, words):
-    """Follow the link to the stored words, and confirm that they are on paper."""
-    tablet.get_by_role("link", name="Write down your 24").click()
-    assert read_words(tablet) == words
-    number = int(tablet.get_by_text("what is word").inner_text().split()[-1].rstrip("?"))
-    tablet.locator("#word").fill(words.split()[number - 1])
-    with tablet.expect_navigation():
-        tablet.get_by_role("button", name="Yes, I have").click()
-
-
 def test_joining_with_old_words_keeps_words_that_are_not_on_paper_yet(phones, hall):
     dora, unwritten = ask_to_join(phones, hall, "Dora")
     only_copy = words_to_seed(unwritten).hex()
@@ -211,6 +195,15 @@ def test_neither_pairing_nor_a_second_applicant_takes_an_applicants_key(phones, 
     else:
         assert read_words(tablet) != words
     assert read_key(tablet) != first_key
+
+
+def test_pairing_waits_until_the_words_of_a_withdrawn_request_are_on_paper(phones, hall):
+    tablet = phones.new()
+    tablet.goto(f"{hall.url}/phone")
+    tablet.get_by_text("My key is on a computer").click()
+    check_press_waits_for_paper(tablet, "Show what to type")
+    tablet.get_by_role("button", name="Show what to type").click()
+    expect(tablet.locator("#digits")).to_be_visible()
 
 
 def test_a_hidden_answer_is_gone_even_if_the_copies_cannot_be_deleted(phones):

@@ -32,6 +32,7 @@ from tests.pages.raw_requests import RawResponse, post_json, send_request, sign_
 from tests.pages.tabs import open_settings, open_tab
 from tests.support.councils.small_councils import Person, attachment
 from tests.support.harness.child_processes import run_child
+from tests.support.pages.stored_words import check_press_waits_for_paper
 
 
 @pytest.mark.long
@@ -51,6 +52,7 @@ def test_person_with_a_key_in_this_home_signs_in_with_the_passphrase(phones: Pho
         browser = phones.new()
         browser.goto(command.stderr.readline().strip())
         expect(browser.get_by_role("heading", name="Are you Ada?")).to_be_visible()
+        check_press_waits_for_paper(browser, "Yes, it’s me")
         browser.get_by_role("button", name="Yes, it’s me").click()
         expect(browser.get_by_text("Now type your passphrase")).to_be_visible()
         command.stdin.write("correct horse\n")

@@ -10,6 +10,7 @@ import { person as personOf, prepareEnd } from "../keys/person_key.js";
 import { proofs } from "../keys/proofs.js";
 import { Away, call } from "../sending/submit_operation.js";
 import { pauseForAnswer } from "./admission_pending.js";
+import { protectOtherWords } from "./other_words.js";
 
 // The rule of a refusal -> the form's sentence about it.
 const SENTENCES = new Map([["hall-address", "address"], ["hall-away", "silent"]]);
@@ -68,6 +69,7 @@ export async function addComputer(form, statusLine) {
   await lasting();
   const { address, words } = form.elements;
   const [origin, person] = [parseOrigin(address.value.trim()), await personOf(words.value)];
+  await protectOtherWords(form, person);
   const membership = (await askAs(person, origin, "/who")).find((one) => !one.is_group);
   if (!membership) throw new Error("nobody");
   if (!membership.free_nodes) throw new Error(membership.free_nodes === 0 ? "full" : "old");

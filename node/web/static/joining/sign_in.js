@@ -13,6 +13,7 @@ import { founded } from "../keys/founding_keys.js";
 import { answerable } from "../rescue/restored_backup.js";
 import { home, show, wait } from "./admission_pending.js";
 import { arrived, go } from "./cookie_check.js";
+import { protectOtherWords } from "./other_words.js";
 import { adviseBrowser } from "../frame/app_browser.js";
 import "../frame/page_loaded.js";
 
@@ -68,6 +69,7 @@ async function knock(digits, { name, person, memberships }) {
   knockForm.hidden = false;
   show();
   onSubmit(knockForm, async (statusLine) => {
+    await protectOtherWords(knockForm, { publicKey: parsePerson(person) });
     const device = await ownDevice(isRevoked);
     isRevoked = false;
     await sendProofs(device);
