@@ -18,7 +18,7 @@ from tests.pages.waiting import wait_for_app
 from tests.support.councils.small_councils import Person
 from tests.support.pages.offline_phones import count_operations, nothing_waits, phone_with_worker, wait_until_cached
 from tests.support.pages.phone_votes import cast_of
-from tests.support.pages.stored_words import check_press_waits_for_paper, read_words, write_down
+from tests.support.pages.stored_words import check_press_waits_for_paper
 
 pytestmark = pytest.mark.long
 
@@ -45,6 +45,13 @@ def open_invitation(phone, hall, inviter, council, label):
     letter = {"invitation": format_operation_id(invitation), "seed": key.seed.hex()}
     reply = post_json(hall, f"/c/{format_operation_id(council)}/letters", letter, **sign_in_headers(hall, inviter))
     phone.goto(f"{hall.url}/open#{reply.json['digits']}")
+
+
+def read_words(phone):
+    """Return the recovery words that a page shows, once it shows them."""
+
+    expect(phone.locator("#words li")).to_have_count(24)
+    return " ".join(phone.locator("#words li").all_inner_texts())
 
 
 def wait_for_form(phone):
@@ -131,6 +138,16 @@ def read_key(phone):
     """Return the public key that a browser has stored."""
     return phone.evaluate("""async () => (await import(`${STATIC}/ids.js`)).personText(
       (await (await import(`${STATIC}/browser_storage.js`)).kept("device")).publicKey)""")
+
+
+def write_down(tablet, words):
+    """Follow the link to the stored words, and confirm that they are on paper."""
+    tablet.get_by_role("link", name="Write down your 24").click()
+    assert read_words(tablet) == words
+    number = int(tablet.get_by_text("what is word").inner_text().split()[-1].rstrip("?"))
+    tablet.locator("#word").fill(words.split()[number - 1])
+    with tablet.expect_navigation():
+        tablet.get_by_role("button", name="Yes, I have").click()
 
 
 def test_joining_with_old_words_keeps_words_that_are_not_on_paper_yet(phones, hall):
