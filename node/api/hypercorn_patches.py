@@ -6,6 +6,7 @@
 import functools
 import math
 from collections.abc import Awaitable, Callable
+from dataclasses import replace
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, cast
 
@@ -16,6 +17,8 @@ import hypercorn.trio.task_group
 import hypercorn.trio.tcp_server
 import trio
 from hypercorn.events import Closed, Event, RawData
+from hypercorn.protocol.events import Event as StreamEvent
+from hypercorn.protocol.events import Response
 from hypercorn.protocol.h2 import H2Protocol
 from hypercorn.protocol.h11 import H11Protocol
 from hypercorn.trio.task_group import _handle
@@ -48,6 +51,15 @@ class _Http1(H11Protocol):
 
     async def _create_stream(self, request: h11.Request) -> None:
         await super()._create_stream(_without_upgrade(request))
+
+    async def stream_send(self, event: StreamEvent) -> None:
+        """Send a part of a response. One that begins before the request has fully arrived ends the connection.
+
+        Unpatched, Hypercorn closes such a connection without saying so, and the client's next request on it is lost.
+        """
+        if isinstance(event, Response) and self.connection.their_state is h11.SEND_BODY:
+            event = replace(event, headers=[*event.headers, (b"connection", b"close")])
+        await super().stream_send(event)
 
     async def _send_h11_event(
         self, event: h11.Data | h11.EndOfMessage | h11.InformationalResponse | h11.Response

@@ -1,9 +1,10 @@
 """Tests of the API's server: what its connections can do to the node."""
 
 import gc
+import http.client
 import os
 import weakref
-from contextlib import AsyncExitStack
+from contextlib import AsyncExitStack, closing
 from functools import partial
 from pathlib import Path
 from typing import Final
@@ -77,6 +78,23 @@ async def test_response_is_sent_at_once_and_connection_stays_open_until_idle(qui
                 quick.pass_by(4)
             quick.pass_by(4)
             assert await stream.receive_some(1) == b""
+        nursery.cancel_scope.cancel()
+
+
+async def test_a_response_before_the_body_says_that_the_connection_ends() -> None:
+    def post_twice(port: int) -> list[int]:
+        statuses = []
+        with closing(http.client.HTTPConnection(HOST, port)) as connection:
+            for _ in range(2):
+                connection.request("POST", "/", headers={"content-length": "4"})  # The body is late.
+                response = connection.getresponse()
+                response.read()
+                statuses.append(response.status)
+        return statuses
+
+    async with trio.open_nursery() as nursery:
+        port = await nursery.start(serve, _refuse_request, open_listener(0))
+        assert await trio.to_thread.run_sync(post_twice, port) == [401, 401]
         nursery.cancel_scope.cancel()
 
 
