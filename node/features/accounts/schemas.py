@@ -276,6 +276,11 @@ class YearAnswer(Answer, frozen=True, omit_defaults=True):
     """What was paid without naming a decision. Left out if there is none."""
     capital: int = 0
     """The total of the members' shares. It is part of `ours`, and not of `owed`. Left out if there is none."""
+    denied: int = 0
+    """The payments in `way` that were disputed or withdrawn, and have not been undone, as a positive amount.
+
+    Left out if there are none.
+    """
 
 
 class PeriodAnswer(Answer, frozen=True):

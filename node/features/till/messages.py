@@ -14,6 +14,9 @@ FUND_DEBT: Final = gettext_noop("You owe the common fund %(words)s in contributi
 CASH_NOTICE: Final = gettext_noop(
     "This is recorded as cash. If it was a transfer, a treasurer marks it as the same payment when importing the bank statement."
 )
+DENIED_NOTICE: Final = gettext_noop(
+    "%(amount)s is recorded as paid, but was disputed or withdrawn. If it was not paid, a treasurer can undo it."
+)
 LOCATION_NOTICE: Final = gettext_noop(
     "This shows whose money it is. The money itself is in the cash box and at the bank."
 )
@@ -61,12 +64,7 @@ def describe_balance(answer: PurseAnswer, reader: Reader) -> list[str]:
             language.gettext("%(amount)s is on its way: not everyone has confirmed it yet.", amount=in_transit)
         )
     if answer.denied:
-        sentences.append(
-            language.gettext(
-                "%(amount)s is recorded as paid, but was disputed or withdrawn. If it was not paid, a treasurer can undo it.",
-                amount=language.money(answer.denied, unit),
-            )
-        )
+        sentences.append(language.gettext(DENIED_NOTICE, amount=language.money(answer.denied, unit)))
     return sentences
 
 

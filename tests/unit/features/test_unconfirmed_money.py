@@ -49,6 +49,21 @@ async def test_a_denied_payment_is_not_on_its_way(house: PageClient) -> None:
     assert "recorded as paid" not in page
 
 
+async def test_the_years_totals_tell_a_denied_payment_from_one_that_waits(house: PageClient) -> None:
+    till = ("place", "till")
+    denied = write_entry(house.world, ADA, (till, 900), (BEN, -900), unit="EUR")
+    write_entry(house.world, ADA, (till, 200), (CYD, -200), unit="EUR")
+    assert "€11.00 of this still has to be confirmed" in await read_page(house, "/year")
+    confirm_entries(house.world, BEN, denied, no=True)
+    page = await read_page(house, "/year")
+    assert "€2.00 of this still has to be confirmed" in page
+    assert "€9.00 is recorded as paid" in page
+    write_entry(house.world, ADA, (till, -900), (BEN, 900), unit="EUR", on=denied, needs=(denied,))
+    page = await read_page(house, "/year")
+    assert "€2.00 of this still has to be confirmed" in page
+    assert "recorded as paid" not in page
+
+
 async def test_undo_confirms_a_waiting_reversal_unless_another_one_counts(house: PageClient) -> None:
     entry = record_payment(house, CYD, BEN, CYD, 900)
     record_payment(house, CYD, CYD, BEN, 900, on=entry)
