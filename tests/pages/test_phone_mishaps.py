@@ -1,5 +1,8 @@
 """A phone loses nothing to a second press, a corrected clock, an interrupted update or another user."""
 
+import os
+import subprocess
+import sys
 import time
 from pathlib import Path
 
@@ -9,13 +12,26 @@ from playwright.sync_api import expect
 import node.features.app
 from node.engine.home.recovery_words import seed_to_words, words_to_seed
 from protocol.ids import format_operation_id
-from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, drop_response, intercept_next, run_hall
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    BROKEN,
+    CLEO,
+    Phones,
+    drop_response,
+    intercept_next,
+    put_phone_away,
+    run_hall,
+    store_keys,
+)
 from tests.pages.messages import send_message
 from tests.pages.other_councils import IDA, JON, KIM, found_council_of_three
 from tests.pages.raw_requests import post_json, sign_in_headers
+from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_queued
 from tests.pages.waiting import wait_for_app
 from tests.support.councils.small_councils import Person
+from tests.support.harness.child_processes import run_child
 from tests.support.pages.offline_phones import count_operations, nothing_waits, phone_with_worker, wait_until_cached
 from tests.support.pages.phone_votes import cast_of
 from tests.support.pages.stored_words import check_press_waits_for_paper
@@ -212,6 +228,97 @@ def test_neither_pairing_nor_a_second_applicant_takes_an_applicants_key(phones, 
     else:
         assert read_words(tablet) != words
     assert read_key(tablet) != first_key
+
+
+def type_words(tablet, hall, member, pin=""):
+    """Ask to add a tablet with a member's recovery words."""
+    tablet.goto(f"{hall.url}/phone")
+    tablet.get_by_label("Your 24 recovery words").fill(seed_to_words(member.seed))
+    if pin:
+        tablet.get_by_text("Other people use this computer too").click()
+        tablet.get_by_label("Choose a 4-digit PIN").fill(pin)
+    tablet.get_by_role("button", name="It’s me").click()
+
+
+def ask_to_add_phone(tablet, hall, member):
+    """Type a member's words, and return the key that then waits to be confirmed."""
+    type_words(tablet, hall, member)
+    expect(tablet.locator("#mine[data-waits]")).to_have_count(1)
+    return read_key(tablet)
+
+
+def test_another_member_does_not_take_the_key_of_a_phone_that_waits_to_be_confirmed(phones, hall):
+    tablet = phones.new()
+    bens = ask_to_add_phone(tablet, hall, BEN)
+    assert ask_to_add_phone(tablet, hall, BEN) == bens  # He himself is not asked.
+    type_words(tablet, hall, CLEO, pin="1618")
+    expect(tablet.locator("#said")).to_contain_text("Someone is already signed in")
+    type_words(tablet, hall, CLEO)
+    expect(tablet.locator("#said")).to_contain_text("Someone has asked to join")
+    assert read_key(tablet) == bens
+    with tablet.expect_response("**/phones") as enrolled:
+        tablet.get_by_role("button", name="It’s me").click()
+    assert enrolled.value.ok
+    assert enrolled.value.request.post_data_json["device"] != bens
+
+
+def test_an_applicant_does_not_take_the_key_of_a_phone_that_waits_to_be_confirmed(phones, hall):
+    tablet = phones.new()
+    bens = ask_to_add_phone(tablet, hall, BEN)
+    open_invitation(tablet, hall, ADA, hall.world.council.id, "a letter for Ines")
+    tablet.get_by_label("Your name").fill("Ines")
+    tablet.get_by_role("button", name="Ask to join").click()
+    expect(tablet.get_by_text("Someone has asked to join")).to_be_visible()
+    tablet.get_by_role("button", name="Ask to join").click()
+    read_words(tablet)
+    assert read_key(tablet) != bens
+
+
+@pytest.mark.parametrize(("waiting", "name"), [(BEN, "Ben"), (CLEO, "Ada")])
+def test_pairing_uses_a_waiting_key_only_for_its_own_member(phones, hall, waiting, name):
+    store_keys(hall.node.home, {"Ben": BEN, "Ada": ADA}[name], "correct horse")
+    tablet = phones.new()
+    first_key = ask_to_add_phone(tablet, hall, waiting)
+    tablet.goto(f"{hall.url}/phone")
+    tablet.get_by_text("My key is on a computer").click()
+    tablet.get_by_role("button", name="Show what to type").click()
+    expect(tablet.locator("#digits")).to_be_visible()
+    digits = tablet.locator("#digits").inner_text()
+    argv = [sys.executable, "-m", "cli", "--as", name, "device", "add", hall.url, digits, "--passphrase-fd", "0"]
+    environment = {**os.environ, "MOOT_HOME": str(hall.node.home), "PYTHONPATH": str(hall.node.program)}
+    with run_child(argv, env=environment, stdin=subprocess.PIPE) as command:
+        command.stdin.write("correct horse\n")
+        command.stdin.flush()
+        if waiting is BEN:
+            expect(tablet.get_by_text("Are you Ben?")).to_be_visible()
+        else:
+            expect(tablet.get_by_text("Someone has asked to join")).to_be_visible()
+            tablet.get_by_role("button", name="Show what to type").click()
+            expect(tablet.locator("#digits")).not_to_have_text(digits)
+        command.kill()
+    assert (read_key(tablet) == first_key) == (waiting is BEN)
+
+
+def test_a_member_who_asks_for_new_words_does_not_get_an_applicants(phones, hall):
+    ada = phones.of(ADA)
+    open_tab(ada, "Us")
+    ada.get_by_role("link", name="Cleo").click()
+    ada.get_by_text("New recovery words").click()
+    ada.get_by_role("button", name="Create an invitation for Cleo").click()
+    link = f"{hall.url}/open#{ada.locator('#digits').inner_text().replace(' ', '')}"
+    put_phone_away(ada)
+    tablet, words = ask_to_join(phones, hall, "Jara")
+    jaras = read_key(tablet)
+    tablet.goto(link)
+    tablet.get_by_role("button", name="Yes, it’s me").click()
+    expect(tablet.get_by_text("holds other recovery words")).to_be_visible()
+    write_down(tablet, words)
+    tablet.goto(link)
+    tablet.get_by_role("button", name="Yes, it’s me").click()
+    expect(tablet.get_by_text("Someone has asked to join")).to_be_visible()
+    tablet.get_by_role("button", name="Yes, it’s me").click()
+    assert read_words(tablet) != words
+    assert read_key(tablet) != jaras
 
 
 def test_pairing_waits_until_the_words_of_a_withdrawn_request_are_on_paper(phones, hall):

@@ -70,7 +70,8 @@ async function knock(digits, { name, person, memberships }) {
   show();
   onSubmit(knockForm, async (statusLine) => {
     await protectOtherWords(knockForm, { publicKey: parsePerson(person) });
-    const device = await ownDevice(isRevoked);
+    const { confirmReplacement } = await import("./key_holder.js");  // too large for every sign-in
+    const device = await ownDevice(isRevoked || (await confirmReplacement(knockForm, memberships)));
     isRevoked = false;
     await sendProofs(device);
     await wait(device, statusLine, knockForm.dataset.sign);
