@@ -117,7 +117,8 @@ def _list_buttons(c: Commune) -> Iterator[_Button]:
                 for who in allowed[deed] & names.keys():
                     is_answer = deeds is _ANSWER_ACTIONS and deed in _FINAL_ANSWERS
                     asked = frozenset(request.kind for request in item.requests if is_answer and who in request.members)
-                    yield _Button(item, deed, deeds[deed], names[who], asked)
+                    # A proxy's own vote does not answer the reminder of a vote that he holds for someone else.
+                    yield _Button(item, deed, deeds[deed], names[who], asked - {"proxy-vote"})
 
 
 def find_broken_button(c: Commune) -> str | None:
