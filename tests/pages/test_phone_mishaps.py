@@ -4,6 +4,7 @@ import os
 import subprocess
 import sys
 import time
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -166,6 +167,16 @@ def write_down(tablet, words):
         tablet.get_by_role("button", name="Yes, I have").click()
 
 
+def type_words(tablet, hall, member, pin=""):
+    """Ask to add a tablet with a member's recovery words."""
+    tablet.goto(f"{hall.url}/phone")
+    tablet.get_by_label("Your 24 recovery words").fill(seed_to_words(member.seed))
+    if pin:
+        tablet.get_by_text("Other people use this computer too").click()
+        tablet.get_by_label("Choose a 4-digit PIN").fill(pin)
+    tablet.get_by_role("button", name="It’s me").click()
+
+
 def test_joining_with_old_words_keeps_words_that_are_not_on_paper_yet(phones, hall):
     dora, unwritten = ask_to_join(phones, hall, "Dora")
     only_copy = words_to_seed(unwritten).hex()
@@ -184,14 +195,10 @@ def test_joining_with_old_words_keeps_words_that_are_not_on_paper_yet(phones, ha
 def test_a_member_is_not_given_the_key_of_an_applicant_who_used_the_same_tablet(phones, hall):
     tablet, words = ask_to_join(phones, hall, "Emil")
     emils = read_key(tablet)
-    tablet.goto(f"{hall.url}/phone")
-    tablet.get_by_label("Your 24 recovery words").fill(seed_to_words(CLEO.seed))
-    tablet.get_by_role("button", name="It’s me").click()
+    type_words(tablet, hall, CLEO)
     expect(tablet.locator("#said")).to_contain_text("holds other recovery words")
     write_down(tablet, words)
-    tablet.goto(f"{hall.url}/phone")
-    tablet.get_by_label("Your 24 recovery words").fill(seed_to_words(CLEO.seed))
-    tablet.get_by_role("button", name="It’s me").click()
+    type_words(tablet, hall, CLEO)
     expect(tablet.locator("#said")).to_contain_text("Someone has asked to join")
     assert read_key(tablet) == emils
     with tablet.expect_response("**/phones") as enrolled:
@@ -230,16 +237,6 @@ def test_neither_pairing_nor_a_second_applicant_takes_an_applicants_key(phones, 
     assert read_key(tablet) != first_key
 
 
-def type_words(tablet, hall, member, pin=""):
-    """Ask to add a tablet with a member's recovery words."""
-    tablet.goto(f"{hall.url}/phone")
-    tablet.get_by_label("Your 24 recovery words").fill(seed_to_words(member.seed))
-    if pin:
-        tablet.get_by_text("Other people use this computer too").click()
-        tablet.get_by_label("Choose a 4-digit PIN").fill(pin)
-    tablet.get_by_role("button", name="It’s me").click()
-
-
 def ask_to_add_phone(tablet, hall, member):
     """Type a member's words, and return the key that then waits to be confirmed."""
     type_words(tablet, hall, member)
@@ -274,6 +271,18 @@ def test_an_applicant_does_not_take_the_key_of_a_phone_that_waits_to_be_confirme
     assert read_key(tablet) != bens
 
 
+@contextmanager
+def run_moot(hall, *arguments, **pipes):
+    """Run a command on the node's computer, where it finds no browser to open, and type the passphrase."""
+    argv = [sys.executable, "-m", "cli", *arguments, "--passphrase-fd", "0"]
+    environment = {name: value for name, value in os.environ.items() if name not in ("DISPLAY", "BROWSER")}
+    environment |= {"MOOT_HOME": str(hall.node.home), "PYTHONPATH": str(hall.node.program), "PATH": "/nowhere"}
+    with run_child(argv, env=environment, stdin=subprocess.PIPE, **pipes) as command:
+        command.stdin.write("correct horse\n")
+        command.stdin.flush()
+        yield command
+
+
 @pytest.mark.parametrize(("waiting", "name"), [(BEN, "Ben"), (CLEO, "Ada")])
 def test_pairing_uses_a_waiting_key_only_for_its_own_member(phones, hall, waiting, name):
     store_keys(hall.node.home, {"Ben": BEN, "Ada": ADA}[name], "correct horse")
@@ -284,11 +293,7 @@ def test_pairing_uses_a_waiting_key_only_for_its_own_member(phones, hall, waitin
     tablet.get_by_role("button", name="Show what to type").click()
     expect(tablet.locator("#digits")).to_be_visible()
     digits = tablet.locator("#digits").inner_text()
-    argv = [sys.executable, "-m", "cli", "--as", name, "device", "add", hall.url, digits, "--passphrase-fd", "0"]
-    environment = {**os.environ, "MOOT_HOME": str(hall.node.home), "PYTHONPATH": str(hall.node.program)}
-    with run_child(argv, env=environment, stdin=subprocess.PIPE) as command:
-        command.stdin.write("correct horse\n")
-        command.stdin.flush()
+    with run_moot(hall, "--as", name, "device", "add", hall.url, digits) as command:
         if waiting is BEN:
             expect(tablet.get_by_text("Are you Ben?")).to_be_visible()
         else:
@@ -299,7 +304,26 @@ def test_pairing_uses_a_waiting_key_only_for_its_own_member(phones, hall, waitin
     assert (read_key(tablet) == first_key) == (waiting is BEN)
 
 
-def test_a_member_who_asks_for_new_words_does_not_get_an_applicants(phones, hall):
+def test_signing_in_from_a_terminal_does_not_take_an_applicants_key(phones, hall):
+    store_keys(hall.node.home, CLEO, "correct horse")
+    tablet, words = ask_to_join(phones, hall, "Kira")
+    kiras = read_key(tablet)
+    type_words(tablet, hall, CLEO)
+    write_down(tablet, words)
+    with run_moot(hall, "--as", "Cleo", "hall", stderr=subprocess.PIPE) as command:
+        command.stderr.readline()
+        tablet.goto(command.stderr.readline().strip())
+        tablet.get_by_role("button", name="Yes, it’s me").click()
+        expect(tablet.get_by_text("Someone has asked to join")).to_be_visible()
+        assert read_key(tablet) == kiras
+        tablet.get_by_role("button", name="Yes, it’s me").click()
+        expect(tablet.get_by_role("navigation", name="Mill Lane")).to_be_visible()
+        assert command.wait() == 0
+    assert read_key(tablet) != kiras
+
+
+def invite_cleo_to_renew(phones, hall):
+    """Return the link with which Cleo asks for new recovery words."""
     ada = phones.of(ADA)
     open_tab(ada, "Us")
     ada.get_by_role("link", name="Cleo").click()
@@ -307,6 +331,26 @@ def test_a_member_who_asks_for_new_words_does_not_get_an_applicants(phones, hall
     ada.get_by_role("button", name="Create an invitation for Cleo").click()
     link = f"{hall.url}/open#{ada.locator('#digits').inner_text().replace(' ', '')}"
     put_phone_away(ada)
+    return link
+
+
+def test_a_member_who_asks_for_new_words_does_not_get_those_of_a_withdrawn_request(phones, hall):
+    link = invite_cleo_to_renew(phones, hall)
+    tablet = phones.new()
+    tablet.goto(link)
+    # A withdrawn request leaves this behind. The hall does not know its key.
+    store_request = """async (council) => {
+      const { ownDevice } = await import(`${STATIC}/browser_storage.js`), { keyOf } = await import(`${STATIC}/key.js`);
+      const { prepareEnd } = await import(`${STATIC}/person_key.js`);
+      await prepareEnd(await keyOf(new Uint8Array(32)), await ownDevice(), Uint8Array.from(council), new Uint8Array(32));
+    }"""
+    expect(tablet.get_by_role("button", name="Yes, it’s me")).to_be_enabled()
+    tablet.evaluate(store_request, list(hall.world.council.id))
+    check_press_waits_for_paper(tablet, "Yes, it’s me")
+
+
+def test_a_member_who_asks_for_new_words_does_not_get_an_applicants(phones, hall):
+    link = invite_cleo_to_renew(phones, hall)
     tablet, words = ask_to_join(phones, hall, "Jara")
     jaras = read_key(tablet)
     tablet.goto(link)
