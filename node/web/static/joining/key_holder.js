@@ -14,8 +14,8 @@ export async function listAskedMemberships(device) {
 }
 
 // Return whose key this browser has without a PIN: "member", "applicant", or null for anyone else's and for none.
-// memberships: those of the present user, if she is known. Another member whose new phone or new words wait to be
-// confirmed then counts as an applicant.
+// memberships: those of the present user; a newcomer has none. Another member whose new phone or new words wait to be
+// confirmed then counts as an applicant. Omit them while it is not known who the user is.
 /** @param {string[]} [memberships] */
 export async function findKeyHolder(memberships) {
   const stored = await kept("device");
