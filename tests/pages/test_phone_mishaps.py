@@ -431,6 +431,31 @@ def test_a_hidden_vote_that_stays_after_signing_out_does_not_name_its_answer(pho
     assert mentions[0] == mentions[1]
 
 
+def test_a_hidden_answer_is_not_stored_after_another_tab_has_signed_out(phones, hall):
+    address = hall.asks("Which hedge?", "approval/1", ["Hazel", "Privet"], hidden=True)
+    ben = phones.of(BEN)
+    ben.goto(address)
+    ben.get_by_role("checkbox", name="Hazel").check()
+
+    def sign_out_meanwhile(route):
+        response = route.fetch()
+        other = ben.context.new_page()
+        other.goto(f"{hall.url}/off")
+        other.get_by_role("button", name="Sign out").click()
+        other.get_by_role("button", name="Sign out anyway").click()
+        expect(other.get_by_role("heading", name="You are signed out.")).to_be_visible()
+        route.fulfill(response=response)
+
+    intercept_next(ben, "**/operations", sign_out_meanwhile)
+    with ben.expect_response("**/operations"):
+        ben.get_by_role("button", name="Vote", exact=True).click()
+    wait_for_form(ben)
+    phones.aside(ben)
+    stored = dump_storage(ben)
+    mentions = stored.count("Hazel"), stored.count("Privet")
+    assert mentions[0] == mentions[1]
+
+
 def test_a_ranking_reads_out_a_name_with_dollar_signs_as_it_is(phones, hall):
     ben = phones.of(BEN)
     ben.goto(hall.asks("Where do we eat?", "schulze-winning/1", ["Bistro ($$)", "Canteen ($)", "At home"]))
