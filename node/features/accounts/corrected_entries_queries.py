@@ -114,11 +114,16 @@ def map_undone_payments(council: Council) -> dict[bytes, SignedEntry[Entry]]:
     return {entry.id: entry for entry in undone if entry is not None and is_in_transit(book, entry)}
 
 
+def map_payments_in_transit(book: Book, unit: str) -> dict[bytes, int]:
+    """Return, by id, the amounts that entries in transit have paid out of the fund. Money paid in is negative."""
+    return {account.name: -amount for account, amount in book.balances(unit).items() if account.sort == TRANSIT_ACCOUNT}
+
+
 def map_denied_payments(council: Council, unit: str) -> dict[bytes, int]:
     """Return, by id, the amounts of payments in transit that were disputed or withdrawn, and have not been undone."""
     book = council.book
     corrected = list_corrected_entries(council)
-    paid = {account.name: -amount for account, amount in book.balances(unit).items() if account.sort == TRANSIT_ACCOUNT}
+    paid = map_payments_in_transit(book, unit)
     return {id: amount for id, amount in paid.items() if amount > 0 and id not in corrected and book.said(id, no=True)}
 
 
