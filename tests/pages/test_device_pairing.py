@@ -1,17 +1,13 @@
 """Test: a phone whose owner has a key on a computer is added with a code, so that no one types 24 words."""
 
-import contextlib
 import json
-import os
-import subprocess
-import sys
 
 import pytest
 from playwright.sync_api import Route, expect
 
 from protocol.ids import format_did_key
+from tests.pages.hall_commands import run_moot
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, intercept_next, store_keys
-from tests.support.harness.child_processes import run_child
 
 
 def replace_device(route: Route) -> None:
@@ -29,17 +25,10 @@ def test_a_phone_is_added_from_a_terminal(phones: Phones, hall: RunningHall) -> 
     typed = new.locator("#type samp")
     expect(typed).to_contain_text(f"moot device add {hall.url}")
     assert find_barriers(new) == []
-    environment = {**os.environ, "MOOT_HOME": str(hall.node.home), "PYTHONPATH": str(hall.node.program)}
-
-    def moot(*args: str) -> contextlib.AbstractContextManager["subprocess.Popen[str]"]:
-        argv = [sys.executable, "-m", "cli", "--as", "Ben", *args, "--passphrase-fd", "0", "--json"]
-        pipe = subprocess.PIPE
-        return run_child(argv, env=environment, stdin=pipe, stdout=pipe, stderr=pipe)
-
-    with moot("device", "add", hall.url, "000", "000", "000", "000") as wrong:
+    with run_moot(hall, "--as", "Ben", "device", "add", hall.url, "000", "000", "000", "000", "--json") as wrong:
         stderr = wrong.communicate("correct horse\n")[1]
     assert "No phone with these digits is waiting" in stderr
-    with moot(*typed.inner_text().split()[1:]) as command:
+    with run_moot(hall, "--as", "Ben", *typed.inner_text().split()[1:], "--json") as command:
         assert command.stdin is not None
         command.stdin.write("correct horse\n")
         command.stdin.flush()

@@ -1,10 +1,6 @@
 """A phone loses nothing to a second press, a corrected clock, an interrupted update or another user."""
 
-import os
-import subprocess
-import sys
 import time
-from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -13,6 +9,7 @@ from playwright.sync_api import expect
 import node.features.app
 from node.engine.home.recovery_words import seed_to_words, words_to_seed
 from protocol.ids import format_operation_id
+from tests.pages.hall_commands import run_moot
 from tests.pages.halls import (
     ADA,
     BEN,
@@ -32,7 +29,6 @@ from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_queued
 from tests.pages.waiting import wait_for_app
 from tests.support.councils.small_councils import Person
-from tests.support.harness.child_processes import run_child
 from tests.support.pages.offline_phones import count_operations, nothing_waits, phone_with_worker, wait_until_cached
 from tests.support.pages.phone_votes import cast_of
 from tests.support.pages.stored_words import check_press_waits_for_paper
@@ -271,18 +267,6 @@ def test_an_applicant_does_not_take_the_key_of_a_phone_that_waits_to_be_confirme
     assert read_key(tablet) != bens
 
 
-@contextmanager
-def run_moot(hall, *arguments, **pipes):
-    """Run a command on the node's computer, where it finds no browser to open, and type the passphrase."""
-    argv = [sys.executable, "-m", "cli", *arguments, "--passphrase-fd", "0"]
-    environment = {name: value for name, value in os.environ.items() if name not in ("DISPLAY", "BROWSER")}
-    environment |= {"MOOT_HOME": str(hall.node.home), "PYTHONPATH": str(hall.node.program), "PATH": "/nowhere"}
-    with run_child(argv, env=environment, stdin=subprocess.PIPE, **pipes) as command:
-        command.stdin.write("correct horse\n")
-        command.stdin.flush()
-        yield command
-
-
 @pytest.mark.parametrize(("waiting", "name"), [(BEN, "Ben"), (CLEO, "Ada")])
 def test_pairing_uses_a_waiting_key_only_for_its_own_member(phones, hall, waiting, name):
     store_keys(hall.node.home, {"Ben": BEN, "Ada": ADA}[name], "correct horse")
@@ -294,6 +278,7 @@ def test_pairing_uses_a_waiting_key_only_for_its_own_member(phones, hall, waitin
     expect(tablet.locator("#digits")).to_be_visible()
     digits = tablet.locator("#digits").inner_text()
     with run_moot(hall, "--as", name, "device", "add", hall.url, digits) as command:
+        print("correct horse", file=command.stdin, flush=True)
         if waiting is BEN:
             expect(tablet.get_by_text("Are you Ben?")).to_be_visible()
         else:
@@ -310,7 +295,8 @@ def test_signing_in_from_a_terminal_does_not_take_an_applicants_key(phones, hall
     kiras = read_key(tablet)
     type_words(tablet, hall, CLEO)
     write_down(tablet, words)
-    with run_moot(hall, "--as", "Cleo", "hall", stderr=subprocess.PIPE) as command:
+    with run_moot(hall, "--as", "Cleo", "hall") as command:
+        print("correct horse", file=command.stdin, flush=True)
         command.stderr.readline()
         tablet.goto(command.stderr.readline().strip())
         tablet.get_by_role("button", name="Yes, it’s me").click()

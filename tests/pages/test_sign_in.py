@@ -14,6 +14,7 @@ from node.engine.home.recovery_words import seed_to_words
 from node.web.error_messages import REFUSAL_MESSAGES
 from protocol.ids import OperationId, format_operation_id, parse_operation_id
 from protocol.log.operation import Draft
+from tests.pages.hall_commands import run_moot
 from tests.pages.halls import (
     ADA,
     BEN,
@@ -31,21 +32,13 @@ from tests.pages.other_councils import EVE, FINN, GUL
 from tests.pages.raw_requests import RawResponse, post_json, send_request, sign_in_headers
 from tests.pages.tabs import open_settings, open_tab
 from tests.support.councils.small_councils import Person, attachment
-from tests.support.harness.child_processes import run_child
 from tests.support.pages.stored_words import check_press_waits_for_paper
 
 
 @pytest.mark.long
 def test_person_with_a_key_in_this_home_signs_in_with_the_passphrase(phones: Phones, hall: RunningHall) -> None:
     store_keys(hall.node.home, ADA, "correct horse")
-    environment = {name: value for name, value in os.environ.items() if name not in ("DISPLAY", "BROWSER")}
-    with run_child(
-        [sys.executable, "-m", "cli", "--as", "Ada", "hall", "--passphrase-fd", "0"],
-        env={**environment, "MOOT_HOME": str(hall.node.home), "PYTHONPATH": str(hall.node.program), "PATH": "/nowhere"},
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.PIPE,
-    ) as command:
+    with run_moot(hall, "--as", "Ada", "hall") as command:
         assert command.stdin is not None
         assert command.stderr is not None
         assert "If it asks whether it is you, press the button there" in command.stderr.readline()
