@@ -21,6 +21,8 @@ def test_member_sees_a_waiting_message_while_the_session_is_renewed(phones: Phon
         expect(ben.get_by_role("heading", name=words)).to_be_hidden()
     held.pop().continue_()
     expect(ben.get_by_role("navigation", name="Mill Lane")).to_be_visible()
+    # Until the page's script notes that the cookie has arrived, a missing one means that the browser drops cookies.
+    ben.wait_for_function("() => sessionStorage.getItem('sent') === null")
 
     # Other tests rely on `goto` to return only after the renewal.
     phones.aside(ben)
