@@ -78,6 +78,7 @@ class Home:
             out, err = io.TextIOWrapper(io.BytesIO(), "utf-8"), io.StringIO()
             patch = stack.enter_context(pytest.MonkeyPatch.context())
             patch.setenv("MOOT_HOME", str(self.path))
+            patch.setitem(Keystore.__init__.__kwdefaults__, "cost", CHEAP)  # as in `warm_moot`
             patch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(stdin.encode()), "utf-8"))
             stack.enter_context(contextlib.redirect_stdout(out))
             stack.enter_context(contextlib.redirect_stderr(err))
