@@ -20,9 +20,11 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: RunningHall)
     cleo.get_by_role("button", name="Yes, I agree").click()
     expect(cleo.get_by_text("We decided this today")).to_be_visible()
     expect(cleo.get_by_text("No one has taken this on yet.")).to_be_visible()
-    # Unassigned tasks are listed first.
+    # Unassigned tasks are listed first. Other tests may have left some in the shared hall.
     ben.goto(f"{hall.path}/decided?todo=true")
-    expect(ben.locator("#tasks ~ ul li").first).to_have_text(re.compile("A shelf for the hall.*No one yet", re.DOTALL))
+    task = ben.locator("#tasks ~ ul li", has_text="A shelf for the hall")
+    expect(task).to_have_text(re.compile("A shelf for the hall.*No one yet", re.DOTALL))
+    expect(task.locator("xpath=preceding-sibling::li").filter(has_not_text="No one yet")).to_have_count(0)
     day = datetime.now(UTC).astimezone().date()
     today = day.isoformat()
     cleo.get_by_text("Deadline, and when to look at it again").click()
