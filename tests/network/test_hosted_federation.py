@@ -86,6 +86,7 @@ def read_page(host: HostHome, label: str, who: Person, council: bytes, path: str
 
 
 @pytest.mark.long
+@pytest.mark.xdist_group("waiting")
 @pytest.mark.trio
 async def test_sleeping_councils_exchange_their_decisions(
     tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock

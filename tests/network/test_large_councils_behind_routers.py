@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import AsyncExitStack, contextmanager
 from functools import partial
 
+import pytest
 import trio
 
 from bench._village import BenchCouncil
@@ -20,7 +21,7 @@ from .earlier_releases import WITHOUT_SUGGESTIONS, Releases
 from .lab import LAB_MARKS, NODE_PORT, Computer, Lab, run_together
 from .large_councils import keys_of_member, run_dishonest_node, write_comment
 
-pytestmark = LAB_MARKS
+pytestmark = [*LAB_MARKS, pytest.mark.xdist_group("waiting")]
 
 
 def start_members(village: BenchCouncil, computers: dict[int, Computer]) -> None:

@@ -15,7 +15,7 @@ import pytest
 
 from .lab import GUARD_SECONDS, LAB_MARKS, NODE_PORT, Computer, Lab
 
-pytestmark = LAB_MARKS
+pytestmark = [*LAB_MARKS, pytest.mark.xdist_group("waiting")]
 needs_miniupnpd = pytest.mark.skipif(not shutil.which("miniupnpd"), reason="needs miniupnpd")
 
 SUCCESS = "Other computers can connect to this one"

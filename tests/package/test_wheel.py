@@ -17,7 +17,7 @@ from tests.package.disposable_computer import ROOT
 from tests.package.repositories import git
 from tests.support.nodes.example_programs import EXAMPLES, check_delegate_app, run_program
 
-pytestmark = [pytest.mark.slow, pytest.mark.long]
+pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.xdist_group("waiting")]
 PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check"]
 OFFLINE = ["-q", "--no-deps", "--no-build-isolation", "--no-index"]
 DEMO_COMMAND = """

@@ -25,6 +25,7 @@ TWO_AGES = ("book", "years")
 IN_THIS_PROCESS = ("old_federation", "pages", "secret", "texts")
 """Benchmarks that can use what the tests have loaded. Others change the process, such as the cores that it uses."""
 WITH_PRELOADED_NODES = ("copies", "hall", "heard", "loading", "meeting", "phones")
+MARKS = dict.fromkeys(("rooms", "spread"), pytest.mark.xdist_group("waiting"))
 USE_PRELOADED_NODES = """
 import sys
 from pathlib import Path
@@ -105,8 +106,10 @@ def check_result(name, result):
 
 
 @pytest.mark.long
-@pytest.mark.slow  # Some wait for minutes. At the end of a run, no other test would use that time.
-@pytest.mark.parametrize("name", [name for name in list_benchmarks() if name not in TWO_AGES])
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=MARKS.get(name, ())) for name in list_benchmarks() if name not in TWO_AGES]
+)
 def test_a_quick_run_gives_the_figures_that_the_benchmark_describes(name, request):
     if name == "homes" and not IS_AVAILABLE:
         pytest.skip("needs root, ip, nft and conntrack")
