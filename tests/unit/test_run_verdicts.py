@@ -1,16 +1,13 @@
 """Tests that the verdict of a run depends on the code, and not on where or how the run was started."""
 
-import os
-import shutil
-import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 
+from tests.support.harness.planted_checkouts import ROOT, plant, run
+
 pytestmark = pytest.mark.slow
 
-ROOT = Path(__file__).parents[2]
 FAILS_ONCE = """
 import pathlib, pytest
 
@@ -26,23 +23,6 @@ def test_story():
         seen.touch()
         raise TimeoutError("first " + "attempt")
 """
-
-
-def plant(folder, files):
-    """Make a checkout whose only tests are `files`, by their paths below `tests/`."""
-    (folder / "tests/__pycache__").mkdir(parents=True)
-    for name in ("scripts", "tests/support", "tests/warm_moot"):
-        (folder / name).symlink_to(ROOT / name)
-    shutil.copy(ROOT / "pyproject.toml", folder)
-    for name, source in {"__init__.py": "", **files}.items():
-        path = folder / "tests" / name
-        path.parent.mkdir(exist_ok=True)
-        path.write_text(source)
-
-
-def run(folder, *command):
-    env = {**os.environ, "TZ": "PST8", "PYTEST_ADDOPTS": "--disable-plugin-autoload -p xdist"}
-    return subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True, check=False)
 
 
 def test_plain_pytest_runs_quick_tests_in_utc_and_long_ones_only_by_name(tmp_path):

@@ -6,7 +6,7 @@ import threading
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-__all__ = ["MARK", "is_any_thread_busy", "list_own_processes"]
+__all__ = ["MARK", "is_any_thread_busy", "list_children", "list_own_processes"]
 
 MARK = "FOLKMOOT_TEST_PROCESS"
 """The environment variable with the id of the test process, which all programs that it starts inherit."""
@@ -28,6 +28,16 @@ def is_any_thread_busy(detached: Iterable[int] = ()) -> bool:
                         return True
                     processes += _read_quickly(f"{folder}/children").split()
     return False
+
+
+def list_children(process: str) -> list[str]:
+    """Return the ids of a process's children; none if it has ended, or if this is not Linux."""
+    children = []
+    with contextlib.suppress(OSError):  # The process may end meanwhile.
+        for thread in os.listdir(f"/proc/{process}/task"):
+            with contextlib.suppress(OSError):  # So may the thread.
+                children += _read_quickly(f"/proc/{process}/task/{thread}/children").split()
+    return children
 
 
 def list_own_processes() -> Iterator[int]:
