@@ -23,7 +23,11 @@ from tests.package.systemd_computer import SystemdComputer
 from tests.support.harness.child_processes import run_child
 from tests.support.harness.repetitions import covered_by, repetitions
 
-pytestmark = [pytest.mark.long, pytest.mark.skipif(bool(os.geteuid()), reason="only root installs a package")]
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(bool(os.geteuid()), reason="only root installs a package"),
+    pytest.mark.hang_limit(1800),  # Building and using the package takes half of this on a slow computer.
+]
 DATA_DIR = "/var/lib/folkmoot"
 SYSTEMS = [Path(one) for one in os.environ.get("SYSTEMS", "").split()]
 DEPENDS = ("adduser", "ca-certificates", "libstdc++6", "python3", "tzdata")

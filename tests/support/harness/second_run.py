@@ -22,6 +22,8 @@ STORY_FOLDERS = tuple(f"tests/{name}/" for name in ("network", "package", "pages
 """The folders whose tests may run again."""
 STORY_FIXTURES = frozenset({"shared_moot", "real_time_moot"})
 """The fixtures that start real commands and nodes. A test that uses one, also through another, may run again."""
+_MIN_SHARE = 0.1
+"""The share of the limit for a hang that a second run always gets, since a test with a longer limit may have failed."""
 _FAULT_SIGNS = ("InvariantError: ", "@reproduce_failure(")
 """What a failure says if a node has lost data or crashed, or if Hypothesis has found an input."""
 
@@ -54,7 +56,7 @@ def pytest_runtestloop(session: pytest.Session) -> Generator[None, Any, Any]:
         return result
     terminal.write_line("\nThe failed tests run once more.")
     terminal.flush()
-    if _pass_alone(config, tests):
+    if _pass_alone(config, tests, max(report.duration for report in failures)):
         terminal.stats.pop("failed", None)
         terminal.stats.pop("error", None)
         terminal.stats["flaky"] = failures
@@ -77,8 +79,15 @@ def _may_be_accident(report: pytest.TestReport | pytest.CollectReport) -> bool:
     return hasattr(report, "story_id") and not any(sign in report.longreprtext for sign in _FAULT_SIGNS)
 
 
-def _pass_alone(config: pytest.Config, tests: list[str]) -> bool:
+def _pass_alone(config: pytest.Config, tests: list[str], spent: float) -> bool:
+    """Run tests again, and return whether all have passed.
+
+    spent: the seconds of the longest failure. Both runs share one limit, so that a hang does not cost it twice.
+    """
+    limit = float(config.getini("faulthandler_timeout"))
+    remaining = max(limit - spent, _MIN_SHARE * limit)
     plugins = ["--disable-plugin-autoload", "-p", "xdist", "-p", "pytest_trio.plugin", "-p", "hypothesispytest"]
     # With the cache, this run would make `--last-failed` forget the tests.
     command = [sys.executable, "-m", "pytest", *plugins, "-p", "no:cacheprovider", "--quiet", "--exitfirst", *tests]
+    command += ["-o", f"faulthandler_timeout={remaining}"]
     return subprocess.run(command, cwd=config.rootpath, check=False).returncode == 0
