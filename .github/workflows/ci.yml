@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [quick, pages, network, rest, windows, extra]
+        part: [first, quick, pages, network, rest, shipping, extra]
     container:
       # The tests install Debian's browsers and tools, some of which Ubuntu lacks.
       image: buildpack-deps:bookworm
