@@ -6,6 +6,7 @@
 
 import argparse
 import re
+import statistics
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from pathlib import Path, PurePosixPath
@@ -16,6 +17,8 @@ __all__ = ["Cost", "count_functions", "estimate_seconds", "main", "read_table", 
 _TABLE = "tests/costs.tsv"
 _MEASUREMENTS = "build/processor-time"
 _BUDGETED_PARTS = ("first", "quick", "long")
+_MIN_COMPARED_SECONDS = 1
+"""The cost below which a file's figure is mostly noise."""
 _LISTED = 15
 _FOLDER_DEPTH = 3
 
@@ -68,13 +71,16 @@ def estimate_seconds(table: Mapping[str, Cost], counts: Mapping[str, int]) -> di
 def renew_table(table: Mapping[str, Cost], counts: Mapping[str, int], measured: Mapping[str, float]) -> dict[str, Cost]:
     """Return a table of the measured seconds, scaled so that they do not depend on the computer's speed.
 
-    The files whose number of functions is unchanged keep their sum. Without such files, nothing is scaled.
+    Among the files whose number of functions is unchanged, the median one keeps its cost. If their sum did, a file that
+    has become slower would only make the others look cheaper. Without such files, nothing is scaled.
     measured: lacks the files that run only in `shipping` or `extra`, which cost nothing.
     """
-    unchanged = [file for file, cost in table.items() if file in measured and counts.get(file) == cost.functions]
-    before = sum(table[file].seconds for file in unchanged)
-    now = sum(measured[file] for file in unchanged)
-    scale = before / now if now else 1
+    ratios = [
+        cost.seconds / measured[file]
+        for file, cost in table.items()
+        if counts.get(file) == cost.functions and min(cost.seconds, measured.get(file, 0)) >= _MIN_COMPARED_SECONDS
+    ]
+    scale = statistics.median(ratios or [1])
     return {file: Cost(scale * measured.get(file, 0), count) for file, count in counts.items()}
 
 

@@ -16,7 +16,6 @@ TABLE = {
     "tests/pages/test_repeated.py": Cost(0, 0),
     "tests/unit/log/test_dag.py": Cost(3, 12),
 }
-COUNTS = {file: cost.functions for file, cost in TABLE.items()}
 
 
 def test_the_tests_fit_the_budget():
@@ -39,18 +38,20 @@ def test_a_function_costs_the_average_of_its_file_or_its_nearest_folder(file, fu
     assert estimate_seconds(TABLE, {file: functions}) == {file: seconds}
 
 
-def test_a_renewed_table_does_not_depend_on_the_speed_of_the_computer():
-    counts = {**COUNTS, "tests/pages/test_joining.py": 6, "tests/package/test_shipping.py": 2}
-    measured = {"tests/pages/test_votes.py": 56, "tests/pages/test_joining.py": 90, "tests/unit/log/test_dag.py": 7}
-    renewed = renew_table(TABLE, counts, measured)
-    assert renew_table(TABLE, counts, {file: 2 * seconds for file, seconds in measured.items()}) == renewed
-    assert renewed == {
-        "tests/pages/test_votes.py": Cost(56, 10),
-        "tests/pages/test_joining.py": Cost(90, 6),
+@pytest.mark.parametrize("slowness", [1, 2])
+def test_a_renewed_table_shows_slower_and_larger_files_whatever_the_speed_of_the_computer(slowness):
+    table = {**TABLE, "tests/life/test_life.py": Cost(20, 4)}
+    expected = {
+        "tests/pages/test_votes.py": Cost(200, 10),
+        "tests/pages/test_joining.py": Cost(45, 5),
         "tests/pages/test_repeated.py": Cost(0, 0),
-        "tests/unit/log/test_dag.py": Cost(7, 12),
+        "tests/unit/log/test_dag.py": Cost(3, 12),
+        "tests/life/test_life.py": Cost(90, 6),
         "tests/package/test_shipping.py": Cost(0, 2),
     }
+    counts = {file: cost.functions for file, cost in expected.items()}
+    measured = {file: slowness * cost.seconds for file, cost in expected.items() if cost.seconds}
+    assert renew_table(table, counts, measured) == expected
 
 
 def test_the_table_is_renewed_only_from_all_parts_of_an_ordinary_run(tmp_path, monkeypatch, capsys):

@@ -182,8 +182,13 @@ def test_shipping_is_needed_for_each_changed_added_or_removed_file(project):
 
 @pytest.mark.parametrize(
     "mishap",
-    [{"FAILING": "shipping"}, {"FAILING": "windows"}, {"MEANWHILE": "echo === 3 passed, 2 skipped in 1.0s ==="}],
-    ids=["failed package", "failed under Wine", "skipped tests"],
+    [
+        {"FAILING": "shipping"},
+        {"FAILING": "windows"},
+        {"MEANWHILE": "echo === 3 passed, 2 skipped, 1 warning in 1.0s ==="},
+        {"MEANWHILE": "echo 1 skipped in 0.01s"},
+    ],
+    ids=["failed package", "failed under Wine", "skipped tests", "skipped in a second run"],
 )
 def test_only_a_complete_green_shipping_renews_the_digest(project, mishap):
     assert run_ci(project, "shipping", **mishap).returncode == int("FAILING" in mishap)

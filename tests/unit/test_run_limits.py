@@ -1,5 +1,6 @@
 """Tests of how long a run waits for a test that hangs, and of how it measures processor time."""
 
+import os
 import re
 import sys
 
@@ -29,6 +30,17 @@ HANGS = {
     "test": "def test_it(): hang()",
     "teardown after a failure": "@pytest.fixture\ndef node():\n    yield\n    hang()\ndef test_it(node): assert False",
 }
+HANG_IN_ONE_WORKER = """
+import os
+if os.environ["PYTEST_XDIST_WORKER"] == "gw1":
+    pathlib.Path("collected").read_text()
+    hang()
+def test_it(): pass
+"""
+REPORT_COLLECTION = """
+def pytest_xdist_node_collection_finished():
+    open("collected", "w").close()
+"""
 LATE_FAILURE = """
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(call):
@@ -64,6 +76,17 @@ def run_until_hang(folder, source, conftest=HURRIED_TIMER):
 @pytest.mark.parametrize("place", HANGS)
 def test_a_hang_ends_the_run_within_ten_minutes_and_shows_where_it_is(tmp_path, place):
     assert run_until_hang(tmp_path, HANGS[place]) <= 600
+
+
+def test_a_run_fails_if_only_one_worker_hangs_during_collection(tmp_path):
+    """The other worker finishes first, and tells this one by a named pipe."""
+    os.mkfifo(tmp_path / "collected")
+    plant(
+        tmp_path, {"conftest.py": HURRIED_TIMER + REPORT_COLLECTION, "unit/test_one.py": IMPORTS + HANG_IN_ONE_WORKER}
+    )
+    done = run(tmp_path, "scripts/test", sys.executable, "-n", "2")
+    assert "no tests ran" in done.stdout
+    assert done.returncode == 1
 
 
 def test_a_mark_gives_a_test_longer(tmp_path):

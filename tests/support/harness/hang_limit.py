@@ -6,11 +6,18 @@ it during collection and while a failed test's fixtures end. The mark `hang_limi
 
 import faulthandler
 import time
+from typing import Any
 
 import pytest
 from _pytest.faulthandler import fault_handler_stderr_fd_key  # `test_run_limits.py` notices if this changes.
 
-__all__ = ["pytest_collection_finish", "pytest_collectstart", "pytest_runtest_setup", "pytest_runtest_teardown"]
+__all__ = [
+    "pytest_collection_finish",
+    "pytest_collectstart",
+    "pytest_runtest_setup",
+    "pytest_runtest_teardown",
+    "pytest_testnodedown",
+]
 
 _END = pytest.StashKey[float]()
 _MIN_TEARDOWN_SHARE = 0.05
@@ -37,6 +44,13 @@ def pytest_runtest_teardown(item: pytest.Item) -> None:
     _start_timer(item.config, max(remaining, _MIN_TEARDOWN_SHARE * _get_limit(item)))
 
 
+@pytest.hookimpl(optionalhook=True)
+def pytest_testnodedown(node: Any, error: object) -> None:
+    """Fail the run if a worker has died. During collection, pytest-xdist has no test to blame, and would pass it."""
+    if error:
+        node.config.pluginmanager.get_plugin("session").testsfailed += 1
+
+
 def _get_limit(node: pytest.Item | pytest.Collector) -> float:
     limit = float(node.config.getini("faulthandler_timeout"))
     mark = node.get_closest_marker("hang_limit")
@@ -45,4 +59,5 @@ def _get_limit(node: pytest.Item | pytest.Collector) -> float:
 
 def _start_timer(config: pytest.Config, seconds: float) -> None:
     if seconds:  # `-o faulthandler_timeout=0` turns all limits off.
-        faulthandler.dump_traceback_later(seconds, file=config.stash[fault_handler_stderr_fd_key], exit=True)
+        stderr = config.stash[fault_handler_stderr_fd_key]
+        faulthandler.dump_traceback_later(seconds, file=stderr, exit=config.getini("faulthandler_exit_on_timeout"))
