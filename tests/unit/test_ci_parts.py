@@ -118,6 +118,13 @@ def test_a_whole_run_ends_if_its_first_part_fails(project, failing, line):
     assert "Left out: quick long shipping, since first failed." in summary
 
 
+def test_a_failed_check_of_the_source_does_not_wait_for_the_linters(project):
+    os.mkfifo(project / "endless")
+    done = run_ci(project, FAILING="first", MEANWHILE="cat endless")
+    assert (done.returncode, list_results(done)) == (1, ["first failed"])
+    assert "FAILED make lint" not in done.stdout
+
+
 def test_a_whole_run_ends_if_a_quick_test_fails(project):
     done = run_ci(project, FAILING="quick")
     assert (done.returncode, list_results(done)) == (1, ["first passed", "quick failed"])
