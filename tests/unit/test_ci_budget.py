@@ -8,8 +8,8 @@ import pytest
 from scripts.ci_costs import Cost, count_functions, estimate_seconds, main, read_table, renew_table
 
 ROOT = Path(__file__).parents[2]
-MAX_CORE_MINUTES = 200
-"""The budget. Raise it only in a commit of its own, which says why."""
+MAX_CORE_MINUTES = 74.4
+"""The budget, in the units of `tests/costs.tsv`. Raise it only in a commit of its own, which says why."""
 TABLE = {
     "tests/pages/test_votes.py": Cost(60, 10),
     "tests/pages/test_joining.py": Cost(45, 5),
