@@ -217,4 +217,4 @@ def test_the_github_workflow_runs_every_part(project):
     assert job["strategy"]["matrix"] == {"part": parts}
     assert job["steps"][-1] == {"run": ".ci/run ${{ matrix.part }}"}
     (micromamba,) = [step for step in job["steps"] if "micromamba" in step.get("uses", "")]
-    assert micromamba.get("if") is None, "the parts `shipping` and `extra` need it"
+    assert "if" not in micromamba, "the parts `shipping` and `extra` need it"

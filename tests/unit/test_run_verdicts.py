@@ -4,7 +4,8 @@ import sys
 
 import pytest
 
-from tests.support.harness.planted_checkouts import ROOT, plant, run
+from tests.support.files.source_files import ROOT
+from tests.support.harness.planted_checkouts import plant, run
 
 pytestmark = pytest.mark.slow
 

@@ -3,11 +3,10 @@
 import os
 import shutil
 import subprocess
-from pathlib import Path
 
-__all__ = ["ROOT", "plant", "run"]
+from tests.support.files.source_files import ROOT
 
-ROOT = Path(__file__).parents[3]
+__all__ = ["plant", "run"]
 
 
 def plant(folder, files):
