@@ -27,6 +27,7 @@ from tests.pages.raw_requests import open_connection, post_json
 from tests.pages.reviewing_councils import QUIN, found_review_councils
 from tests.pages.votes import expect_sent
 from tests.support.nodes.node_processes import NodeProcess
+from tests.support.pages.stored_words import STORE_UNUSED_KEY
 
 pytestmark = [pytest.mark.long]
 
@@ -170,6 +171,7 @@ def change_address(phones: Phones, ben: Page, gate: NodeProcess, hall: RunningHa
     ben.get_by_role("link", name="Move this phone over").click()
     expect(ben.get_by_role("heading", name="The server has a new address.")).to_be_visible()
     assert find_barriers(ben) == []
+    ben.evaluate(STORE_UNUSED_KEY)
     ben.context.add_init_script("self.opener = null")
     ben.context.on("dialog", lambda dialog: dialog.accept())
     ben.get_by_role("button", name="Move this phone over").click()

@@ -245,7 +245,7 @@ def test_another_member_does_not_take_the_key_of_a_phone_that_waits_to_be_confir
     bens = ask_to_add_phone(tablet, hall, BEN)
     assert ask_to_add_phone(tablet, hall, BEN) == bens  # He himself is not asked.
     type_words(tablet, hall, CLEO, pin="1618")
-    expect(tablet.locator("#said")).to_contain_text("Someone is already signed in")
+    expect(tablet.locator("#said")).to_contain_text("Someone has asked to join")
     type_words(tablet, hall, CLEO)
     expect(tablet.locator("#said")).to_contain_text("Someone has asked to join")
     assert read_key(tablet) == bens

@@ -42,6 +42,7 @@ from tests.support.councils.small_councils import Person, World, seed, small_cha
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.support.nodes.node_processes import NodeProcess
 from tests.support.pages.rescues import enrol_device
+from tests.support.pages.stored_words import STORE_UNUSED_KEY
 
 pytestmark = pytest.mark.long
 
@@ -223,7 +224,7 @@ def paste(phone, link):
 
 
 def move_without_a_second_window(ada):
-    """Let Ada's old key confirm a new one, while no one else is at the new address."""
+    """Let Ada's old key confirm a new one, while no one else is at the new address. Return its page for that."""
     ada.evaluate("() => void (self.open = () => null)")
     ada.get_by_role("button", name="Move this phone over").click()
     ada.get_by_role("button", name="Confirm my phone there").click()
@@ -233,11 +234,13 @@ def move_without_a_second_window(ada):
         ada.get_by_role("link", name="Set up this phone at the new address").click()
     there = opened.value
     there.get_by_label("Your 24 recovery words").fill(seed_to_words(ADA.seed))
+    address = there.url
     with there.expect_response("**/phones"):
         there.get_by_role("button", name="It’s me").click()
     ada.get_by_role("button", name="Confirm my phone there").click()
     expect(there.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     there.close()
+    return address
 
 
 @pytest.fixture
@@ -304,8 +307,11 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
         open_rescue(cleo, f"{origin}/rescue#to=")
         expect(cleo.get_by_text("This link is incomplete.")).to_be_visible()
         paste(cleo, link)  # as on an iPhone's home screen, which links do not open
-        move_without_a_second_window(ada)
+        set_up_address = move_without_a_second_window(ada)
         cleo.context.add_init_script("self.opener = null")
+        with cleo.context.new_page() as visitor:
+            visitor.goto(set_up_address)
+            visitor.evaluate(STORE_UNUSED_KEY)
         for phone in (ben, cleo):
             with phone.expect_popup() as opened:
                 phone.get_by_role("button", name="Move this phone over").click()

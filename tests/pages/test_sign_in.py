@@ -260,6 +260,6 @@ def test_pin_does_not_replace_the_key_of_an_applicant(phones: Phones, hall: Runn
     computer.get_by_text("Other people use this computer too").click()
     computer.get_by_label("Choose a 4-digit PIN").fill("2718")
     computer.get_by_role("button", name="It’s me").click()
-    expect(computer.locator("#said")).to_contain_text("Someone is already signed in on this phone.")
+    expect(computer.locator("#said")).to_contain_text("holds other recovery words")
     computer.goto(hall.url)
     expect(computer.get_by_role("heading", name="Thank you, Ines.")).to_be_visible()

@@ -2,7 +2,10 @@
 
 from playwright.sync_api import Page, expect
 
-__all__ = ["check_press_waits_for_paper"]
+__all__ = ["STORE_UNUSED_KEY", "check_press_waits_for_paper"]
+
+STORE_UNUSED_KEY = """async () => void (await (await import(`${STATIC}/browser_storage.js`)).ownDevice())"""
+"""A script that leaves what a press of "Show what to type" leaves: a key that no one needs."""
 
 
 def check_press_waits_for_paper(page: Page, button: str) -> None:

@@ -145,22 +145,26 @@ async function requestPersistence() {
   await navigator.storage?.persist?.().catch(() => false);
 }
 
-// Try each function that creates a key, and return the first key that this browser can store.
+// Try each function that creates a key, and return the first key that this browser can store. If there is none, the
+// previous key stays.
 // extra: fields to store with the key.
 export async function settle(makers, extra = {}) {
+  const previous = await kept("device");
   let lastError = null;
+  let isOverwritten = false;
   for (const make of makers) {
     try {
       await keep("device", { ...(await make()), ...extra });
+      isOverwritten = true;
       const device = await kept("device");
       await sign(device, "session", new Uint8Array());
       requestPersistence();
       return device;
     } catch (error) {
       lastError = error;
-      await forget("device");
     }
   }
+  if (isOverwritten) await (previous ? keep("device", previous) : forget("device"));
   throw lastError.message === "full" ? lastError : new Error("private");
 }
 
@@ -200,9 +204,12 @@ async function unsubscribe() {
 
 const PERSONAL_NAMES = /^(device|words|bell|start|(said|councils|delivered|above|asked|cast|refused|picked|draft|later|left|out|signed) .*)$/;
 
-// Signed votes stay until they are sent, but a hidden one must not name its answer.
+export const isPersonal = (name) => PERSONAL_NAMES.test(name);
+
+// Signed votes stay until they are sent, but a hidden one must not name its answer. Earlier releases did not record
+// which are hidden.
 async function forgetHiddenAnswers() {
-  for (const [name, vote] of await readEntries("vote ")) if (vote?.isSealed) await change(name, (stored) => ({ ...stored, words: "" }));
+  for (const [name, vote] of await readEntries("vote ")) if (vote?.words && vote.isSealed !== false) await change(name, (stored) => ({ ...stored, words: "" }));
 }
 
 // Delete what belongs to one person: the keys, the person key if it is not on paper yet, hidden votes, drafts, and
@@ -213,7 +220,7 @@ export async function clear() {
   await forgetHiddenAnswers().catch(() => {});  // as above
   // All at once, since a page leaves as soon as the key is gone, and nothing would delete the rest.
   await readThenWrite((store) => store.getAllKeys(), (store, stored) => {
-    for (const name of stored) if (PERSONAL_NAMES.test(name)) store.delete(name);
+    for (const name of stored) if (isPersonal(name)) store.delete(name);
   });
   await forgetCopies();
 }

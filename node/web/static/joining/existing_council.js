@@ -4,7 +4,7 @@ import { decode } from "../base/codec.js";
 import { addComputer } from "./existing_member.js";
 import { keyOf } from "../base/key.js";
 import { hex, parseOperation, unhex } from "../base/ids.js";
-import { lasting, nameIn, newKeys } from "../keys/new_member_keys.js";
+import { lasting, nameIn, newKeys } from "./new_member_keys.js";
 import { envelope } from "../base/operation.js";
 import { prepareEnd } from "../keys/person_key.js";
 import { onSubmit } from "../frame/form_submit.js";

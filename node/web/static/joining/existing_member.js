@@ -5,11 +5,12 @@ import { ownDevice } from "../base/browser_storage.js";
 import { sign } from "../base/key.js";
 import { hex, parseOperation, personText, unhex } from "../base/ids.js";
 import { envelope } from "../base/operation.js";
-import { lasting } from "../keys/new_member_keys.js";
+import { lasting } from "./new_member_keys.js";
 import { person as personOf, prepareEnd } from "../keys/person_key.js";
 import { proofs } from "../keys/proofs.js";
 import { Away, call } from "../sending/submit_operation.js";
 import { pauseForAnswer } from "./admission_pending.js";
+import { confirmKeyFor } from "./key_holder.js";
 import { protectOtherWords } from "./other_words.js";
 
 // The rule of a refusal -> the form's sentence about it.
@@ -38,8 +39,8 @@ async function askAs(key, origin, path) {
 }
 
 // Ask to become a device of the membership, and return this browser's key.
-async function offerDevice(origin, person, { council, membership }) {
-  for (const isRevoked of [false, true]) {
+async function offerDevice(origin, person, { council, membership }, needsNewKey) {
+  for (const isRevoked of [needsNewKey, true]) {
     const device = await ownDevice(isRevoked);
     const { grant, possession } = await proofs(person, device, parseOperation(membership));
     const reply = await relay(origin, "/phones", { membership, device: personText(device.publicKey), grant: hex(grant), possession: hex(possession), is_computer: true });
@@ -73,7 +74,7 @@ export async function addComputer(form, statusLine) {
   const membership = (await askAs(person, origin, "/who")).find((one) => !one.is_group);
   if (!membership) throw new Error("nobody");
   if (!membership.free_nodes) throw new Error(membership.free_nodes === 0 ? "full" : "old");
-  const device = await offerDevice(origin, person, membership);
+  const device = await offerDevice(origin, person, membership, await confirmKeyFor(form, person, [membership.membership]));
   words.value = "";
   const text = await waitForPass(origin, device, (name) => (statusLine.textContent = form.dataset[name]));
   const draft = await call("/begin/pass", { text });

@@ -1,43 +1,119 @@
 // @ts-check
-// A browser without a PIN has one key. The next person to use it must not be enrolled with that of someone who waits.
+// A browser has one key without a PIN. These checks keep its next user from signing with it, or deleting it unasked.
 import { kept } from "../base/browser_storage.js";
-import { operationText } from "../base/ids.js";
+import { hex, operationText, personText } from "../base/ids.js";
 import { preparedEnds } from "../keys/person_key.js";
 import { signIn } from "../sending/submit_operation.js";
-import { protectOtherWords } from "./other_words.js";
+import { protectOtherWords, showWordsLink } from "./other_words.js";
 
 // Return the ids of the memberships that a key has asked for, as far as this browser has got the responses.
 /** @param {Key} device */
-export async function listAskedMemberships(device) {
+async function listAskedMemberships(device) {
   const revocations = /** @type {{ membership: Bytes }[]} */ (await preparedEnds(device));
   return revocations.map(({ membership }) => operationText(membership));
 }
 
-// Return whose key this browser has without a PIN: "member", "applicant", or null for anyone else's and for none.
-// memberships: those of the present user; a newcomer has none. Another member whose new phone or new words wait to be
-// confirmed then counts as an applicant. Omit them while it is not known who the user is.
-/** @param {string[]} [memberships] */
-export async function findKeyHolder(memberships) {
+/** @type {(device: Key, memberships: string[]) => Promise<boolean>} */
+const hasAskedFor = async (device, memberships) => (await listAskedMemberships(device)).some((one) => memberships.includes(one));
+
+// A server that is being restored may not know such a key yet.
+/** @param {Key} device */
+const hasSignedIn = async (device) => Boolean(await kept(`councils ${personText(device.publicKey)}`));
+
+// Return the hall's reply to this browser's key, or null if there is none without a PIN. Only a member's key gets a
+// reply without a `rule`.
+export async function askAboutKey() {
   const stored = await kept("device");
   if (!stored || stored.shut) return null;
-  const refusal = await signIn(stored).then(() => null, (error) => (error.status === 403 ? error : Promise.reject(error)));
-  if (!refusal) return "member";
-  if (refusal.rule !== "asked") return null;
-  if (!refusal.returns) return "applicant";
-  const asked = await listAskedMemberships(stored);
-  if (!memberships || !asked.length) return null;
-  return memberships.some((one) => asked.includes(one)) ? null : "applicant";
+  return signIn(stored).catch((error) => (error.status === 403 ? error : Promise.reject(error)));
 }
 
-const warnedForms = new WeakSet();
+// Return whether no one needs the stored key, given the hall's reply to it: it was revoked, or has never been used.
+/** @param {{ rule?: string }} reply */
+export async function isSpare(reply) {
+  if (reply.rule !== "stranger") return reply.rule === "standing";
+  const stored = await kept("device");
+  if ((await kept("words")) || (await hasSignedIn(stored))) return false;
+  return (await listAskedMemberships(stored)).length === 0;
+}
+
+const shownWarnings = new WeakMap();
+
+// Throw one of the form's warnings at the first press, and let the second one pass. Other entries in the form, or
+// another stored key, may mean another person, so the warning is then thrown again.
+/** @param {HTMLFormElement} form @param {string} warning */
+export async function warnOnce(form, warning) {
+  const stored = await kept("device");
+  const occasion = JSON.stringify([warning, hex(stored?.publicKey ?? []), [...new FormData(form)]]);
+  const shown = shownWarnings.get(form) ?? [];
+  if (shown.includes(occasion)) return;
+  shownWarnings.set(form, [...shown, occasion]);
+  throw new Error(warning);
+}
+
+// Return whose key this browser has without a PIN: another "member", an "applicant", or null for the user's own, a spare
+// one, and none. A member is "unknown" if the hall lacks her council, or if its response to her new words was lost.
+// memberships: those of the user; a newcomer has none. Another member whose new phone or new words wait to be confirmed
+// then counts as an applicant. Omit them while it is not known who the user is.
+/** @param {string[]} [memberships] */
+async function findKeyHolder(memberships) {
+  const reply = await askAboutKey();
+  if (!reply || reply.rule === "standing") return null;
+  if (!reply.rule) return memberships?.some((one) => reply.memberships.includes(one)) ? null : "member";
+  if (reply.rule === "asked" && !reply.returns) return "applicant";
+  const stored = await kept("device");
+  if (!memberships || (await hasAskedFor(stored, memberships))) return null;
+  if (reply.rule === "stranger" && (await hasSignedIn(stored))) return "unknown";
+  if ((await listAskedMemberships(stored)).length) return "applicant";
+  return reply.rule === "asked" ? "unknown" : null;
+}
 
 // Return whether the stored key is an applicant's, and so has to be replaced. Throw while their words are not on paper,
-// and then once more, to ask.
-/** @param {HTMLElement} form @param {string[]} [memberships] */
+// and then once more, to ask. Also ask before a key is used that may be another member's.
+/** @param {HTMLFormElement} form @param {string[]} [memberships] */
 export async function confirmReplacement(form, memberships) {
-  if ((await findKeyHolder(memberships)) !== "applicant") return false;
+  const holder = await findKeyHolder(memberships);
+  if (holder === "member") throw new Error("taken");  // she may have been admitted since the page was loaded
+  if (holder === "unknown") await warnOnce(form, "member");
+  if (holder !== "applicant") return false;
   await protectOtherWords(form);
-  if (warnedForms.has(form)) return true;
-  warnedForms.add(form);
-  throw new Error("applicant");
+  await warnOnce(form, "applicant");
+  return true;
+}
+
+// Like `confirmReplacement`, before the browser becomes a device of `person`.
+/** @param {HTMLFormElement} form @param {{ publicKey: Bytes }} person @param {string[]} memberships */
+export async function confirmKeyFor(form, person, memberships) {
+  await protectOtherWords(form, person);
+  const stored = await kept("device");
+  if (!stored || (await kept("words"))) return false;  // any words are this person's
+  if (await hasAskedFor(stored, memberships)) return false;  // it is hers, even if it also waits to join another council
+  return confirmReplacement(form, memberships);
+}
+
+// Throw unless a key without a PIN may be deleted, to make way for another.
+/** @param {HTMLFormElement} form */
+export async function confirmDeletion(form) {
+  const reply = await askAboutKey();
+  if (reply && !reply.rule) throw new Error("taken");
+  await protectOtherWords(form);
+  if (reply && !(await isSpare(reply))) await warnOnce(form, "applicant");
+}
+
+const formsWithWords = new WeakSet();
+
+// Record that the stored words are those of the form's user, who is then not asked about them after a failed press.
+/** @param {HTMLFormElement} form */
+export const noteOwnWords = (form) => void formsWithWords.add(form);
+
+// Like `confirmReplacement`, for a key that the hall does not know, and a form that goes on with its stored words.
+// Those may be of a request that someone else has withdrawn.
+/** @param {HTMLFormElement} form @param {string[]} memberships */
+export async function confirmUnknownKey(form, memberships) {
+  const stored = await kept("device");
+  if (stored?.shut || !(await kept("words"))) return confirmReplacement(form, memberships);
+  if (formsWithWords.has(form) || (stored && (await hasAskedFor(stored, memberships)))) return false;
+  showWordsLink(form);
+  await warnOnce(form, "member");
+  return false;
 }

@@ -1,10 +1,12 @@
 // Browsers store keys per origin. When the hall's address changes, a window at the old address transfers what is stored
 // there. Keys that scripts cannot read stay unreadable.
-import { keep, kept, listEntries, names } from "../base/browser_storage.js";
+import { kept, listEntries } from "../base/browser_storage.js";
 import { onSubmit } from "../frame/form_submit.js";
 import { gettext } from "../base/phone_words.js";
 import { signIn } from "../sending/submit_operation.js";
+import { storeArrivedEntries } from "./arrived_keys.js";
 import { go } from "./cookie_check.js";
+import { confirmDeletion } from "./key_holder.js";
 import "../frame/page_loaded.js";
 
 // Return the entries that the window at the old address sends: an empty list if it was closed, or null if the browser
@@ -25,9 +27,7 @@ function requestEntries(from) {
 async function importEntries(form) {
   const entries = await requestEntries(form.dataset.from);
   if (!entries) throw new Error("blocked");
-  const existing = new Set(await names());
-  // Stored values are never overwritten, so that no link can lock someone out.
-  for (const [name, value] of entries) if (!existing.has(name)) await keep(name, value);
+  await storeArrivedEntries(entries, () => confirmDeletion(form));
   const device = await kept("device");
   if (!device) throw new Error("nothing");
   await signIn(device);

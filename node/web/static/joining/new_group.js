@@ -5,7 +5,7 @@ import { keep } from "../base/browser_storage.js";
 import { show } from "./admission_pending.js";
 import { leaveFor, once } from "../frame/form_submit.js";
 import { foundCouncil } from "./founding.js";
-import { lasting } from "../keys/new_member_keys.js";
+import { lasting } from "./new_member_keys.js";
 import { inWords } from "../sending/submit_operation.js";
 import { adviseBrowser } from "../frame/app_browser.js";
 import "../frame/page_loaded.js";

@@ -5,6 +5,9 @@ import { kept } from "../base/browser_storage.js";
 import { hex } from "../base/ids.js";
 import { keyOf } from "../base/key.js";
 
+/** @param {HTMLElement} form */
+export const showWordsLink = (form) => form.querySelector("[data-other-words]")?.removeAttribute("hidden");
+
 // Throw if this browser has the only copy of other words than those of `person`, and show the form's link to
 // them. Without a `person`, any words are someone else's.
 /** @param {HTMLElement} form @param {{ publicKey: Bytes }} [person] */
@@ -13,6 +16,6 @@ export async function protectOtherWords(form, person) {
   const seed = await kept("words");
   if (!seed) return;
   if (person && hex((await keyOf(seed)).publicKey) === hex(person.publicKey)) return;
-  form.querySelector("[data-other-words]")?.removeAttribute("hidden");
+  showWordsLink(form);
   throw new Error("occupied");
 }

@@ -13,7 +13,6 @@ import { founded } from "../keys/founding_keys.js";
 import { answerable } from "../rescue/restored_backup.js";
 import { home, show, wait } from "./admission_pending.js";
 import { arrived, go } from "./cookie_check.js";
-import { protectOtherWords } from "./other_words.js";
 import { adviseBrowser } from "../frame/app_browser.js";
 import "../frame/page_loaded.js";
 
@@ -57,22 +56,28 @@ async function knock(digits, { name, person, memberships }) {
     return call("/knock", { digits, device: personText(device.publicKey), proofs });
   };
   const stored = await kept("device");
-  const refusal = stored && (await signIn(stored).then(() => null, (error) => error));
-  if (stored && !refusal) {
+  const reply = stored && (await signIn(stored).catch((error) => error));
+  if (reply?.memberships?.some((one) => memberships.includes(one))) {
     await sendProofs(stored);
     return home();
   }
-  let isRevoked = refusal?.rule === "standing";  // a revoked key can never be used again, so a new one is created
   const question = document.getElementById("awaited");
   question.textContent = question.dataset.you.replace("{name}", () => name);
   for (const part of document.querySelectorAll("main > header, #letter, #already")) part.hidden = part.id !== "welcome";
   knockForm.hidden = false;
   show();
   onSubmit(knockForm, async (statusLine) => {
-    await protectOtherWords(knockForm, { publicKey: parsePerson(person) });
-    const { confirmReplacement } = await import("./key_holder.js");  // too large for every sign-in
-    const device = await ownDevice(isRevoked || (await confirmReplacement(knockForm, memberships)));
-    isRevoked = false;
+    const { confirmKeyFor, warnOnce } = await import("./key_holder.js");  // too large for every sign-in
+    const present = await kept("device");  // someone may have signed in or out since the page was loaded
+    const holder = present && (await signIn(present).catch((error) => (error.status === 403 ? error : Promise.reject(error))));
+    if (holder?.done) {
+      // One person can have other recovery words in the terminal than in the browser.
+      await warnOnce(knockForm, "member");
+      await sendProofs(present);
+      return home();
+    }
+    const needsNewKey = await confirmKeyFor(knockForm, { publicKey: parsePerson(person) }, memberships);
+    const device = await ownDevice(needsNewKey || holder?.rule === "standing");  // a revoked key can never be used again
     await sendProofs(device);
     await wait(device, statusLine, knockForm.dataset.sign);
   });
@@ -87,7 +92,8 @@ async function offerPinSignIn() {
   who.replaceChildren(...known.map(({ name, called }) => new Option(called, name)));
   onSubmit(pinForm, async (statusLine) => {
     const formData = new FormData(pinForm);
-    const device = await come(formData.get("who"), formData.get("figures"));
+    const confirmDeletion = async () => (await import("./key_holder.js")).confirmDeletion(pinForm);
+    const device = await come(formData.get("who"), formData.get("figures"), confirmDeletion);
     statusLine.textContent = "";
     await wait(device, statusLine, codeForm.dataset.asked, explain);
   });
@@ -113,7 +119,7 @@ async function begin() {
   const [device, scanned] = [await kept("device"), location.pathname === "/open" && location.hash.slice(1)];
   addEventListener("hashchange", () => location.reload());  // another invitation, in the same window
   codeForm.querySelector("button").disabled = false;
-  if (!device || device.shut) await offerPinSignIn();  // someone else may use this computer while the first one waits to be admitted
+  await offerPinSignIn();  // someone else may use this computer while the first one waits to be admitted
   if (scanned) await openCode(scanned, true);
   else if (device && redirectedTo === null) await wait(device, waitingLine, codeForm.dataset.asked, explain);
   else show();

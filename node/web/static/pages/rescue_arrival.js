@@ -1,9 +1,10 @@
 // The page at a council's new address that receives a phone's key and copy from the old one (rescue_move.js), or makes a new link.
 import { go } from "../joining/cookie_check.js";
-import { keep, kept, names } from "../base/browser_storage.js";
+import { isStoredKey, storeArrivedEntries } from "../joining/arrived_keys.js";
+import { askAboutKey, isSpare } from "../joining/key_holder.js";
+import { kept } from "../base/browser_storage.js";
 import { chat } from "../frame/chat.js";
 import { openCopy } from "../copy/copy_requests.js";
-import { hex } from "../base/ids.js";
 import { signLink } from "../rescue/rescue_link.js";
 import { signIn } from "../sending/submit_operation.js";
 import "../frame/page_loaded.js";
@@ -11,13 +12,19 @@ import "../frame/page_loaded.js";
 const [statusLine, form] = ["arrival", "rescue-share"].map((id) => document.getElementById(id));
 const { from, council } = statusLine.dataset;
 
-// Store the key only if the council lists it. Stored values are never overwritten, so that no link can lock someone out.
+// No one presses a button here, so only what no one needs makes way.
+async function insistOnSpareKey() {
+  if ((await kept("device"))?.shut) return;  // its owner's PIN opens it again
+  const reply = await askAboutKey();
+  if ((await kept("words")) || (reply && !(await isSpare(reply)))) throw new Error("taken");
+}
+
+// Store the key only if the council lists it.
 async function receive({ entries, records }, sender) {
-  const device = new Map(entries).get("device"), stored = await kept("device");
-  if (stored && (!stored.publicKey || hex(stored.publicKey) !== hex(device.publicKey))) throw new Error("taken");
+  const device = new Map(entries).get("device");
+  if (!(await isStoredKey(device))) await insistOnSpareKey();
   await signIn(device);
-  const existing = new Set(await names());
-  for (const [name, value] of entries) if (!existing.has(name)) await keep(name, value);
+  await storeArrivedEntries(entries, insistOnSpareKey);
   await signIn(await kept("device"));  // the old address deletes the key next, so it has to work from this storage
   const hasCopy = await openCopy(council).adopt(records).catch(() => false);  // otherwise it stays at the old address
   sender.postMessage(hasCopy ? "stored" : "key", from);

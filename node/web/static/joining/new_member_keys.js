@@ -2,7 +2,8 @@
 // earlier attempt got no response. On a shared computer, `by` identifies what the keys were created for.
 import { keep, kept, ownDevice } from "../base/browser_storage.js";
 import { keyOf } from "../base/key.js";
-import { askFigures, sharedDevice } from "./pin_lock.js";
+import { askFigures, sharedDevice } from "../keys/pin_lock.js";
+import { confirmDeletion, confirmUnknownKey, noteOwnWords } from "./key_holder.js";
 
 export const nameIn = (form) => form.elements.name.value.trim().replace(/\s+/g, " ");
 
@@ -17,8 +18,10 @@ export async function lasting() {
 export async function newKeys(form, by) {
   const newSeed = crypto.getRandomValues(new Uint8Array(32)), pin = form.elements.figures?.value.trim();
   if (form.elements.figures) await askFigures(form);
-  const device = pin ? await sharedDevice(pin, nameIn(form), by, { words: newSeed }) : await ownDevice();
+  if (pin) await confirmDeletion(form);
+  const device = pin ? await sharedDevice(pin, nameIn(form), by, { words: newSeed }) : await ownDevice(await confirmUnknownKey(form, []));
   const seed = (await kept("words")) ?? newSeed;
   await keep("words", seed);
+  noteOwnWords(form);
   return { device, person: await keyOf(seed) };
 }
