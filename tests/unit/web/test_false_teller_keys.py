@@ -4,6 +4,7 @@ import contextlib
 import re
 
 import pytest
+import trio
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.home.keystore import NodeKeys
@@ -13,7 +14,7 @@ from tests.support.councils.small_councils import seed
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.federations import VALLEY, submit_application
-from tests.support.nodes.homes import Home
+from tests.support.nodes.homes import Home, run_in_thread
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.signing_scenes import BEN, DAY, type_command
 from tests.support.pages.teller_proposals import FiveComputers
@@ -141,3 +142,18 @@ def test_a_terminal_warns_of_an_unconfirmed_key_and_refuses_a_false_one(tmp_path
     shown, _ = type_command(tmp_path, us, *words, others=[us.parent])
     assert set(list_warnings(shown)) == {"false" if has_answers else "unconfirmed"}, shown
     assert (len(us.said) == before) == has_answers, shown
+
+
+def test_a_piped_motion_has_its_warning_on_stderr(tmp_path):
+    us = FiveComputers()
+    id = us.propose("Ben!")
+    home = Home(tmp_path)
+    home.config.database_path.parent.mkdir(parents=True, exist_ok=True)
+    with contextlib.closing(Store(home.config.database_path)) as store:
+        service = CouncilService(store, lambda: us.clock, bytes(32))
+        trio.run(service.submit, [one.encode() for one in us.said])
+        us.report_keys(service)
+    with run_in_thread(home.path):
+        for command in (("motion", "show"), ("show",)):
+            shown = home.moot(*command, id)
+            assert (list_warnings(shown.out), list_warnings(shown.err)) == ([], ["false"]), shown
