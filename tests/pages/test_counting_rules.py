@@ -6,13 +6,19 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
+from node.client import Client
+from node.engine.home.config import load_config
+from protocol.council.operations.kinds import TellersChange
 from protocol.ids import format_operation_id
+from protocol.keys import derive_public_key
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, hide_pages, run_adas_node
 from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
 from tests.pages.signatures import sign_votes, split_address
 from tests.pages.votes import expect_queued, expect_sent
+from tests.support.councils.small_councils import Teller
 from tests.support.harness.repetitions import covered_by
 from tests.support.pages.phone_votes import MONEY, NAMES, TASKS, cast_of, send_vote
+from tests.support.pages.teller_proposals import pair_keys
 
 pytestmark = pytest.mark.long
 
@@ -219,6 +225,37 @@ def test_votes_from_another_node_appear_without_a_reload(browser: Browser, hall:
         expect(ada.locator(".turnout")).to_have_text("2 of 3 voted. That is enough.")
         expect(ada.locator("#fate [data-fate=confirmed]")).to_be_visible()
         assert "2 of 3 voted." in fetch_text(hall, BEN, address)
+
+
+def test_page_from_before_a_key_proved_false_signs_no_yes(phones: Phones, hall: RunningHall, tmp_path: Path) -> None:
+    council = hall.world.council
+    adas_node = derive_public_key(ADA.node_seed)
+    change = TellersChange("1", [pair_keys(council, Teller("Cleo's key"), adas_node)], council.head.tellers_digest())
+    address = hall.asks("Does Ada's computer count?", effect=change.data())
+    phone = sign_in_phone(phones, BEN)
+    phone.context.add_init_script("EventSource = class extends EventTarget { close() {} }")  # No update arrives.
+    other_tab = phone.context.new_page()
+    for tab in (phone, other_tab):
+        tab.goto(address)
+        tab.get_by_role("radio", name="Yes").check()
+        expect(tab.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
+    with run_adas_node(tmp_path / "ada", hall):
+        client = Client(load_config(hall.node.home))
+        client.wait(None, lambda: "You cannot say yes" in fetch_text(hall, BEN, address) or None, 60)
+    other_tab.get_by_role("button", name="Vote", exact=True).click()
+    expect(other_tab.get_by_role("radio", name="Yes")).to_have_count(0)
+    assert cast_of(hall, address, "Ben") is None
+    other_tab.close()
+    # The phone remembers the refusal without a connection, and still takes another answer.
+    phone.context.set_offline(True)
+    phone.get_by_role("button", name="Vote", exact=True).click()
+    expect(phone.locator("form").get_by_text("You cannot say yes")).to_be_visible()
+    phone.get_by_role("radio", name="No", exact=True).check()
+    phone.get_by_role("button", name="Vote", exact=True).click()
+    expect_queued(phone)
+    phone.context.set_offline(False)
+    expect_sent(phone, "No")
+    assert cast_of(hall, address, "Ben")["revision"] == 0
 
 
 def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall) -> None:

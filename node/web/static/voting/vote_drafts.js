@@ -20,6 +20,7 @@ import { listQueuedVotes, sequenceName } from "./vote_queue.js";
  * @property {boolean} [isBehind] see `placeNext`
  * @property {string} [offered] what the hall's draft built on
  * @property {string} [lastSigned] the id of this phone's last revision when the data was made, in hexadecimal
+ * @property {string | null} [keyRefusal] why no yes may be signed: a proposed teller's computer reports another key
  *
  * @typedef {{ publicKey: Bytes, until?: number }} Voter
  */
@@ -48,7 +49,7 @@ export async function placeDraft(device, { council, ballot, vote, kind }, offere
   const name = sequenceName(vote), sent = await findSent(name), lastSigned = (await listQueuedVotes(vote)).length ? undefined : sent?.id;
   const sequence = /** @type {any} */ ({ name, kind, subject: ballot, needs: listNeeds(offered) });
   const { revision, replaces, ...placed } = await unlessSilent(PLACE_SECONDS, () => placeNext(device, council, sequence, offered.replaces, position));
-  return { council, ballot, draft: { secret: offered.secret, revision, replaces }, ...placed, offered: sequence.needs.join(), lastSigned };
+  return { council, ballot, draft: { secret: offered.secret, revision, replaces }, ...placed, offered: sequence.needs.join(), lastSigned, keyRefusal: offered.key_refusal };
 }
 /** @type {(offered: { given?: string, replaces?: string, needs?: string[] }) => unknown[]} */
 const listNeeds = ({ given, replaces, needs = [] }) => [given, replaces, ...needs].filter(Boolean);
@@ -66,9 +67,11 @@ const FALLBACK_SECONDS = 2 + Math.min(5, Math.floor((pageTiming?.responseEnd ?? 
 export async function loadDraft(device, sequence, { address, request, enclosed, shown }) {
   const { council, ballot, vote, kind } = sequence, { records, ...stored } = (await kept(`asked ${vote}`).catch(() => null)) ?? {};  // the storage may fail
   const earlier = stored.draft ? stored : shown;
+  let keyRefusal = shown?.keyRefusal ?? earlier?.keyRefusal;
   async function fetchData() {
     const offered = enclosed?.draft ?? (await unlessSilent(earlier ? FALLBACK_SECONDS : PLACE_SECONDS, (signal) => call(address, request, undefined, "POST", { signal })));
-    const isCurrent = shown?.offered === listNeeds(offered).join() && shown.draft.replaces === offered.replaces;
+    keyRefusal = offered.key_refusal;  // this holds even if a later step fails, and the earlier data is used
+    const isCurrent = shown?.offered === listNeeds(offered).join() && shown.draft.replaces === offered.replaces && shown.keyRefusal === keyRefusal;
     if (isCurrent && !(await findLaterVote(shown))) return shown;
     const voteData = await placeDraft(device, sequence, offered, enclosed?.position);
     await unlessSilent(PLACE_SECONDS, () => loadBallot(council, ballot));
@@ -80,14 +83,15 @@ export async function loadDraft(device, sequence, { address, request, enclosed, 
     const /** @type {any[]} */ casts = kind === "ballot.cast" ? (await findCopied(device, council, ballot)).casts : [];
     return casts.filter(({ revision }) => revision >= draft.revision).sort((a, b) => b.revision - a.revision)[0];
   }
-  return followSigned(vote, await fetchData().catch(async (error) => {
+  const loaded = await fetchData().catch(async (error) => {
     // The copy may not know yet what the hall or newer epochs have shown.
     if (error.rule === OUT_OF_TERM) await forget(`asked ${vote}`).catch(() => {});  // the storage may fail
     if (!earlier || !isTemporary(error)) throw error;
     restoreRecords(records);
     const later = !earlier.isBehind && (await findLaterVote(earlier));
     return later ? nextDraft(earlier, later) : earlier;
-  }));
+  });
+  return followSigned(vote, { ...loaded, keyRefusal });
 }
 
 /** @type {(vote: string, voteData: VoteData) => Promise<unknown>} */
