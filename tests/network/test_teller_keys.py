@@ -1,21 +1,38 @@
 """Nodes ask the computers that are proposed or appointed as tellers for their keys."""
 
+import re
+from contextlib import AsyncExitStack, asynccontextmanager
+from functools import partial
+
 import pytest
 import trio
 
+from node.client.person import Person
+from node.engine.home.keystore import Keystore
 from node.engine.p2p.peer_routes import strip_peer_id
 from node.engine.p2p.teller_keys import TELLER_KEY_PROTOCOL
 from node.testing import address, settled
 from protocol.council.operations.kinds import TellerKeys, TellersChange, teller_message
+from protocol.ids import format_operation_id
 from protocol.keys import TELLER_DOMAIN, sign
 from protocol.log.operation import Content
-from tests.network.councils import GUARD, HALL, all_envelopes, connect_pairs, run_node_of, submit
-from tests.support.councils.small_councils import Teller
+from tests.network.councils import GUARD, HALL, all_envelopes, connect_pairs, keys_of, run_node_of, submit
+from tests.support.councils.small_councils import Teller, World, small_charter
+from tests.support.federations.federation_starts import (
+    ADA,
+    found_commune,
+    found_valley,
+    join,
+    receive_application,
+    run_founders_node,
+)
+from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, give_keys, serve
 from tests.support.pages.signing_scenes import BEN, CLEO, DAY, Commune
 
 pytestmark = [pytest.mark.slow, pytest.mark.trio]
 DESK = Teller("desk")
 CHEAT = Teller("Cleo's key")
+UNCONFIRMED = re.compile(r"has not been confirmed by the [a-z ]+ of Cedar, so it")
 
 
 def build_false_change(world, desk):
@@ -94,3 +111,65 @@ async def test_a_node_without_a_valid_answer_stays_unconfirmed(tmp_path, answer)
         assert hall.service.teller_keys.find(DESK.node) is None
         assert not hall.host.is_blocked(DESK.node)
         assert not hall.service.faults.counts["peers"]
+
+
+class FalseTeller(Teller):
+    """A key that claims the node of `DESK`."""
+
+    node = DESK.node
+
+
+@asynccontextmanager
+async def apply_with_files(folder, founder, valley):
+    """Let four communes apply with files, and connect their computers. Yield the communes' ids.
+
+    Alder and Birch offer their own keys. Cedar's computer does not answer, and Dale offers a false key.
+    """
+    communes = [found_commune(name) for name in ("Alder", "Birch", "Cedar")]
+    computers = [*(one.teller for one in communes), DESK]
+    communes.append(World(CLEO, small_charter(name="Dale"), (FalseTeller("Dale"),)))
+    council = founder.service.get_council(valley.council.id)
+    async with AsyncExitStack() as stack:
+        nodes = [await stack.enter_async_context(run_node_of(folder, one)) for one in computers]
+        nodes[2].host.stop_handling(TELLER_KEY_PROTOCOL)
+        await connect_pairs(*((founder, node) for node in nodes))
+        for commune in communes:
+            receive_application(founder.service, council, join(commune, valley), commune.teller)
+        yield [format_operation_id(one.council.id) for one in communes]
+
+
+async def test_the_form_that_starts_a_federation_drops_a_false_key_and_warns_of_an_unconfirmed_one(tmp_path):
+    valley = found_valley()
+    async with (
+        run_founders_node(tmp_path / "founder", valley) as founder,
+        apply_with_files(tmp_path, founder.pages.node, valley),
+    ):
+        page = await founder.pages.page(ADA, "/communes")
+        assert "In Alder, Birch and Cedar." in page
+        assert UNCONFIRMED.search(page)
+        assert "Start with these communes" in page
+        assert "not been confirmed" not in await founder.pages.page(ADA, "/communes", "de")
+
+
+async def test_commands_and_programs_warn_of_an_unconfirmed_key_and_still_start_the_federation(tmp_path, caplog):
+    valley = found_valley()
+    home = Home(tmp_path / "founder")
+    give_keys(home.config, keys_of(valley.teller))
+    seeds = iter([ADA.device_seed()])
+    keystore = Keystore(home.config.keys_dir, cost=CHEAP, entropy=lambda size: next(seeds, bytes(size)))
+    keystore.create("ada", PASSPHRASE.encode(), ADA.seed)
+
+    def start(communes):
+        shown = home.sign("federation", "start", "--dry-run")
+        Person("ada", home.path, passphrase=PASSPHRASE).hand_over("Valley", *communes)
+        return " ".join(shown.err.split())
+
+    async with trio.open_nursery() as nursery:
+        founder, _ = await nursery.start(partial(serve, home.config))
+        await submit(founder, all_envelopes(valley))
+        async with apply_with_files(tmp_path, founder, valley) as communes:
+            shown = await trio.to_thread.run_sync(start, communes)
+        nursery.cancel_scope.cancel()
+    assert "3 computers, in Alder, Birch, Cedar." in shown
+    assert UNCONFIRMED.search(shown)
+    assert UNCONFIRMED.search(caplog.text)

@@ -10,7 +10,7 @@ from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
 from node.api.routes.signed_operations import check_signed, raise_if_rejected
 from node.engine.context import NodeContext
-from node.views.queries.federation.federation_start import plan_start
+from node.views.queries.federation.federation_start import ask_for_offered_keys, plan_start
 from node.views.queries.federation.start_checks import check_start
 from node.views.schemas import Accepted
 from node.views.schemas.federation_start import StartPlan
@@ -38,13 +38,18 @@ def submit_start(local: NodeContext, council: Council, envelopes: Sequence[bytes
     raise_if_rejected(*outcomes)
 
 
-@get(_PATH, sync_to_thread=False)
-def get_start_plan(local: NodeDependency, council: FromPath[str], only: FromQuery[str | None] = None) -> StartPlan:
+@get(_PATH)
+async def get_start_plan(
+    local: NodeDependency, council: FromPath[str], only: FromQuery[str | None] = None
+) -> StartPlan:
     """Return what the founder of a federation signs to choose its tellers, seat the applicants and leave.
+
+    The node first asks the offered computers for their keys, which takes some seconds at most.
 
     only: the ids of the councils to seat, separated by commas. The default is all that can get a seat.
     """
     chosen = [parse_operation_id(id) for id in only.split(",")] if only else None
+    await ask_for_offered_keys(local, local.get_council(council))
     return plan_start(local, local.get_council(council), chosen)
 
 

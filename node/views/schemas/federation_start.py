@@ -60,6 +60,8 @@ class StartPlan(Answer, frozen=True):
     """
     warnings: list[FederationWarning] = msgspec.field(default_factory=list)
     """Computers whose loss would end the federation, and councils that supply two tellers."""
+    key_warnings: list[str] = msgspec.field(default_factory=list)
+    """What to tell the founder before the start: which of the new tellers have not confirmed their keys."""
 
 
 class StartAnswer(Answer, frozen=True):

@@ -19,7 +19,7 @@ from node.support.peer_addresses import is_local_only
 from node.views.messages.federation.applicant_codes import compute_pool_code, find_application_code
 from node.views.messages.federation.majorities import describe_newcomer
 from node.views.messages.reach import has_failed_check
-from node.views.queries.federation.federation_start import can_start
+from node.views.queries.federation.federation_start import ask_for_offered_keys, can_start
 from node.views.queries.federation.seats import list_applications, list_missing_rules
 from node.views.queries.motions.motion_drafts import build_motion_plan
 from node.views.queries.node_key_proofs import build_application_file
@@ -85,14 +85,15 @@ class _Applicant(NamedTuple):
     history_warning: str | None = None
 
 
-@get("/c/{council:str}/communes", sync_to_thread=False)
-def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "") -> Response[str]:
+@get("/c/{council:str}/communes")
+async def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "") -> Response[str]:
     """Show which councils want to belong to this one, and the invitation for others.
 
     A founder who is still alone admits them all at once, by starting the federation.
 
     out: the ids of the applicants that she leaves out, separated by commas.
     """
+    await ask_for_offered_keys(visit.hall.local, visit.council)
     language = get_reader(visit).language
     way = build_council_address(visit)
     head = visit.council.head

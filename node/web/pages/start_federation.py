@@ -4,7 +4,7 @@ from litestar import post
 from litestar.params import JSONBody, RawBody
 
 from node.api.routes.federation_start import submit_start
-from node.views.queries.federation.federation_start import plan_start
+from node.views.queries.federation.federation_start import ask_for_offered_keys, plan_start
 from node.views.schemas import Accepted
 from node.views.schemas.federation_start import StartPlan
 from node.web.operations import decode_batch
@@ -12,9 +12,10 @@ from node.web.visits import VisitDependency
 from protocol.ids import parse_operation_id
 
 
-@post("/c/{council:str}/start/plan", status_code=200, sync_to_thread=False)
-def draft_start(visit: VisitDependency, data: JSONBody[list[str]]) -> StartPlan:
+@post("/c/{council:str}/start/plan", status_code=200)
+async def draft_start(visit: VisitDependency, data: JSONBody[list[str]]) -> StartPlan:
     """Return what the founder signs to start with the communes whose ids are in the request."""
+    await ask_for_offered_keys(visit.hall.local, visit.council)
     return plan_start(visit.hall.local, visit.council, [parse_operation_id(id) for id in data])
 
 

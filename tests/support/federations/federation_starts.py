@@ -59,6 +59,13 @@ def enter(valley: World, commune: World) -> bytes:
     return submit_application(valley, ADA, commune, epochs=_build_parts(commune).epochs[0])
 
 
+def receive_application(service, council, commune: World, offer: Teller | None) -> None:
+    """Give a node a commune's application to `council` as a file, with the offer of a teller if one is given."""
+    offers = {council.id: new_tellers(council, offer).tellers[0]} if offer else {}
+    data = pack_application(_build_parts(commune), offers)
+    service.seat_applications.add(council.id, verify_application(service, council, data))
+
+
 def sign_steps(valley: World, steps: Sequence[dict | None]) -> None:
     """Let Ada move each effect in turn. None stands for her departure."""
     for step in steps:
@@ -80,9 +87,7 @@ class FoundersNode:
 
     def receive(self, commune: World, offer: Teller | None = None) -> None:
         """Take in a commune's application as a file, with the offer of a teller if one is given."""
-        offers = {self.council.id: new_tellers(self.council, offer).tellers[0]} if offer else {}
-        service, data = self.pages.node.service, pack_application(_build_parts(commune), offers)
-        service.seat_applications.add(self.council.id, verify_application(service, self.council, data))
+        receive_application(self.pages.node.service, self.council, commune, offer)
 
     def plan(self, *communes: World):
         return plan_start(self.pages.hall.local, self.council, [one.council.id for one in communes] or None)

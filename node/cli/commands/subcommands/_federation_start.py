@@ -142,6 +142,8 @@ def _summarize(plan: StartPlan) -> dict[str, str]:
         "3-absence": f"3 computers, in {hosts}. One may be off, but all three must be trusted.",
         "1": "only this computer. Nothing is decided while it is off. Sharing the counting takes three offered computers.",
     }[plan.profile]
+    if plan.key_warnings:
+        rows["Keys"] = " ".join(plan.key_warnings)
     if plan.unreachable:
         rows["Not connected"] = ", ".join(plan.unreachable)
     if plan.warnings:

@@ -10,7 +10,7 @@ from typing import Final, Literal, NamedTuple
 from node.engine.councils.foreign_subjects import find_asking_council
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
-from node.formats.i18n.languages import gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.audience_language import audience_language
 from node.views.messages.federation.waiting_effects import find_asked_effect
 from node.views.messages.people import PeopleNames
@@ -80,7 +80,25 @@ def judge_key(service: CouncilSource, council: Council | None, key: bytes, node:
 def check_keys(service: CouncilSource, council: Council | None, pairs: Iterable[tuple[bytes, bytes]]) -> KeyCheck:
     """Judge proposed tellers, given as `(key, node)`. `council` is as for `judge_key`."""
     name = format_node_key if council is None else PeopleNames(service, council).computer
-    return _check_named_keys(service, council, [(key, node, name(node)) for key, node in pairs])
+    tellers = [(key, node, name(node)) for key, node in pairs]
+    return check_named_keys(service, council, tellers, audience_language(service))
+
+
+def check_named_keys(
+    service: CouncilSource, council: Council | None, tellers: Iterable[tuple[bytes, bytes, str]], language: Language
+) -> KeyCheck:
+    """Do what `check_keys` does, for tellers that are given as `(key, node, name of the computer)`."""
+    computers: dict[KeyVerdict, list[str]] = {}
+    for key, node, name in tellers:
+        computers.setdefault(judge_key(service, council, key, node), []).append(name)
+    is_contradicted = "contradicted" in computers
+    warnings = [
+        language.gettext(text, computers=language.format_list(sorted(computers[verdict])))
+        for verdict, text in _WARNINGS.items()
+        if verdict in computers
+    ]
+    # The other warnings say what to do before agreeing.
+    return KeyCheck(warnings[:1] if is_contradicted else warnings, is_contradicted)
 
 
 def check_effect_keys(service: CouncilSource, council: Council, effect: object) -> KeyCheck:
@@ -113,7 +131,7 @@ def check_ballot_keys(service: CouncilSource, council: Council, ballot: Ballot) 
         return check_effect_keys(service, asked.source[1], effect)
     names = iter(asked.sheet.names)  # A copy that lacks names must not hide its keys.
     tellers = [(one.key, one.node, next(names, format_node_key(one.node))) for one in effect.tellers]
-    return _check_named_keys(service, None, tellers)
+    return check_named_keys(service, None, tellers, audience_language(service))
 
 
 async def ask_for_keys(service: CouncilSource, effect: object, *, is_typed: bool = False) -> None:
@@ -134,20 +152,3 @@ def _find_supported_ballot(service: CouncilSource, effect: object) -> Ballot | N
         return None
     parent = find_asking_council(service.councils, effect.parent, effect.ballot)
     return None if parent is None else parent.box.ballots.get(effect.ballot)
-
-
-def _check_named_keys(
-    service: CouncilSource, council: Council | None, tellers: Iterable[tuple[bytes, bytes, str]]
-) -> KeyCheck:
-    computers: dict[KeyVerdict, list[str]] = {}
-    for key, node, name in tellers:
-        computers.setdefault(judge_key(service, council, key, node), []).append(name)
-    is_contradicted = "contradicted" in computers
-    language = audience_language(service)
-    warnings = [
-        language.gettext(text, computers=language.format_list(sorted(computers[verdict])))
-        for verdict, text in _WARNINGS.items()
-        if verdict in computers
-    ]
-    # The other warnings say what to do before agreeing.
-    return KeyCheck(warnings[:1] if is_contradicted else warnings, is_contradicted)

@@ -11,13 +11,13 @@ from typing import Final, Literal, NamedTuple
 from node.engine.context import NodeContext
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.inner_seats import list_inner_seats
-from node.engine.federation.teller_offers import CommuneOffer, list_offers
+from node.engine.federation.teller_offers import CommuneOffer, list_all_offers, list_offers
 from node.errors import Refused
 from node.formats.i18n.english import TERMINAL_LANGUAGE
 from node.formats.i18n.languages import Language
 from node.views.messages.federation.applicant_codes import compute_applicant_code
 from node.views.messages.people import PeopleNames
-from node.views.messages.tellers.key_checks import judge_key
+from node.views.messages.tellers.key_checks import check_named_keys, judge_key
 from node.views.queries.federation.federation_margin import FederationMargin
 from node.views.queries.federation.federation_warnings import describe_doubled_tellers, list_host_risks
 from node.views.queries.federation.founder_decisions import describe_lone_decisions, lower_minimum
@@ -66,6 +66,20 @@ def can_start(service: CouncilSource, council: Council) -> bool:
     return is_new and is_teller and council.charter.behaviour.decisions_in_sequence
 
 
+async def ask_for_offered_keys(local: NodeContext, council: Council) -> None:
+    """Ask the connected computers that applicants offer for their keys, unless they have named them.
+
+    Call this before `plan_start`. It waits some seconds at most, and does nothing unless `can_start` holds.
+    """
+    service = local.service
+    if not can_start(service, council):
+        return
+    connected = local.network.list_connected_peers()  # The plan takes no others.
+    offered = [offer.teller for offer in list_all_offers(service, council) if offer.teller.node in connected]
+    unconfirmed = [one for one in offered if judge_key(service, council, one.key, one.node) == "unconfirmed"]
+    await service.teller_keys.ask(unconfirmed)
+
+
 def plan_start(
     local: NodeContext,
     council: Council,
@@ -94,6 +108,7 @@ def plan_start(
     connected = local.network.list_connected_peers() | {local.service.node}
     offers = _find_offers(local, council, seated, connected)
     tellers = _choose_tellers([offer.teller for offer in offers if offer.teller.node in connected])
+    taken = [offer for offer in offers if offer.teller in tellers]
     computers: dict[bytes, _Computer] = {}
     for offer in reversed(offers):  # A council's first offer decides.
         if offer.teller in tellers:
@@ -127,10 +142,22 @@ def plan_start(
         decided_alone=describe_lone_decisions(local.service, council),
         terms=digest(encode(terms)).hex(),
         effects=[encode(effect.data()).hex() for effect in _list_effects(council, seated, tellers)],
-        warnings=list(
-            _list_warnings(local, language, council, seated, [one for one in offers if one.teller in tellers])
-        ),
+        warnings=list(_list_warnings(local, language, council, seated, taken)),
+        key_warnings=_list_key_warnings(local.service, language, council, seated, taken),
     )
+
+
+def _list_key_warnings(
+    service: CouncilSource,
+    language: Language,
+    council: Council,
+    seated: Sequence[_Applicant],
+    taken: list[CommuneOffer],
+) -> list[str]:
+    """List the warnings about the new tellers' keys. The log has no names for their computers yet."""
+    names = {one.link.council: language.gettext("the server of %(name)s", name=one.name) for one in seated}
+    tellers = [(offer.teller.key, offer.teller.node, names[offer.council]) for offer in taken]
+    return list(check_named_keys(service, council, tellers, language).warnings)
 
 
 def _list_warnings(
