@@ -23,6 +23,8 @@ from node.engine.transport.public_dial import Connect
 from node.errors import Refused
 from node.runtime.gateway.byte_relay import PHONE_PROTOCOL
 from node.runtime.gateway.client import GatewayClient
+from node.runtime.gateway.gate_request import ask_gateway
+from node.runtime.gateway.invitation import parse_invitation
 from node.runtime.maintenance.gate_doctor import examine_gate_connection
 from node.support.isolated_tasks import FaultCounter
 from node.support.peer_addresses import peer_id_text
@@ -95,6 +97,39 @@ async def test_hall_accepts_phones_only_from_its_own_gateway(tmp_path: Path) -> 
             await stream.send(encode(["phone", bytes(16)]))
             with pytest.raises(HostError):
                 await stream.receive(1024)
+
+
+async def open_as_phone(name: str) -> None:
+    """Complete a TLS handshake at a host name with its port. Raise `trio.BrokenResourceError` if no hall answers."""
+    host, _, port = name.partition(":")
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    async with await trio.open_tcp_stream("127.0.0.1", int(port)) as stream:
+        await trio.SSLStream(stream, context, server_hostname=host).do_handshake()
+
+
+async def test_gateway_reaches_only_the_names_that_it_has_lent(tmp_path: Path) -> None:
+    create_certificate(tmp_path / "home" / "hall" / "gates" / NAME, NAME)
+    (tmp_path / "second").mkdir(mode=0o700)
+    async with (
+        run_hosts(host_settings(1), host_settings(2)) as (first_host, second_host),
+        run_gateway(tmp_path, first_host) as first,
+        run_gateway(tmp_path / "second", second_host) as second,
+        run_hall(tmp_path / "home") as (client, host),
+    ):
+        at_first = await client.use(first.invite("mill")[0])
+        await client.use(second.invite("barn")[0], meeting=True)
+        # The second gateway now forwards the hall's name too, but the hall has not accepted that name from it.
+        invitation, at_second = second.invite("mill")
+        await ask_gateway(host, second_host.peer, ["use", "mill", parse_invitation(invitation).secret])
+        await open_as_phone(at_first)
+        with pytest.raises(trio.BrokenResourceError):
+            await open_as_phone(at_second)
+
+        await client.use(invitation)  # While a name moves, both gateways lend it.
+        await open_as_phone(at_first)
+        await open_as_phone(at_second)
 
 
 async def test_other_nodes_reach_a_hall_at_the_name_that_its_phones_use(tmp_path: Path) -> None:
