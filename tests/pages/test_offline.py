@@ -7,6 +7,8 @@ import signal
 import time
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime, timedelta
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from threading import Thread
 
 import pytest
 from playwright.sync_api import Browser, expect
@@ -473,3 +475,34 @@ def test_members_words_do_not_choose_what_a_phone_stores(hall: RunningHall, phon
     for stored in (address, f"{hall.url}/rescue"):
         wait_until(phone, f"() => ({KEPT})().then((found) => found.includes({stored!r}))")
     assert letters not in phone.evaluate(KEPT)
+
+
+@contextlib.contextmanager
+def answer_as_proxy(hall: RunningHall, status: int) -> Iterator[None]:
+    """Answer each GET at the address of a stopped node's pages with `status`."""
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            self.send_error(status, "The proxy cannot reach the server")
+
+    with ThreadingHTTPServer(("127.0.0.1", int(hall.url.rpartition(":")[2])), Handler) as server:
+        thread = Thread(target=server.serve_forever, args=(0.01,))
+        thread.start()
+        try:
+            yield
+        finally:
+            server.shutdown()
+            thread.join()
+
+
+def test_stored_page_opens_while_a_proxy_answers_for_the_node(browser: Browser, own: RunningHall) -> None:
+    vote = own.asks("Do we heat with wood?")
+    phone = phone_with_worker(Phones(browser, own.url))
+    with contextlib.closing(phone.context):
+        phone.goto(vote)
+        wait_until_cached(phone, vote)
+        own.node.end(signal.SIGTERM)
+        for status in (502, 503, 504, 521, 530):  # The last two are Cloudflare's.
+            with answer_as_proxy(own, status):
+                phone.goto(vote)
+                assert "Do we heat with wood?" in phone.inner_text("body"), status
