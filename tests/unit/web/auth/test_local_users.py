@@ -50,7 +50,9 @@ def test_a_closed_connection_belongs_to_no_user(line: tuple[socket.socket, dict[
     assert find_request_user(scope) is None
 
 
-@pytest.mark.parametrize("name", ["forwarded", "via", "x-forwarded-for", "x-real-ip"])
+@pytest.mark.parametrize(
+    "name", ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip"]
+)
 def test_a_forwarded_request_belongs_to_no_user(line: tuple[socket.socket, dict[str, Any]], name: str) -> None:
     scope = line[1]
     assert find_request_user({**scope, "headers": [(name.encode(), b"")]}) is None
