@@ -11,9 +11,9 @@ from typing import NoReturn
 
 import trio
 
-from node.api.token_auth import read_token
 from node.client import HOST
 from node.engine.home.config import load_config
+from node.engine.home.run_files import read_run_files
 from node.errors import Refused
 from node.runtime.run import serve
 from node.support.isolated_tasks import flatten_exceptions
@@ -25,7 +25,7 @@ class EmbeddedNode:
 
     home: its data folder.
     api: the address of its API, such as `http://127.0.0.1:4748`.
-    headers: what each request to the API needs.
+    headers: what each request to the API needs. They are valid only until this node stops.
     """
 
     home: Path
@@ -49,8 +49,10 @@ async def run_node(home: str | os.PathLike[str]) -> AsyncIterator[EmbeddedNode]:
     owner = os.getpid()
     try:
         async with trio.open_nursery() as nursery:
-            _, port = await nursery.start(serve, config)
-            headers = {"authorization": f"Bearer {read_token(config.token_path)}"}
+            await nursery.start(serve, config)
+            port, run_secrets = read_run_files(config)
+            assert run_secrets is not None  # The node has just written them.
+            headers = {"authorization": f"Bearer {run_secrets.token}"}
             node = EmbeddedNode(config.home, f"http://{HOST}:{port}", headers)
             try:
                 yield node

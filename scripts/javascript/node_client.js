@@ -1,5 +1,6 @@
 // The local API of the running node, for programs on the same computer (docs/reference/api.md).
 import { setMaxListeners } from "node:events";
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -14,7 +15,13 @@ export class Refused extends Error {
   }
 }
 
-const notRunning = (home) => new Refused("no-node", `Folkmoot is not running here (${home}). Start it: moot node start`);
+function notRunning(home) {
+  if (existsSync(join(home, "run-secrets.json")) && !existsSync(join(home, "lock"))) {  // No node has run here.
+    return new Refused("no-node", `Folkmoot is not running here (${home}), or this folder has an outdated copy of run-secrets.json. That file changes at each start, so delete the copy.`);
+  }
+  return new Refused("no-node", `Folkmoot is not running here (${home}). Start it: moot node start`);
+}
+
 const stopped = () => new Refused("node-stopped", "The node stopped while this program was waiting for it. Start it (moot node start), and try again.");
 
 // Return whether an error ends when the node runs again.

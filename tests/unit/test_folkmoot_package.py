@@ -84,6 +84,24 @@ def test_embedded_node_raises_plain_errors_and_releases_its_folder(tmp_path: Pat
             trio.run(main)
 
 
+def test_embedded_nodes_headers_end_with_it(tmp_path: Path) -> None:
+    home = Home(tmp_path / "home").path
+
+    def fetch_status(api: str, headers: dict[str, str]) -> int:
+        with closing(http.client.HTTPConnection(api.removeprefix("http://"))) as connection:
+            connection.request("GET", "/v1/councils", headers=headers)
+            return connection.getresponse().status
+
+    async def main() -> None:
+        async with run_node(home) as earlier:
+            pass
+        async with run_node(home) as node:
+            assert await trio.to_thread.run_sync(fetch_status, node.api, node.headers) == 200
+            assert await trio.to_thread.run_sync(fetch_status, node.api, earlier.headers) == 401
+
+    trio.run(main)
+
+
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
     with hall_at(tmp_path_factory.mktemp("package") / "hall", "ana") as hall:

@@ -20,25 +20,25 @@ from tests.support.files.source_files import ROOT
 from tests.support.nodes.homes import Home, run_in_thread
 
 ASK = """
-const [module, home] = process.argv.slice(1);
+const [module, home, field] = process.argv.slice(1);
 const { NodeClient } = await import(module);
-console.log(await new NodeClient(home, false).ask("GET", "/v1/councils").then(() => "believed", (error) => error.rule));
+console.log(await new NodeClient(home, false).ask("GET", "/v1/councils").then(() => "believed", (error) => error[field]));
 """
 
 
-def ask_in_python(config):
+def ask_in_python(config, field="rule"):
     try:
         Client(config).get("/v1/councils", object)
     except Refused as refused:
-        return refused.rule
+        return getattr(refused, field)
     return "believed"
 
 
-def ask_in_javascript(config):
+def ask_in_javascript(config, field="rule"):
     if shutil.which("node") is None:
         pytest.skip("`node` is not installed")
     module = (ROOT / "scripts/javascript/node_client.js").as_uri()
-    command = ["node", "--input-type=module", "-e", ASK, module, str(config.home)]
+    command = ["node", "--input-type=module", "-e", ASK, module, str(config.home), field]
     return subprocess.run(command, capture_output=True, text=True, check=True).stdout.strip()
 
 
@@ -102,6 +102,19 @@ def test_nothing_is_sent_with_damaged_secrets_or_those_of_another_start(config, 
         config.run_secrets_path.write_text("")
         assert ask(config) == "run-file"
     assert not tokens
+
+
+@both_clients
+def test_an_outdated_copy_of_the_secrets_is_named(config, ask):
+    secrets = RunSecrets.create()
+    with listen(401) as (port, tokens):
+        write_run_files(config, port, secrets)
+        assert "copy of run-secrets.json" in ask(config, "message")
+        config.run_path.write_text(json.dumps({"pid": os.getpid(), "port": port, "start": "next"}))
+        assert "copy of run-secrets.json" in ask(config, "message")
+        config.lock_path.touch()  # as in the node's own folder
+        assert "run-secrets.json" not in ask(config, "message")
+    assert tokens == {secrets.token}
 
 
 @both_clients
