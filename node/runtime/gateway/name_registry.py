@@ -81,6 +81,8 @@ class RegisteredName(msgspec.Struct, frozen=True):
     before: the nodes that had the name earlier.
     ended: whether the name is revoked until there is a new invitation.
     circles: the nodes that share the name.
+    last_ended: when the name or its invitation was last revoked (s since 1970), or 0. It stays when the name is lent
+        again, so that a restore can tell whether this record has undone a revocation, or has never known it.
     """
 
     hall: bytes = b""
@@ -91,6 +93,16 @@ class RegisteredName(msgspec.Struct, frozen=True):
     before: tuple[bytes, ...] = ()
     ended: bool = False
     circles: Circles = msgspec.field(default_factory=dict)
+    last_ended: int = 0
+
+    @property
+    def is_revoked(self) -> bool:
+        """Whether the name was taken from its hall, or its first invitation was withdrawn."""
+        return self.ended or not (self.hall or self.invited)
+
+    def revoke(self, at: int) -> "RegisteredName":
+        """Return this record as it is after a revocation at the time `at` (s since 1970)."""
+        return msgspec.structs.replace(self, ended=bool(self.hall), invited=b"", until=0, move=False, last_ended=at)
 
 
 class NameRegistry:
@@ -193,9 +205,10 @@ class NameRegistry:
         former_halls = (*(key for key in record.before if key != hall), *([record.hall] if record.hall else []))
         circles = replace_keeper(record.circles, record.hall, hall)  # The old computer may have been stolen.
         # Keep the hash of the used invitation, so that the hall can repeat a request whose answer was lost.
-        self._save_name(
-            label, RegisteredName(hall, int(self._now()), record.invited, before=former_halls, circles=circles)
+        lent = RegisteredName(
+            hall, int(self._now()), record.invited, before=former_halls, circles=circles, last_ended=record.last_ended
         )
+        self._save_name(label, lent)
 
     def settle_move(self, label: str, tellers: Collection[bytes]) -> None:
         """Leave a hosted council's name only to a computer that the council has moved to, and end its invitation.
@@ -237,7 +250,8 @@ class NameRegistry:
         record = self.by_label.get(label)
         is_free = record is None or bool(record.invited and not record.hall)
         if is_free and not self.error and compare_digest(receipt, self.create_receipt(label, hall)):
-            self._save_name(label, RegisteredName(hall, int(self._now())))
+            last_ended = 0 if record is None else record.last_ended
+            self._save_name(label, RegisteredName(hall, int(self._now()), last_ended=last_ended))
 
     def find_hall(self, label: str) -> bytes | None:
         """Return the key of the node that uses a name, or None if no hall uses it now.
@@ -299,9 +313,8 @@ class NameRegistry:
             raise Refused("gate-name", f"No hall called {label!r} uses this gate. To see those that do: moot gate list")
         if keepers:
             record = msgspec.structs.replace(record, circles={})
-        self._save_name(
-            label, msgspec.structs.replace(record, ended=bool(record.hall), invited=b"", until=0, move=False)
-        )
+        at = max(int(self._now()), record.last_ended + 1)  # The clock may have gone back.
+        self._save_name(label, record.revoke(at))
 
     def _save_name(self, label: str, record: RegisteredName) -> None:
         self._saved.save({**self.by_label, label: record})

@@ -1,7 +1,7 @@
 """Compare and merge a server's lists with those in its backup: councils, refused councils, names and the start link.
 
 The higher edition of a list wins. But a server that was reset to a snapshot counts its editions anew. So no entry is
-dropped, a move stays, and the later decision about a council wins whatever the editions are.
+dropped, a move stays, and the later decision about a council or end of a name wins whatever the editions are.
 """
 
 import time
@@ -66,7 +66,7 @@ def find_newer_facts(here: SavedLists, backup: SavedLists) -> dict[str, bytes]:
         later = {label: at for label, at in backup.decided.items() if at > here.decided.get(label, 0)}
         facts[DECISIONS_FACT] = msgspec.json.encode(here.decided | later)
     add_if_newer("refused councils", here.refused, backup.refused, sorted({*here.refused.holds, *backup.refused.holds}))
-    add_if_newer("gate names", here.names, backup.names, _merge_names(here, backup))
+    add_if_newer("gate names", here.names, backup.names, merge_names(here, backup))
     if backup.link and (backup.link_replaced, backup.rooms.edition) > (here.link_replaced, here.rooms.edition):
         facts[LINK_FACT] = backup.link
         facts[LINK_REPLACED_FACT] = b"%d" % backup.link_replaced
@@ -79,14 +79,26 @@ def write_list_files(home: Path, facts: dict[str, bytes]) -> None:
         private_files.write(home / _FILES[fact], facts[fact])
 
 
-def _merge_names(here: SavedLists, backup: SavedLists) -> dict[str, RegisteredName]:
-    """Return the names of both lists. A record that knows more holders of a name is the later one."""
+def merge_names(here: SavedLists, backup: SavedLists) -> dict[str, RegisteredName]:
+    """Return the names of both lists, each with its latest holder, and revoked if one list has missed that."""
     lower, higher = sorted((backup.names, here.names), key=lambda names: names.edition)
     merged = lower.holds | higher.holds
     for label, name in lower.holds.items():
-        if _collect_holders(name) > _collect_holders(merged[label]):
-            merged[label] = name
+        merged[label] = _merge_name(name, merged[label])
     return merged
+
+
+def _merge_name(lower: RegisteredName, higher: RegisteredName) -> RegisteredName:
+    """Merge the records of a name from the lists with the lower and the higher edition.
+
+    A record that knows more holders is the later one. Otherwise it is the one that knows a later revocation.
+    """
+    earlier, later = sorted((lower, higher), key=lambda name: name.last_ended)
+    if not _collect_holders(earlier) > _collect_holders(later):
+        return later
+    if later.is_revoked and later.last_ended > earlier.last_ended:
+        return earlier.revoke(later.last_ended)
+    return msgspec.structs.replace(earlier, last_ended=later.last_ended)
 
 
 def _collect_holders(name: RegisteredName) -> set[bytes]:

@@ -1,4 +1,4 @@
-"""Reconcile a restored database with the list of councils that has survived in a host's data folder."""
+"""Reconcile a restored database with the lists of councils and names that have survived in a host's data folder."""
 
 import time
 from pathlib import Path
@@ -8,7 +8,7 @@ import msgspec
 
 from node.engine.storage.metadata import NodeMetadata
 from node.runtime.gateway.database_backed_file import Edition
-from node.runtime.hosting.saved_lists import SavedLists
+from node.runtime.hosting.saved_lists import SavedLists, merge_names
 from protocol.time_units import DAY_SECONDS
 
 _REOPEN_SECONDS: Final = 30 * DAY_SECONDS
@@ -32,3 +32,11 @@ def keep_rooms_closed(restored: NodeMetadata, home: Path) -> None:
         rooms[label] = room
     if rooms != latest.holds:
         restored.save_fact("rooms", msgspec.json.encode(Edition(latest.edition + 1, rooms)))
+
+
+def keep_names_ended(restored: NodeMetadata, home: Path) -> None:
+    """Keep the ends and moves of names in the database `restored`, even if the list in `home` has a higher edition."""
+    latest = SavedLists(restored, home)
+    names = merge_names(latest, SavedLists(restored))
+    if names != latest.names.holds:
+        restored.save_fact("gate names", msgspec.json.encode(Edition(latest.names.edition + 1, names)))

@@ -23,7 +23,7 @@ from node.engine.storage.database import is_unused
 from node.engine.storage.salvage import is_unsalvageable
 from node.engine.storage.store import Store, StoreBatch
 from node.errors import Refused
-from node.runtime.hosting.surviving_list import keep_rooms_closed
+from node.runtime.hosting.surviving_list import keep_names_ended, keep_rooms_closed
 from node.runtime.maintenance.backup_archive import (
     DATABASE_FILE,
     GATE_FILES,
@@ -151,6 +151,7 @@ def _restore_node(config: Config, unpacked: Path, manifest: Manifest, summary: B
             councils, operations = store.count()
             store.save_facts({FILE_FACT: b"restored", RESTORE_FACT: b"%d %d" % (manifest.made, read_wall_clock())})
             keep_rooms_closed(store, config.home)
+            keep_names_ended(store, config.home)
             store.prepare_move()
         summary = replace(summary, councils=councils, operations=operations)
         # If the restore is interrupted before the database, the data folder does not yet count as having a node.

@@ -39,6 +39,12 @@ def reset_afterwards(host: HostHome) -> Iterator[None]:
     snapshot.rename(host.path)
 
 
+@contextmanager
+def open_names(host: HostHome) -> Iterator[NameRegistry]:
+    with closing(Store(host.config.database_path)) as database:
+        yield NameRegistry(host.path / "gate" / "names.json", database)
+
+
 def pass_days(monkeypatch: pytest.MonkeyPatch, days: int) -> None:
     now = time.time
     monkeypatch.setattr(time, "time", lambda: now() + days * DAY_SECONDS)
@@ -180,20 +186,52 @@ def test_a_restore_names_the_councils_that_it_blocks(tmp_path: Path, file: str, 
 
 def test_a_name_stays_with_a_halls_new_computer_after_a_reset(tmp_path: Path) -> None:
     host, _ = used_host(tmp_path, ())
-
-    @contextmanager
-    def open_names() -> Iterator[NameRegistry]:
-        with closing(Store(host.config.database_path)) as database:
-            yield NameRegistry(host.path / "gate" / "names.json", database)
-
-    with open_names() as names:
+    with open_names(host) as names:
         names.redeem_invitation("mill", names.invite("mill"), b"stolen")
-    with reset_afterwards(host), open_names() as names:
+    with reset_afterwards(host), open_names(host) as names:
         names.redeem_invitation("mill", names.invite("mill", move=True), b"new")
-    with open_names() as names:
+    with open_names(host) as names:
         names.redeem_invitation("ford", names.invite("ford"), b"other")
     back_up(host)
     restore(host)
-    with open_names() as names:
+    with open_names(host) as names:
         assert names.find_hall("mill") == b"new"
         assert names.find_hall("ford") == b"other"
+
+
+@pytest.mark.parametrize("has_database", [True, False])
+def test_ended_names_stay_ended_after_a_reset(tmp_path: Path, has_database: bool) -> None:
+    host, _ = used_host(tmp_path, ())
+    with open_names(host) as names:
+        names.redeem_invitation("mill", names.invite("mill"), b"mill")
+        withdrawn = names.invite("barn")
+    with reset_afterwards(host), open_names(host) as names:
+        names.redeem_invitation("yard", names.invite("yard"), b"yard")
+        for label in ("mill", "barn", "yard"):
+            names.revoke_name(label)
+    with open_names(host) as names:  # The gate runs on, so its list gets the higher edition.
+        names.restore_name("yard", b"yard", names.create_receipt("yard", b"yard"))
+        names.redeem_invitation("barn", withdrawn, b"barn")
+        for label in ("ford", "quay"):
+            names.redeem_invitation(label, names.invite(label), label.encode())
+    if not has_database:
+        host.config.database_path.unlink()
+    restore(host)
+    with open_names(host) as names:
+        assert {label for label in names.by_label if names.find_hall(label)} == {"ford", "quay"}
+
+
+def test_an_older_backup_does_not_end_a_name_that_was_lent_again(tmp_path: Path) -> None:
+    host, _ = used_host(tmp_path, ())
+    with open_names(host) as names:
+        for label in ("mill", "ford"):
+            names.redeem_invitation(label, names.invite(label), b"old")
+            names.revoke_name(label)
+        back_up(host)
+        names.redeem_invitation("mill", names.invite("mill"), b"old")
+        names.redeem_invitation("ford", names.invite("ford", move=True), b"new")
+    restore(host)
+    with open_names(host) as names:
+        assert names.find_hall("mill") == b"old"
+        assert names.find_hall("ford") == b"new"
+    assert not back_up(host)
