@@ -122,3 +122,16 @@ def test_group_can_be_started_again_on_its_first_day(phones: Phones, warm_moot: 
     ana.get_by_role("button", name="Start").click()
     expect(ana.get_by_role("heading", name="Larch House begins with you, Ana.")).to_be_visible()
     assert not ana.url.startswith(room)
+
+
+def test_a_name_from_a_link_is_repeated_while_it_does_not_fit(phones: Phones) -> None:
+    group = "The-friends-of-the-yard-and-of-the-stairs-and-of-the-kitchen"
+    ana = create_phone(phones)
+    ana.goto(f"{phones.url}#group={group}")
+    expect(ana.locator("[data-full-text]")).to_have_attribute("data-full-text", group)
+    address = ana.evaluate(
+        "() => fetch('', { method: 'POST', body: '{}', headers: { 'content-type': 'application/json' } })"
+        ".then((response) => response.json()).then((reply) => reply.address)"
+    )
+    ana.goto(f"{address}/#group={group}")
+    expect(ana.locator("[data-full-text]")).to_have_attribute("data-full-text", group)

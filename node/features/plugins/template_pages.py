@@ -108,6 +108,8 @@ class TemplateFunctions:
         required = " required" if field.is_required and not field.is_nullable else ""
         shared = Markup('id="{}" name="{}"{}').format(id, name, required)
         shown = _format_value(value)
+        # The plug-in may have taken the value from the query.
+        linked = " data-from-link" if shown and self._visit.browser.query_params else ""
         if has_options:
             rows: list[Markup] = []
             blank_option = [] if value in options else [("", "")]
@@ -119,11 +121,11 @@ class TemplateFunctions:
         elif field.type != "text":
             control = Markup('<input type="{}" {} value="{}">').format(field.type, shared, shown)
         elif lines > 1:
-            area = Markup('<textarea {} rows="{}" data-most="{}" dir="auto">{}</textarea>')
-            control = area.format(shared, lines, _MAX_AREA_LENGTH, shown)
+            area = Markup('<textarea {}{} rows="{}" data-most="{}" dir="auto">{}</textarea>')
+            control = area.format(shared, linked, lines, _MAX_AREA_LENGTH, shown)
         else:
-            line = Markup('<input type="text" {} data-most="{}" dir="auto" value="{}">')
-            control = line.format(shared, _MAX_LINE_LENGTH, shown)
+            line = Markup('<input type="text" {}{} data-most="{}" dir="auto" value="{}">')
+            control = line.format(shared, linked, _MAX_LINE_LENGTH, shown)
         return _FIELD.format(id=id, label=label, control=control)
 
     def _render_erase_button(self, entry: Entry[object]) -> Markup:

@@ -241,6 +241,14 @@ async def test_a_form_has_escaped_controls_for_each_type(hall: PageClient, site:
         assert part in page
 
 
+@pytest.mark.parametrize("lines", [1, 3])
+async def test_a_text_that_a_link_may_have_filled_is_marked(hall: PageClient, site: Path, lines: int) -> None:
+    form = f'{{% call form("all", "Save") %}}{{{{ field("who", "Who", lines={lines}, value=given) }}}}{{% endcall %}}'
+    write_plugin(site, "forms", START % "forms" + FORMS, {"all.html": form})
+    assert " data-from-link" in await hall.page(ADA, "/plugins/org.example.forms?q=Ben")
+    assert " data-from-link" not in await hall.page(ADA, "/plugins/org.example.forms?q=")
+
+
 async def test_a_form_is_converted_and_checked_before_it_is_signed(hall: PageClient, site: Path) -> None:
     write_plugin(site, "forms", START % "forms" + FORMS, FORM_TEMPLATES)
 
