@@ -49,6 +49,52 @@ _FEW_PROCESSES = {
     "dom.ipc.processPrelaunch.enabled": False,
 }
 """Settings with which Firefox shows all pages in one process, instead of starting several for each phone."""
+_FAIL_AND_RECOVER = """async () => {
+    const { keep, kept } = await import(STATIC + "/browser_storage.js");
+    const { open } = IDBFactory.prototype, { close, transaction } = IDBDatabase.prototype, repeat = setInterval;
+    const opened = [], closed = new Set();
+    function note(...names) {
+        const request = open.apply(this, names);
+        request.addEventListener("success", () => opened.push(request.result));
+        return request;
+    }
+    function mend() {
+        self.setInterval = repeat;
+        IDBFactory.prototype.open = note;
+        IDBDatabase.prototype.transaction = transaction;
+    }
+    IDBDatabase.prototype.close = function () { closed.add(this); close.call(this); };
+    const lose = () => { throw new DOMException("Connection to Indexed Database server lost", "UnknownError"); };
+    function silence(prototype, name, answer) {
+        self.setInterval = (then) => repeat(then, 5);
+        prototype[name] = () => answer;
+    }
+    const readThrice = () => Promise.all([1, 2, 3].map(() => kept("value").catch(({ message }) => message)));
+    const nextTask = () => new Promise((done) => {
+        const { port1, port2 } = new MessageChannel();
+        port1.onmessage = done;
+        port2.postMessage(null);
+    });
+    const countOpen = () => opened.filter((one) => !closed.has(one)).length;
+    async function untilClosed() { for (let tasks = 0; countOpen() && tasks < 1000; tasks++) await nextTask(); }
+    mend();
+    await Promise.all([keep("value", "kept"), readThrice()]);
+    const shared = opened.length, reads = [];
+    const faults = [
+        () => (IDBDatabase.prototype.transaction = lose),
+        () => silence(IDBDatabase.prototype, "transaction", { objectStore: () => ({ get: () => ({}) }), commit() {} }),
+        async () => (await untilClosed(), (IDBFactory.prototype.open = lose)),
+        async () => (await untilClosed(), silence(IDBFactory.prototype, "open", {})),
+    ];
+    for (const fail of faults) {
+        await fail();
+        reads.push(await readThrice());
+        mend();
+        reads.push(await readThrice());
+    }
+    await untilClosed();
+    return { reads, shared, open: countOpen() };
+}"""
 _USE_STORAGE_UNTIL_LEFT = """async () => {
     const store = new (await import(STATIC + "/copy_store.js")).CopyStore("other");
     addEventListener("pagehide", () => store.get(["state"]).catch(() => null));  // a browser may refuse by then
@@ -180,6 +226,15 @@ def test_a_pasted_list_loses_its_bullets_once_and_gets_them_back(phones: Phones,
     expect(field).to_have_value("Pizza\nSoup")
     ben.get_by_role("button", name="Put them back").click()
     expect(field).to_have_value("- Pizza\n- Soup")
+
+
+@pytest.mark.engines
+def test_storage_reports_each_failure_recovers_and_closes_its_connections(phones: Phones) -> None:
+    phone = phones.new()
+    phones.aside(phone)
+    failed = ["storage"] * 3
+    recovered = ["kept"] * 3
+    assert phone.evaluate(_FAIL_AND_RECOVER) == {"reads": [failed, recovered] * 4, "shared": 1, "open": 0}
 
 
 @pytest.mark.engines

@@ -36,13 +36,36 @@ function openDatabase(name, store) {
   });
 }
 
+// Transactions that overlap or follow each other at once share a connection, since a page begins with dozens of them.
+// It is closed as soon as it is idle, or has failed: Safari breaks connections that stay open in the background.
+const connections = new Map();
+function connect(name, store) {
+  if (!connections.has(name)) connections.set(name, { opening: openDatabase(name, store), users: 0 });
+  const connection = connections.get(name);
+  connection.users++;
+  const retire = () => connections.get(name) === connection && connections.delete(name);
+  function closeIfIdle() {
+    if (connection.users) return;
+    retire();
+    connection.opening.then((database) => database.close(), () => {});  // its users have reported the failure
+  }
+  function release() {
+    connection.users--;
+    const { port1, port2 } = new MessageChannel();  // hidden pages delay timers
+    port1.onmessage = () => (port1.close(), closeIfIdle());
+    port2.postMessage(null);
+  }
+  return { opening: connection.opening, retire, release };
+}
+
 // Run one transaction, and return the results of the requests that `begin` returns. A request's `onsuccess`, if any, has
 // to commit it. If someone leaves a page while a transaction is open, Safari makes all later ones wait for that page
 // (github.com/jakearchibald/idb-keyval/issues/180).
 export async function runTransaction(where, mode, begin) {
-  const { name, store, seconds, durability } = where, database = await openDatabase(name, store), ended = new AbortController();
+  const { name, store, seconds, durability } = where, connection = connect(name, store), ended = new AbortController();
   let isAbandoned = false;
   try {
+    const database = await connection.opening;
     return await withinSeconds(seconds, new Promise((resolve, reject) => {
       const transaction = database.transaction(store, mode, { durability }), requests = begin(transaction.objectStore(store));
       if (requests.some(({ onsuccess }) => onsuccess)) addEventListener("pagehide", () => (isAbandoned ||= abandon(transaction)), { signal: ended.signal });
@@ -51,10 +74,11 @@ export async function runTransaction(where, mode, begin) {
       transaction.onerror = transaction.onabort = ({ target }) => reject(transaction.error ?? target.error);
     }));
   } catch (error) {
+    connection.retire();
     return isAbandoned ? runTransaction(where, mode, begin) : throwStorageError(error);  // after the Back button, the page goes on
   } finally {
     ended.abort();
-    database.close();
+    connection.release();
   }
 }
 
