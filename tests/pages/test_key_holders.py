@@ -8,7 +8,7 @@ from node.engine.home.config import load_config
 from node.engine.home.recovery_words import seed_to_words
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from tests.pages.hall_commands import run_moot
-from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, drop_response, intercept_next, run_hall, store_keys
+from tests.pages.halls import ADA, BEN, BROKEN, CLEO, KEEP, Phones, drop_response, intercept_next, run_hall, store_keys
 from tests.pages.other_councils import IDA, JON, KIM, found_council_of_three
 from tests.pages.raw_requests import post_json, sign_in_headers
 from tests.pages.test_phone_mishaps import dump_storage, open_invitation, read_key, read_words, type_words
@@ -170,6 +170,28 @@ def test_an_open_form_takes_nothing_of_a_new_member_nor_a_newcomer_her_words_onc
     press(tablet, "Ask to join")
     expect(tablet.get_by_text("holds other recovery words")).to_be_visible()
 
+    put_on_paper(tablet, hall)
+    tablet.evaluate(KEEP, ["said ballot", {"words": "his hidden answer"}])
+    assert apply(tablet, hall, "Gita Berg") != finns
+    assert "his hidden answer" not in dump_storage(tablet)
+
+
+def test_a_key_that_another_council_needs_is_told_that_it_cannot_return(browser, tmp_path):
+    with run_hall(tmp_path / "home", others=[found_council_of_three("Ash Lane", BEN, JON, KIM)]) as hall:
+        hall.mill = hall.world.council.id
+        with Phones(browser, hall.url, copies=0) as phones:
+            ben = phones.new()
+            phones.sign_in(ben, BEN)
+            ben.goto(hall.path)
+            leave_council(ben, seed_to_words(BEN.seed), "Mill Lane")
+            wait_for(hall, lambda: not find_member(hall, "Ben"))
+            fill_in_invitation(ben, hall, "Benjamin")
+            press(ben, "Ask to join")
+            expect(ben.get_by_text(IS_IT_YOU)).to_be_visible()
+            press(ben, "Ask to join")
+            expect(ben.get_by_text("This browser’s key is still needed.")).to_be_visible()
+            assert (read_key(ben), has_words(ben)) == (format_did_key(BEN.device()), False)
+
 
 def test_words_typed_while_an_applicant_was_admitted_do_not_take_her_key(phones, hall):
     tablet = phones.new()
@@ -202,15 +224,18 @@ def test_words_of_a_request_that_the_hall_does_not_know_are_not_passed_on_unaske
     intercept_next(tablet, "**/operations", lambda route: route.abort())
     press(tablet, "Ask to join")
     expect(tablet.get_by_text(BROKEN)).to_be_visible()
-    fill_in_invitation(tablet, hall, "Mona")
+    tablet.get_by_label("Your name").fill("Mona")
     press(tablet, "Ask to join")
     expect(tablet.get_by_text(IS_IT_YOU)).to_be_visible()
     expect(tablet.get_by_role("link", name="Only if the words in this browser are yours")).to_be_visible()
 
 
-def test_a_repeated_request_shows_no_second_words_once_the_first_are_on_paper(phones, hall):
+@pytest.mark.parametrize(("name", "pin"), [("Nils", ""), ("Nora", "1618")])
+def test_a_repeated_request_shows_no_second_words_once_the_first_are_on_paper(phones, hall, name, pin):
     phone = phones.new()
-    fill_in_invitation(phone, hall, "Nils")
+    fill_in_invitation(phone, hall, name)
+    phone.get_by_text("Other people use this computer too").click()
+    phone.get_by_label("Choose a 4-digit PIN").fill(pin)
     intercept_next(phone, "**/operations", drop_response)
     cookies = phone.context.cookies()
     press(phone, "Ask to join")
@@ -219,7 +244,7 @@ def test_a_repeated_request_shows_no_second_words_once_the_first_are_on_paper(ph
     with phone.context.new_page() as sheet:
         put_on_paper(sheet, hall)
     press(phone, "Ask to join")
-    expect(phone.get_by_role("heading", name="Thank you, Nils.")).to_be_visible()
+    expect(phone.get_by_role("heading", name=f"Thank you, {name}.")).to_be_visible()
     assert not has_words(phone)
 
 

@@ -161,7 +161,10 @@ export async function ownDevice(isRevoked = false) {
   // On a shared computer, the stored key is the previous user's, who can sign in again with their PIN (pin_lock.js).
   if (stored?.shut) await clear();
   else if (stored && !isRevoked) return stored;
-  return settle([newKey, () => slowKey(crypto.getRandomValues(new Uint8Array(32)))]);
+  const device = await settle([newKey, () => slowKey(crypto.getRandomValues(new Uint8Array(32)))]);
+  // The previous key may have been someone else's, who can no longer sign out. The caller has checked the words.
+  if (stored && !stored.shut) await forgetPersonal((name) => !/^(device|words|left .*)$/.test(name));
+  return device;
 }
 
 // Ask the browser to make the storage persistent. Do not await this: Firefox only answers after prompting the user.
@@ -236,15 +239,20 @@ async function forgetHiddenAnswers() {
   for (const [name, vote] of await readEntries("vote ")) if (vote?.words && vote.isSealed !== false) await change(name, (stored) => ({ ...stored, words: "" }));
 }
 
+// isChosen: returns whether to delete the personal entry with a name.
+async function forgetPersonal(isChosen = () => true) {
+  unsubscribe().catch(() => {});  // do not wait for the push service: the hall stops sending to this phone anyway
+  await forgetHiddenAnswers().catch(() => {});  // the keys have to go anyway
+  // All at once, since a page leaves as soon as the key is gone, and nothing would delete the rest.
+  await readThenWrite((store) => store.getAllKeys(), (store, stored) => {
+    for (const name of stored) if (isPersonal(name) && isChosen(name)) store.delete(name);
+  });
+}
+
 // Delete what belongs to one person: the keys, the person key if it is not on paper yet, hidden votes, drafts, and
 // copies of logs.
 export async function clear() {
-  unsubscribe().catch(() => {});  // do not wait for the push service: the hall stops sending to this phone anyway
   await forgetPages().catch(() => {});  // the keys have to go anyway
-  await forgetHiddenAnswers().catch(() => {});  // as above
-  // All at once, since a page leaves as soon as the key is gone, and nothing would delete the rest.
-  await readThenWrite((store) => store.getAllKeys(), (store, stored) => {
-    for (const name of stored) if (isPersonal(name)) store.delete(name);
-  });
+  await forgetPersonal();
   await forgetCopies();
 }

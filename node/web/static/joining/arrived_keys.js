@@ -13,8 +13,8 @@ async function storeMissing(entries) {
   for (const [name, value] of entries) if (!existing.has(name)) await keep(name, value);
 }
 
-// Add the entries that this browser lacks. Another key makes way only for one that signs in, so that no link can lock
-// someone out.
+// Add the entries that this browser lacks. Another key makes way only for a member's or an applicant's, so that no link
+// can lock someone out.
 // confirmDeletion: throws if someone still needs the stored key or words.
 /** @param {[string, any][]} entries @param {() => Promise<void>} confirmDeletion */
 export async function storeArrivedEntries(entries, confirmDeletion) {
@@ -24,7 +24,7 @@ export async function storeArrivedEntries(entries, confirmDeletion) {
   const isOccupied = (await kept("device")) || (await kept("words"));
   if (isOccupied && !(await isStoredKey(device))) {
     await confirmDeletion();
-    await signIn(device);
+    await signIn(device).catch((error) => error.rule === "asked" || Promise.reject(error));
     await clear();
   }
   await storeMissing(entries.filter(([name]) => isPersonal(name)));

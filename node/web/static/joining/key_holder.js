@@ -16,24 +16,27 @@ async function listAskedMemberships(device) {
 /** @type {(device: Key, memberships: string[]) => Promise<boolean>} */
 const hasAskedFor = async (device, memberships) => (await listAskedMemberships(device)).some((one) => memberships.includes(one));
 
-// A server that is being restored may not know such a key yet.
+// Return in how many councils a key has acted here. A server that is being restored may lack some of them.
 /** @param {Key} device */
-const hasSignedIn = async (device) => Boolean(await kept(`councils ${personText(device.publicKey)}`));
+const countCouncils = async (device) => ((await kept(`councils ${personText(device.publicKey)}`)) ?? []).length;
 
-// Return the hall's reply to this browser's key, or null if there is none without a PIN. Only a member's key gets a
-// reply without a `rule`.
+// Return the hall's reply to a key. Only a member's gets one without a `rule`.
+/** @param {Key} device */
+export const askAbout = (device) => signIn(device).catch((error) => (error.status === 403 ? error : Promise.reject(error)));
+
+// Return that for this browser's key, or null if there is none without a PIN.
 export async function askAboutKey() {
   const stored = await kept("device");
   if (!stored || stored.shut) return null;
-  return signIn(stored).catch((error) => (error.status === 403 ? error : Promise.reject(error)));
+  return askAbout(stored);
 }
 
 // Return whether no one needs the stored key, given the hall's reply to it: it was revoked, or has never been used.
 /** @param {{ rule?: string }} reply */
 export async function isSpare(reply) {
-  if (reply.rule !== "stranger") return reply.rule === "standing";
   const stored = await kept("device");
-  if ((await kept("words")) || (await hasSignedIn(stored))) return false;
+  if (reply.rule === "standing") return (await countCouncils(stored)) <= 1;
+  if (reply.rule !== "stranger" || (await kept("words")) || (await countCouncils(stored))) return false;
   return (await listAskedMemberships(stored)).length === 0;
 }
 
@@ -52,18 +55,19 @@ export async function warnOnce(form, warning) {
 }
 
 // Return whose key this browser has without a PIN: another "member", an "applicant", or null for the user's own, a spare
-// one, and none. A member is "unknown" if the hall lacks her council, or if its response to her new words was lost.
+// one, and none. A member is "unknown" if the hall lacks her council, or if nothing here says whose waiting phone this is.
 // memberships: those of the user; a newcomer has none. Another member whose new phone or new words wait to be confirmed
 // then counts as an applicant. Omit them while it is not known who the user is.
 /** @param {string[]} [memberships] */
 async function findKeyHolder(memberships) {
   const reply = await askAboutKey();
-  if (!reply || reply.rule === "standing") return null;
+  if (!reply || (await isSpare(reply))) return null;
   if (!reply.rule) return memberships?.some((one) => reply.memberships.includes(one)) ? null : "member";
-  if (reply.rule === "asked" && !reply.returns) return "applicant";
+  // A key with a check code waits for new words. Adding it as a phone would end that request.
+  if (reply.rule === "standing" || reply.code || (reply.rule === "asked" && !reply.returns)) return "applicant";
   const stored = await kept("device");
   if (!memberships || (await hasAskedFor(stored, memberships))) return null;
-  if (reply.rule === "stranger" && (await hasSignedIn(stored))) return "unknown";
+  if (reply.rule === "stranger" && (await countCouncils(stored))) return "unknown";
   if ((await listAskedMemberships(stored)).length) return "applicant";
   return reply.rule === "asked" ? "unknown" : null;
 }
@@ -87,7 +91,8 @@ export async function confirmKeyFor(form, person, memberships) {
   await protectOtherWords(form, person);
   const stored = await kept("device");
   if (!stored || (await kept("words"))) return false;  // any words are this person's
-  if (await hasAskedFor(stored, memberships)) return false;  // it is hers, even if it also waits to join another council
+  const isHers = await hasAskedFor(stored, memberships);  // even if it also waits to join another council
+  if (isHers && !(await askAboutKey())?.code) return false;
   return confirmReplacement(form, memberships);
 }
 
@@ -100,11 +105,13 @@ export async function confirmDeletion(form) {
   if (reply && !(await isSpare(reply))) await warnOnce(form, "applicant");
 }
 
-const formsWithWords = new WeakSet();
+const wordsOwners = new WeakMap();
+/** @param {HTMLFormElement} form */
+const readName = (form) => new FormData(form).get("name");
 
 // Record that the stored words are those of the form's user, who is then not asked about them after a failed press.
 /** @param {HTMLFormElement} form */
-export const noteOwnWords = (form) => void formsWithWords.add(form);
+export const noteOwnWords = (form) => void wordsOwners.set(form, readName(form));
 
 // Like `confirmReplacement`, for a key that the hall does not know, and a form that goes on with its stored words.
 // Those may be of a request that someone else has withdrawn.
@@ -112,7 +119,7 @@ export const noteOwnWords = (form) => void formsWithWords.add(form);
 export async function confirmUnknownKey(form, memberships) {
   const stored = await kept("device");
   if (stored?.shut || !(await kept("words"))) return confirmReplacement(form, memberships);
-  if (formsWithWords.has(form) || (stored && (await hasAskedFor(stored, memberships)))) return false;
+  if (wordsOwners.get(form) === readName(form) || (stored && (await hasAskedFor(stored, memberships)))) return false;
   showWordsLink(form);
   await warnOnce(form, "member");
   return false;

@@ -67,9 +67,9 @@ async function knock(digits, { name, person, memberships }) {
   knockForm.hidden = false;
   show();
   onSubmit(knockForm, async (statusLine) => {
-    const { confirmKeyFor, warnOnce } = await import("./key_holder.js");  // too large for every sign-in
+    const { askAbout, confirmKeyFor, warnOnce } = await import("./key_holder.js");  // too large for every sign-in
     const present = await kept("device");  // someone may have signed in or out since the page was loaded
-    const holder = present && (await signIn(present).catch((error) => (error.status === 403 ? error : Promise.reject(error))));
+    const holder = present && (await askAbout(present));
     if (holder?.done) {
       // One person can have other recovery words in the terminal than in the browser.
       await warnOnce(knockForm, "member");
