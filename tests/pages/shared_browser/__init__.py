@@ -1,0 +1,1 @@
+"""Three people use one real browser in seeded orders, and laws say whether each kept her own keys and words."""

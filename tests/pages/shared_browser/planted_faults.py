@@ -1,0 +1,21 @@
+"""Faults that the laws have to find. Each changes a script on its way to the browser."""
+
+import re
+
+FAULTS = {
+    "no question about the user": (r'warnOnce\(form, "member"\)', "null"),
+    "silent renewal": (r'warnOnce\(form, "working"\)', "null"),
+    "answers outlast sign-out": (r"\(said\|", "("),
+    "no question for a PIN": (r"pinForm\.hidden = false;", ""),
+}
+"""Name -> a pattern in the scripts, and what replaces it."""
+
+
+def plant_fault(context, name):
+    pattern, replacement = FAULTS[name]
+
+    def serve_changed(route):
+        response = route.fetch()
+        route.fulfill(response=response, body=re.sub(pattern, replacement, response.text()))
+
+    context.route("**/static/**/*.js", serve_changed)

@@ -1,0 +1,50 @@
+"""People who share a browser keep their own keys and words in any order, and the laws notice if they do not."""
+
+from contextlib import suppress
+
+import pytest
+
+from tests.pages.halls import run_hall
+from tests.support.harness.repetitions import repetitions
+
+from .laws import BrokenLaw, KnownFault
+from .orders import parse_order
+from .play import begin_story
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def hall(tmp_path_factory):
+    with run_hall(tmp_path_factory.mktemp("hall") / "home") as running:
+        yield running
+
+
+@pytest.mark.parametrize("seed", repetitions(range(20), quick=0, long=3))
+def test_a_random_order_keeps_the_laws(browser, hall, seed):
+    # An order ends where it meets one of the laws' two exceptions.
+    with begin_story(browser, hall, write_diary=print) as story, suppress(KnownFault):
+        story.play_seed(seed)
+    assert story.count_claims()
+
+
+@pytest.mark.parametrize(
+    ("fault", "law", "order"),
+    [
+        ("no question about the user", "apart", "Annika apply mill, Bruno apply ash"),
+        ("silent renewal", "kept", "Annika apply, Annika grant, Annika write_down, Annika renew"),
+        ("answers outlast sign-out", "signed out", "Annika apply pin, Annika grant, Annika sign_out"),
+        ("no question for a PIN", "reachable", "Annika apply pin, Annika grant, Annika pause, Annika sign_in"),
+    ],
+)
+def test_the_laws_find_a_planted_fault(browser, hall, fault, law, order):
+    with begin_story(browser, hall, write_diary=print) as story:
+        story.play(parse_order(order))
+    with begin_story(browser, hall, fault, print) as story, pytest.raises(BrokenLaw) as broken:
+        story.play(parse_order(order))
+    assert broken.value.law == law
+
+
+def test_repeating_an_application_whose_words_are_on_paper_is_a_known_fault(browser, hall):
+    with begin_story(browser, hall, write_diary=print) as story, pytest.raises(KnownFault, match="on paper"):
+        story.play(parse_order("Annika apply lose, Annika write_down, Annika press"))
