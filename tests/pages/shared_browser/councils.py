@@ -71,7 +71,7 @@ class Councils:
         else:
             self._say(claim.council, "device.enrol", _read_enrolment(claim))
         self._wait(lambda: claim.device in self._list_devices(claim))
-        claim.state = "granted"
+        claim.note_granted()
 
     def wait_until_left(self, claim):
         self._wait(lambda: not self._list_devices(claim))
@@ -95,9 +95,9 @@ class Councils:
         person = format_did_key(self._carmen.key)
         (member,) = [one for one in self._ask("mill", "roll") if one["person"] == person]
         (device,) = member["devices"]
-        self._record.claims.append(
-            Claim("Carmen", "apply", "mill", member["membership"], device, person, {}, True, "granted")
-        )
+        claim = Claim("Carmen", "apply", "mill", member["membership"], device, person, {})
+        claim.note_granted()
+        self._record.claims.append(claim)
         self._record.papers[person] = seed_to_words(self._carmen.seed)
 
     def _decide(self, claim, effect):

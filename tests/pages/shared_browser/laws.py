@@ -46,6 +46,8 @@ def check_shown_words(record, who, key, claim):
         raise KnownFault("a repeated application whose words are on paper")
     if first is None or (claim and claim.person != key):
         raise BrokenLaw("words", f"{who} is shown words that do not restore her membership")
+    if claim and claim.kind == "apply" and _has_used_device(record, claim):
+        raise BrokenLaw("words", f"{who} is shown the words of an application that cannot be granted")
     if claim and claim.kind == "renew" and (first.kind != "renew" or first.state != "open"):
         raise BrokenLaw("words", f"{who} asked for new words, and is shown earlier ones")
 
@@ -91,6 +93,12 @@ def check_reachable(record, who, holdings, screen):
 
 def _is_unanswered_and_withdrawn(claim):
     return claim.kind == "apply" and claim.state == "withdrawn" and not claim.is_answered
+
+
+def _has_used_device(record, claim):
+    """Return whether the council has had a claim's device key for another membership. It takes no key twice."""
+    others = [one for one in record.claims if one.council == claim.council and one.membership != claim.membership]
+    return any(one.device == claim.device and one.was_granted for one in others)
 
 
 def _is_announced(claim, who, accepted):

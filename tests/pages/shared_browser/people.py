@@ -127,7 +127,7 @@ class People:
         tab, screen = self._enter(step.who)
         holdings = self.read_holdings(step.who)
         devices = [one.device for one in self._record.list_claims(step.who, "granted") if one.council == step.council]
-        paper = None if holdings.open_words else self._record.papers.get(claim.person)
+        paper = None if holdings.open_words else self._record.papers.get(claim.person)  # Stored words hide the field.
         has_words = paper or holdings.open_words == claim.person
         if self._is_own(step.who, screen) and holdings.open_device in devices and has_words:
             store_hidden_answer(self._page, step.who)
@@ -197,12 +197,12 @@ class People:
         """Open the address, and try each entry with the person's name under "Who are you?". Return tab and screen."""
         holdings = self.read_holdings(who)
         tab = self._open("/")
-        screen = read_screen(tab)
+        screen = _find_door(tab)
         entries = tab.locator("#shared:visible option", has_text=who)
         for index in range(entries.count()):
             if index:
                 tab.goto(self._url)
-                screen = read_screen(tab)
+                screen = _find_door(tab)
             if screen.kind != "door":
                 break
             tab.locator("#who").select_option(entries.nth(index).get_attribute("value"))
@@ -239,6 +239,17 @@ class People:
             tab.locator("#paper .do").click()
         read_screen(tab)
         self._write_diary("writes her words down")
+
+
+def _find_door(tab):
+    """Return the screen at the hall's address. If that is an invitation's form, follow any link to "Who are you?"."""
+    screen = read_screen(tab)
+    link = tab.locator("a[data-pin-sign-in]:visible, [data-pin-sign-in]:visible a")
+    if screen.kind != "form" or not link.count():
+        return screen
+    with tab.expect_navigation(wait_until="commit"):
+        link.click()
+    return read_screen(tab)
 
 
 def _fill_folded(field, text):

@@ -36,6 +36,11 @@ class Claim:
     body: dict
     is_answered: bool = False
     state: str = "open"
+    was_granted: bool = False
+
+    def note_granted(self):
+        self.state = "granted"
+        self.was_granted = True
 
 
 @dataclass
