@@ -129,7 +129,7 @@ class Councils:
 
     def _list_devices(self, claim):
         members = [one for one in self._ask(claim.council, "roll") if one["membership"] == claim.membership]
-        return [device for one in members for device in one["devices"]]
+        return [device for one in members if one["person"] == claim.person for device in one["devices"]]
 
     def _wait(self, is_done):
         Client(load_config(self._hall.node.home)).wait(None, lambda: is_done() or None, PATIENCE / 1000)

@@ -46,10 +46,17 @@ def check_shown_words(record, who, key, claim):
         raise KnownFault("a repeated application whose words are on paper")
     if first is None or (claim and claim.person != key):
         raise BrokenLaw("words", f"{who} is shown words that do not restore her membership")
-    if claim and claim.kind == "apply" and _has_used_device(record, claim):
-        raise BrokenLaw("words", f"{who} is shown the words of an application that cannot be granted")
     if claim and claim.kind == "renew" and (first.kind != "renew" or first.state != "open"):
         raise BrokenLaw("words", f"{who} asked for new words, and is shown earlier ones")
+
+
+def check_grantable(record):
+    """Check that the members can still grant each request whose words were shown. A council takes no key twice."""
+    used = {(one.council, one.device) for one in record.claims if one.was_granted}
+    for claim in record.claims:
+        is_waiting = claim.state == "open" and claim.kind != "type_words"
+        if is_waiting and claim.person in record.readers and (claim.council, claim.device) in used:
+            raise BrokenLaw("words", f"{claim.who} has words whose request ({claim.kind}) can never be granted")
 
 
 def check_nothing_lost(record, before, after, who, accepted):
@@ -93,12 +100,6 @@ def check_reachable(record, who, holdings, screen):
 
 def _is_unanswered_and_withdrawn(claim):
     return claim.kind == "apply" and claim.state == "withdrawn" and not claim.is_answered
-
-
-def _has_used_device(record, claim):
-    """Return whether the council has had a claim's device key for another membership. It takes no key twice."""
-    others = [one for one in record.claims if one.council == claim.council and one.membership != claim.membership]
-    return any(one.device == claim.device and one.was_granted for one in others)
 
 
 def _is_announced(claim, who, accepted):

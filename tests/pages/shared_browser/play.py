@@ -63,6 +63,7 @@ class Story:
         before = self._holdings
         self._holdings = self._people.read_holdings(step.who)
         laws.check_keys_apart(self._record)
+        laws.check_grantable(self._record)
         laws.check_nothing_lost(self._record, before, self._holdings, step.who, self._people.accepted)
 
     def _list_applications(self, who):
