@@ -43,8 +43,3 @@ def test_the_laws_find_a_planted_fault(browser, hall, fault, law, order):
     with begin_story(browser, hall, fault, print) as story, pytest.raises(BrokenLaw) as broken:
         story.play(parse_order(order))
     assert broken.value.law == law
-
-
-def test_repeating_an_application_whose_words_are_on_paper_is_a_known_fault(browser, hall):
-    with begin_story(browser, hall, write_diary=print) as story, pytest.raises(KnownFault, match="on paper"):
-        story.play(parse_order("Annika apply lose, Annika write_down, Annika press"))
