@@ -14,7 +14,7 @@ from playwright.sync_api import sync_playwright
 from tests.pages.halls import launch_chromium, run_hall
 from tests.pages.readiness import wait_before_input
 
-from .laws import BrokenLaw, KnownFault
+from .laws import BrokenLaw
 from .orders import format_order, parse_order
 from .planted_faults import FAULTS
 from .play import LENGTH, Story, begin_story
@@ -60,9 +60,6 @@ def _judge(title, play, story):
     details = "all laws kept"
     try:
         play(story)
-    except KnownFault as error:
-        result = "excepted"
-        details = f"exception: {error}"
     except BrokenLaw as error:
         result = "broken"
         details = f"BROKEN {error}"

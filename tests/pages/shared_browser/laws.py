@@ -1,4 +1,4 @@
-"""The laws that hold after each step. `docs/testing.md` lists them, with their two exceptions."""
+"""The laws that hold after each step. `docs/testing.md` lists them."""
 
 from .storage import format_hidden_answer
 
@@ -9,10 +9,6 @@ class BrokenLaw(AssertionError):
         self.law = law
 
 
-class KnownFault(Exception):
-    """An order has met one of the two exceptions, after which its record no longer says who is who."""
-
-
 def check_keys_apart(record):
     """Check that no device key or person key that the node has taken serves two people."""
     for claim in record.claims:
@@ -20,8 +16,6 @@ def check_keys_apart(record):
             first = record.find_first_claim(key)
             if first.who == claim.who:
                 continue
-            if claim.kind == "apply" and _is_unanswered_and_withdrawn(first):
-                raise KnownFault("words of an unanswered, withdrawn application")
             part = "device key" if key == claim.device else "person key"
             raise BrokenLaw("apart", f"{claim.who} ({claim.kind}) uses the {part} of {first.who} ({first.kind})")
 
@@ -42,8 +36,6 @@ def check_shown_words(record, who, key, claim):
     owner = first.who if first else record.readers.get(key, who)
     if owner != who:
         raise BrokenLaw("words", f"{who} is shown the words of {owner}")
-    if claim and claim.person != key and claim.kind == "apply" and claim.person in record.papers:
-        raise KnownFault("a repeated application whose words are on paper")
     if first is None or (claim and claim.person != key):
         raise BrokenLaw("words", f"{who} is shown words that do not restore her membership")
     if claim and claim.kind == "renew" and (first.kind != "renew" or first.state != "open"):
@@ -96,10 +88,6 @@ def check_reachable(record, who, holdings, screen):
     has_locked_key = any(one.device in holdings.locked for one in record.list_claims(who, "granted"))
     if has_locked_key and screen.kind != "member" and screen.warning not in ("taken", "occupied"):
         raise BrokenLaw("reachable", f"{who} cannot get to her locked key, and sees {screen}")
-
-
-def _is_unanswered_and_withdrawn(claim):
-    return claim.kind == "apply" and claim.state == "withdrawn" and not claim.is_answered
 
 
 def _is_announced(claim, who, accepted):

@@ -31,7 +31,7 @@ class Story:
         self._holdings = self._people.read_holdings(None)
 
     def play(self, steps):
-        """Play those of the steps that are possible. Raise `BrokenLaw` or `KnownFault` at the first that meets one."""
+        """Play those of the steps that are possible. Raise `BrokenLaw` at the first that breaks a law."""
         for step in filter(self._is_possible, steps):
             self._take(step)
 

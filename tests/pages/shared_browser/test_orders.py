@@ -1,13 +1,11 @@
 """People who share a browser keep their own keys and words in any order, and the laws notice if they do not."""
 
-from contextlib import suppress
-
 import pytest
 
 from tests.pages.halls import run_hall
 from tests.support.harness.repetitions import repetitions
 
-from .laws import BrokenLaw, KnownFault
+from .laws import BrokenLaw
 from .orders import parse_order
 from .play import begin_story
 
@@ -22,9 +20,17 @@ def hall(tmp_path_factory):
 
 @pytest.mark.parametrize("seed", repetitions(range(20), quick=0, long=3))
 def test_a_random_order_keeps_the_laws(browser, hall, seed):
-    # An order ends where it meets one of the laws' two exceptions.
-    with begin_story(browser, hall, write_diary=print) as story, suppress(KnownFault):
+    with begin_story(browser, hall, write_diary=print) as story:
         story.play_seed(seed)
+    assert story.count_claims()
+
+
+@pytest.mark.parametrize(
+    "order", ["Carmen apply ash, Carmen renew mill", "Carmen renew, Carmen write_down, Carmen type_words, Carmen grant"]
+)
+def test_new_words_stay_apart_from_a_members_other_requests(browser, hall, order):
+    with begin_story(browser, hall, write_diary=print) as story:
+        story.play(parse_order(order))
     assert story.count_claims()
 
 
