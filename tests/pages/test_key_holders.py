@@ -137,9 +137,11 @@ def test_new_words_are_new_and_cost_the_working_key_only_after_a_warning(phones,
     press(phone, "Yes, it’s me")
     expect(phone.get_by_text("you cannot vote on this phone until")).to_be_visible()
     assert read_key(phone) == old_key
+    phone.evaluate(KEEP, ["above valley", "his key as a delegate"])
     press(phone, "Yes, it’s me")
     assert read_words(phone) != old_words
     assert read_key(phone) != old_key
+    assert "his key as a delegate" in dump_storage(phone)
 
 
 def test_moot_hall_asks_before_it_adds_the_key_of_someone_who_is_signed_in(phones, hall):
@@ -246,6 +248,24 @@ def test_a_repeated_request_shows_no_second_words_once_the_first_are_on_paper(ph
     press(phone, "Ask to join")
     expect(phone.get_by_role("heading", name=f"Thank you, {name}.")).to_be_visible()
     assert not has_words(phone)
+
+
+@pytest.mark.parametrize(("name", "pin"), [("Pia", ""), ("Rita", "1618")])
+def test_a_refused_request_leaves_no_words_and_no_name(phones, hall, name, pin):
+    late = phones.new()
+    fill_in_invitation(late, hall, f"Late {name}")
+    late.get_by_text("Other people use this computer too").click()
+    late.get_by_label("Choose a 4-digit PIN").fill(pin)
+    first = phones.new()
+    first.context.add_cookies(late.context.cookies())
+    first.goto(late.url)
+    first.get_by_label("Your name").fill(name)
+    press(first, "Ask to join")
+    read_words(first)
+    press(late, "Ask to join")
+    expect(late.locator("#join:not([aria-busy])")).to_contain_text("Someone has already asked to join")
+    assert not has_words(late)
+    assert name not in dump_storage(late)
 
 
 def test_a_member_is_asked_before_she_uses_the_key_of_a_council_that_the_hall_lacks(phones, hall):

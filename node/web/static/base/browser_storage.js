@@ -156,14 +156,14 @@ export const names = () => transact("readonly", (store) => store.getAllKeys());
 // report success but return nothing. The key is then stored as bytes.
 // isRevoked: whether the hall says that the stored key was revoked. Such a key can never be enrolled again, so it is
 // replaced.
-export async function ownDevice(isRevoked = false) {
+// isAnothers: whether that key is someone else's, who can then no longer sign out. Her answers and drafts go with it.
+export async function ownDevice(isRevoked = false, isAnothers = false) {
   const stored = await kept("device");
   // On a shared computer, the stored key is the previous user's, who can sign in again with their PIN (pin_lock.js).
   if (stored?.shut) await clear();
   else if (stored && !isRevoked) return stored;
   const device = await settle([newKey, () => slowKey(crypto.getRandomValues(new Uint8Array(32)))]);
-  // The previous key may have been someone else's, who can no longer sign out. The caller has checked the words.
-  if (stored && !stored.shut) await forgetPersonal((name) => !/^(device|words|left .*)$/.test(name));
+  if (isAnothers) await forgetPersonal((name) => !/^(device|words|left .*)$/.test(name));  // the caller has checked the words
   return device;
 }
 

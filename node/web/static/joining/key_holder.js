@@ -16,6 +16,14 @@ async function listAskedMemberships(device) {
 /** @type {(device: Key, memberships: string[]) => Promise<boolean>} */
 const hasAskedFor = async (device, memberships) => (await listAskedMemberships(device)).some((one) => memberships.includes(one));
 
+// Return whether the stored key is known to be that of someone who has none of these memberships.
+/** @param {string[]} memberships */
+export async function isAnothersKey(memberships) {
+  const stored = await kept("device");
+  const asked = stored ? await listAskedMemberships(stored) : [];
+  return asked.length > 0 && !asked.some((one) => memberships.includes(one));
+}
+
 // Return in how many councils a key has acted here. A server that is being restored may lack some of them.
 /** @param {Key} device */
 const countCouncils = async (device) => ((await kept(`councils ${personText(device.publicKey)}`)) ?? []).length;

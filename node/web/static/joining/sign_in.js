@@ -67,7 +67,7 @@ async function knock(digits, { name, person, memberships }) {
   knockForm.hidden = false;
   show();
   onSubmit(knockForm, async (statusLine) => {
-    const { askAbout, confirmKeyFor, warnOnce } = await import("./key_holder.js");  // too large for every sign-in
+    const { askAbout, confirmKeyFor, isAnothersKey, warnOnce } = await import("./key_holder.js");  // too large for every sign-in
     const present = await kept("device");  // someone may have signed in or out since the page was loaded
     const holder = present && (await askAbout(present));
     if (holder?.done) {
@@ -77,7 +77,8 @@ async function knock(digits, { name, person, memberships }) {
       return home();
     }
     const needsNewKey = await confirmKeyFor(knockForm, { publicKey: parsePerson(person) }, memberships);
-    const device = await ownDevice(needsNewKey || holder?.rule === "standing");  // a revoked key can never be used again
+    const isRevoked = holder?.rule === "standing";  // such a key can never be used again
+    const device = await ownDevice(needsNewKey || isRevoked, await isAnothersKey(memberships));
     await sendProofs(device);
     await wait(device, statusLine, knockForm.dataset.sign);
   });
