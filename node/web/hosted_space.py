@@ -22,7 +22,7 @@ _MAX_DISK_USE: Final = 0.9
 _VOTE_BYTES: Final = 500_000_000
 """The free space on the disk that is reserved for votes and the like, in bytes."""
 _DECIDING_QUOTAS: Final = 2
-"""A council can decide until it has this many times its quota, so that it cannot use up the reserve of all others."""
+"""A council with more than this many times its quota cannot use the disk's reserve, which all others need."""
 _RATIONED_QUOTAS: Final = 1.5
 """Beyond this many times its quota, a council's space is rationed, so that one member cannot stop all votes."""
 _RATION_BYTES: Final = 500_000
@@ -92,15 +92,16 @@ class HostedSpace:
     def check_operation(self, kind: str) -> None:
         """Raise `Refused` if there is no space for another operation of this kind, such as `comment.write`.
 
-        What deciding, moving out and freeing space need may use the disk's reserve, and exceed the quota up to a bound.
+        What deciding, moving out and freeing space need may exceed the quota, and use the disk's reserve up to a bound.
         """
-        if kind in _REMEDY_KINDS:
-            self._check_council_size(_DECIDING_QUOTAS * self._quota + _REMEDY_BYTES)
-        elif _is_for_deciding(kind):
-            self._check_council_size(_DECIDING_QUOTAS * self._quota)
-        elif shutil.disk_usage(self._home).free < _VOTE_BYTES:
+        is_in_reserve = shutil.disk_usage(self._home).free < _VOTE_BYTES
+        is_essential = kind in _REMEDY_KINDS or _is_for_deciding(kind)
+        if is_essential and is_in_reserve:
+            extra = _REMEDY_BYTES if kind in _REMEDY_KINDS else 0
+            self._check_council_size(_DECIDING_QUOTAS * self._quota + extra)
+        elif is_in_reserve:
             raise Refused("host-disk", "The server's disk is full, so it accepts only votes.")
-        else:
+        elif not is_essential:
             self._check_council_size(self._quota)
 
     def reserve(self, councils: Mapping[bytes, Council], envelopes: Iterable[Envelope]) -> None:

@@ -81,7 +81,8 @@ def test_a_full_host_accepts_every_deciding_kind(
     assert not accepted & {"app.say", "ballot.chat", "comment.write", "council.found", "proposal.open", "talk.like"}
 
 
-def test_every_kind_has_a_bound_and_freeing_space_stops_last(tmp_path: Path) -> None:
+def test_the_reserve_has_a_bound_and_freeing_space_stops_last(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("shutil.disk_usage", lambda _: DiskUsage(GB // 10))
     assert list_accepted(tmp_path, 401) == {"council.uninvite", "device.revoke", "node.revoke", "talk.erase"}
     assert list_accepted(tmp_path, 411) == set()
 
@@ -118,6 +119,27 @@ async def test_members_vote_on_a_full_server(tmp_path: Path, monkeypatch: pytest
         world.say(ada, "quick.say", {"ask": question, "says": [[0, "yes"]]}, (question,), deps=(question,))
         status, reply = await pages.press(ada, "//operations", wire(world.said[-1]))
         assert (status, reply["state"]) == (200, "accepted")
+
+
+@pytest.mark.trio
+async def test_the_others_can_remove_a_member_whose_computer_has_filled_the_space(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    save_hosted_room(tmp_path, HostedRoom("https://abcdefghjk.valley.test", HostNotice("Valley")))
+    monkeypatch.setattr("node.web.hosted_space._MAX_COUNCIL_BYTES", 300_000)
+    world = found_council()
+    motion = world.move(ADA, {"kind": "remove", "membership": world.council.head.persons()[BEN.key]})
+    comment = {"on": world.council.id, "text": 0}
+
+    def write(who: Person, text: str) -> bytes:
+        return wire(world.draft(who.device_seed(), "comment.write", comment, contents=(attachment(text),)))
+
+    async with open_pages(tmp_path, world) as pages:
+        for number in range(15):
+            await pages.node.service.submit([write(BEN, f"{number:060000}")], BEN.node)
+        assert (await pages.press(CYD, "//operations", write(CYD, "Stop it.")))[1]["rule"] == "host-space"
+        assent = world.draft(CYD.device_seed(), "motion.assent", {"motion": motion}, (motion,))
+        assert (await pages.press(CYD, "//operations", wire(assent)))[1].get("state") == "accepted"
 
 
 @pytest.mark.trio
