@@ -26,9 +26,14 @@ def test_a_random_order_keeps_the_laws(browser, hall, seed):
 
 
 @pytest.mark.parametrize(
-    "order", ["Carmen apply ash, Carmen renew mill", "Carmen renew, Carmen write_down, Carmen type_words, Carmen grant"]
+    "order",
+    [
+        "Carmen apply ash, Carmen renew mill",
+        "Carmen renew, Carmen write_down, Carmen type_words, Carmen grant",
+        "Bruno apply mill pin, Bruno grant, Annika apply ash pin, Bruno write_down",
+    ],
 )
-def test_new_words_stay_apart_from_a_members_other_requests(browser, hall, order):
+def test_words_stay_apart_from_other_requests_and_sessions(browser, hall, order):
     with begin_story(browser, hall, write_diary=print) as story:
         story.play(parse_order(order))
     assert story.count_claims()
