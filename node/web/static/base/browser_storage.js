@@ -38,7 +38,7 @@ function openDatabase(name, store) {
 
 // Transactions that overlap or follow each other at once share a connection, since a page begins with dozens of them.
 // It is closed as soon as it is idle, or has failed: Safari breaks connections that stay open in the background.
-const connections = new Map();
+const connections = (globalThis[Symbol.for("connections")] ??= new Map());  // scripts that are loaded later share them
 function connect(name, store) {
   if (!connections.has(name)) connections.set(name, { opening: openDatabase(name, store), users: 0 });
   const connection = connections.get(name);
