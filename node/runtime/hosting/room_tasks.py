@@ -44,15 +44,18 @@ class RoomTasks:
         """When a member last used the council (s)."""
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
-        """Mark a hosted council as in use when operations arrive from other nodes.
+        """Mark a hosted council as in use if one of these new operations shows that it is."""
+        if any(self._shows_use(arrival) for arrival in arrivals):
+            self.used = self._node.service.clock() // 1000
 
-        This server may count the votes of a council although no one opens its pages here.
-        """
+    def _shows_use(self, arrival: StoredOperation) -> bool:
+        """Return whether an operation shows that people need this server, even if no one opens its pages."""
         service = self._node.service
-        for council in {arrival.council for arrival in arrivals if arrival.source is not None}:
-            head = service.councils[council].head
-            if any(teller.node == service.node for teller in head.tellers):
-                self.used = service.clock() // 1000
+        council = service.councils[arrival.council]
+        if arrival.source is None:
+            # Programs sign with a member's device key. What this node writes by itself has no membership.
+            return council.membership_of(arrival.id) is not None
+        return any(teller.node == service.node for teller in council.head.tellers)
 
     def prepare_rescue(self) -> None:
         """Wait for the copies of phones, within the host's limits, if the folder was created for that."""

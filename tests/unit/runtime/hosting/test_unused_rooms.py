@@ -49,9 +49,23 @@ async def test_writing_on_a_members_own_computer_counts_as_use(tmp_path: Path) -
     proposal = world.proposal(ADA)
     async with open_pages(tmp_path, world) as pages:
         tasks = build_overdue_tasks(pages)
-        tasks.handle_saved([StoredOperation(world.council.id, proposal, wire(world.said[-1]), None)])
-        assert tasks.is_removable(), "the room also writes by itself"
         tasks.handle_saved([StoredOperation(world.council.id, proposal, wire(world.said[-1]), ADA.node)])
+        assert not tasks.is_removable()
+
+
+async def test_a_program_that_posts_to_the_host_counts_as_use(tmp_path: Path) -> None:
+    world = World()
+    proposal = world.proposal(ADA)
+    by_member = StoredOperation(world.council.id, proposal, wire(world.said[-1]), None)
+    merge = world.draft(world.teller.seed, "merge", {})
+    by_teller = StoredOperation(world.council.id, merge.operation.id, wire(merge), None)
+    async with open_pages(tmp_path, world) as pages:
+        await pages.node.service.submit([by_teller.envelope])
+        assert by_teller.id in pages.node.service.councils[world.council.id]
+        tasks = build_overdue_tasks(pages)
+        tasks.handle_saved([by_teller])
+        assert tasks.is_removable(), "the room also writes by itself"
+        tasks.handle_saved([by_member])
         assert not tasks.is_removable()
 
 
