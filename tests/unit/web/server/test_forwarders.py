@@ -19,9 +19,13 @@ NAME = "mill.localhost"
 
 
 @pytest.fixture(scope="module")
-def forwarder(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
+def home(tmp_path_factory: pytest.TempPathFactory) -> Home:
+    return Home(tmp_path_factory.mktemp("forwarders") / "laptop")
+
+
+@pytest.fixture(scope="module")
+def forwarder(home: Home) -> Iterator[Browser]:
     """A program of the node's own user. The node has a public name, but no certificate."""
-    home = Home(tmp_path_factory.mktemp("forwarders") / "laptop")
     with home.config.settings_path.open("a") as settings:
         settings.write(f'hall = "{NAME}"\n')
     node = NodeProcess("Laptop", home.path)
@@ -41,6 +45,12 @@ def test_an_administrators_forwarder_serves_the_public_name_only_with_the_header
         assert "look like the server’s administrator" in refused.said
         assert "X-Forwarded-For" in refused.said
         assert forwarder.ask(method, path, body, **headers, x_forwarded_for="127.0.0.2").status == 200
+
+
+def test_the_refusal_of_a_forwarder_is_logged_once(forwarder: Browser, home: Home) -> None:
+    for _ in range(2):
+        assert forwarder.ask("GET", "/check", host=NAME).status == 421
+    assert home.config.log_path.read_text().count("X-Forwarded-For") == 1
 
 
 def test_the_owner_still_sets_up_the_node_through_one_forwarded_port(forwarder: Browser) -> None:
