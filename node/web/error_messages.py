@@ -254,6 +254,9 @@ REFUSAL_MESSAGES: Final = {
         "Your files take up all the space each member has here. Delete one, or send this without a file."
     ),
     "store": gettext_noop("The server has stopped because its disk is full or failing. Tell the administrator."),
+    "not-administrator": gettext_noop(
+        "Only an administrator can do this, in a browser on the computer that runs Folkmoot. To become one, see “Add an administrator” in the guide “Install Folkmoot”."
+    ),
     "stranger": gettext_noop("Sign in first, or ask a member for an invitation."),
     "ticket": _INVALID_INVITATION,
     "ticket-checksum": _INVALID_INVITATION,

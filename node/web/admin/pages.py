@@ -43,7 +43,7 @@ from node.views.schemas.ways import WaysAsked
 from node.web.admin.doctor_messages import DoctorMessage, build_doctor_messages
 from node.web.admin.restored_backup import list_newer_copies
 from node.web.admin.restored_backup import list_restored_councils as back_here
-from node.web.admin.setup_access import get_local_user, may_set_up
+from node.web.admin.setup_access import get_administrator, get_local_user, may_set_up
 from node.web.admin.start_over import can_start_over
 from node.web.auth.local_users import find_request_user, is_administrator, save_administrator
 from node.web.cookies import BrowserRequest
@@ -115,12 +115,6 @@ class CreatedBackup(msgspec.Struct, frozen=True):
     address: str
 
 
-def _check_administrator(hall: Hall, request: BrowserRequest) -> None:
-    """Raise `AccessDenied` unless the request comes from an administrator of this computer."""
-    if not is_administrator(find_request_user(request.scope), hall.local.config.hall_path):
-        raise AccessDenied
-
-
 def _get_first_user(hall: Hall, request: BrowserRequest) -> int:
     """Return the Unix user id of the local user who sends a request, while this node has no council yet.
 
@@ -184,7 +178,7 @@ def show_restore_page(hall: HallDependency, request: BrowserRequest) -> Response
 @post("/keeper/look", status_code=200)
 async def check_node(hall: HallDependency, request: BrowserRequest) -> NodeReport:
     """Run the checks of `moot doctor` on this computer, and return what they find."""
-    _check_administrator(hall, request)
+    get_administrator(hall, request)
     process = await _run_moot(hall, "doctor", "--json")
     if not process.stdout:
         _refuse_if_updated()
@@ -246,7 +240,7 @@ def _choose_port_button(reach: ReachAnswer) -> str:
 @post("/keeper/port", status_code=200)
 async def set_port(hall: HallDependency, request: BrowserRequest, data: JSONBody[PortAsked]) -> Accepted:
     """Allow or forbid asking the router to open a port for other computers."""
-    _check_administrator(hall, request)
+    get_administrator(hall, request)
     if hall.local.reach is None:
         raise AccessDenied
     await hall.local.reach.answer_port_question(open_port=data.open)
@@ -256,7 +250,7 @@ async def set_port(hall: HallDependency, request: BrowserRequest, data: JSONBody
 @post("/keeper/stays-on", status_code=200, sync_to_thread=False)
 def answer_stays_on(hall: HallDependency, request: BrowserRequest, data: JSONBody[StaysOnAsked]) -> Accepted:
     """Offer this computer as a teller of federations, or take that back."""
-    _check_administrator(hall, request)
+    get_administrator(hall, request)
     set_stays_on(hall.local.service, data.stays_on)
     return Accepted()
 
@@ -267,7 +261,7 @@ def confirm_clock(hall: HallDependency, request: BrowserRequest, data: JSONBody[
 
     An answer that arrives too late has no effect, and the page asks again.
     """
-    _check_administrator(hall, request)
+    get_administrator(hall, request)
     if abs(hall.local.clock() - data.shown) < _MAX_CONFIRMATION_AGE_MS:
         for council in hall.local.list_doubted_councils():
             hall.local.teller.resume_signing(council)
@@ -280,7 +274,7 @@ async def use_gateway(hall: HallDependency, request: BrowserRequest, data: JSONB
 
     Also get a certificate for the host name that the gateway lends to this computer. This can take two minutes.
     """
-    _check_administrator(hall, request)
+    get_administrator(hall, request)
     if hall.local.gate_client is None:
         raise AccessDenied
     await hall.local.gate_client.use(data.text)
@@ -295,7 +289,7 @@ def _format_backup_date(hall: Hall, language: Language) -> str:
 @post("/keeper/backup", status_code=200)
 async def create_backup(hall: HallDependency, request: BrowserRequest) -> CreatedBackup:
     """Back up this node with `moot backup` to a temporary file, and return the address for downloading it."""
-    _check_administrator(hall, request)
+    get_administrator(hall, request)
     _delete_backup(hall)
     folder = Path(tempfile.mkdtemp(prefix="folkmoot-", dir=_TEMPORARY_FOLDER))
     hall.storage.backup_file = folder / "folkmoot.backup"
@@ -312,7 +306,7 @@ def download_backup(hall: HallDependency, request: BrowserRequest, name: FromPat
 
     name: the last part of the address that `create_backup` returned.
     """
-    _check_administrator(hall, request)
+    get_administrator(hall, request)
     file = hall.storage.backup_file
     if file is None or file.parent.name != name:
         raise AccessDenied

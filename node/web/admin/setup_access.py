@@ -13,7 +13,7 @@ from node.web.auth.local_users import (
     save_administrator,
 )
 from node.web.cookies import BrowserRequest
-from node.web.visits import AccessDenied, Hall
+from node.web.visits import Hall, NotAdministrator
 
 
 def may_set_up(hall: Hall, user: int | None) -> bool:
@@ -44,20 +44,31 @@ def _is_in_use(hall: Hall) -> bool:
 
 
 def get_local_user(hall: Hall, request: BrowserRequest) -> int:
-    """Return the id of the local user who sends a request. Raise `AccessDenied` unless they may set up this node."""
+    """Return the id of the local user who sends a request.
+
+    Raise `NotAdministrator` unless they may set up this node.
+    """
     user = find_request_user(request.scope)
     if user is None or not may_set_up(hall, user):
-        raise AccessDenied
+        raise NotAdministrator
+    return user
+
+
+def get_administrator(hall: Hall, request: BrowserRequest) -> int:
+    """Return the id of the local user who sends a request. Raise `NotAdministrator` unless they are one."""
+    user = find_request_user(request.scope)
+    if user is None or not is_administrator(user, hall.local.config.hall_path):
+        raise NotAdministrator
     return user
 
 
 def claim_node(hall: Hall, user: int) -> None:
-    """Make `user` an administrator. Raise `AccessDenied` if the node became someone else's while the request waited.
+    """Make `user` an administrator. Raise `NotAdministrator` if the node became someone else's in the meantime.
 
     Call this with `first_council_lock` held, before storing anything else. Otherwise an interrupted request would leave
     a node in use, on which its sender could neither repeat nor withdraw it.
     """
     if not may_set_up(hall, user):
-        raise AccessDenied
+        raise NotAdministrator
     if not hall.service.councils:  # Otherwise `user` is one already, and must not replace the council's founder.
         save_administrator(hall.local.config.hall_path, user)

@@ -14,9 +14,10 @@ from node.engine.home.replace_home import (
 )
 from node.errors import Refused
 from node.views.schemas import Accepted
+from node.web.admin.setup_access import get_administrator
 from node.web.auth.local_users import find_request_user, is_administrator, save_administrator
 from node.web.cookies import BrowserRequest
-from node.web.visits import AccessDenied, Hall, HallDependency
+from node.web.visits import Hall, HallDependency
 
 
 def is_founder_alone(hall: Hall) -> bool:
@@ -47,9 +48,7 @@ async def reset_home(hall: HallDependency, request: BrowserRequest) -> Accepted:
     The node then restarts at once, with new keys and without a council.
     """
     config = hall.local.config
-    user = find_request_user(request.scope)
-    if user is None or not is_administrator(user, config.hall_path):
-        raise AccessDenied
+    user = get_administrator(hall, request)
     async with hall.storage.first_council_lock:
         if not can_start_over(hall, request):
             raise Refused("not-alone", "Others have already joined this council, so it is theirs too.")

@@ -71,7 +71,8 @@ export async function call(path, body, type = "application/json", method = "POST
   });
   if (response.ok) return reply;
   // If the session ended while the page was open, sign in again without asking the user.
-  const device = response.status === 403 && mayRetry && !SESSIONLESS_PATHS.includes(path) && (await kept("device"));
+  const lacksSession = response.status === 403 && reply.rule !== "not-administrator";
+  const device = lacksSession && mayRetry && !SESSIONLESS_PATHS.includes(path) && (await kept("device"));
   if (!device) throw Object.assign(new Error(reply.message ?? response.statusText), { status: response.status, rule: reply.rule });
   await signIn(device, challengeOf(response));
   return call(path, body, type, method, { ...options, mayRetry: false });

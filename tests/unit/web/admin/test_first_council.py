@@ -154,6 +154,13 @@ def test_requests_from_other_origins_hosts_and_proxies_are_refused(empty: tuple[
         assert "Only an administrator of this computer" in browser.ask("GET", "/", **{name: "192.0.2.1"}).said
 
 
+@pytest.mark.parametrize("path", ["/begin/draft", "/begin/taken-back", "/keeper/again"])
+def test_a_form_for_administrators_says_why_it_refuses_others(empty: tuple[RunningNode, Browser], path: str) -> None:
+    status, reply = empty[1].ask("POST", path, ASKED, via="proxy")
+    assert (status, reply["rule"]) == (403, "not-administrator")
+    assert "Add an administrator" in reply["message"]
+
+
 @needs_root
 @pytest.mark.parametrize("host", ["127.0.0.1", "::1"])
 def test_a_proxy_without_forwarding_headers_cannot_found_a_council(
