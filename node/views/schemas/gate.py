@@ -107,11 +107,13 @@ class LeaveAsked(Answer, frozen=True):
     last: whether to give up a name even if it is the only one.
     meeting: whether to give up a name that is only a meeting point for nodes, instead of one with pages.
     name: the meeting point to give up, instead of the oldest name.
+    keep_certified: whether to refuse, with the rule `gate-uncertified`, if only the oldest name has a certificate.
     """
 
     last: bool = False
     meeting: bool = False
     name: str | None = None
+    keep_certified: bool = False
 
 
 class LookAnswer(Answer, frozen=True):

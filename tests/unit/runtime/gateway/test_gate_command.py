@@ -1,12 +1,20 @@
 """Tests of `moot gate` when something is wrong: each error says what to do, and no remote computer is asked."""
 
 from collections.abc import Iterator
+from pathlib import Path
 
+import msgspec
 import pytest
 
+from node.runtime.demo.village import free_ports
 from node.runtime.gateway.invitation import GatewayInvitation, format_invitation
+from node.runtime.gateway.lease import NameLease
 from node.support import private_files
+from tests.network.loopback_gates import lead_names_here
+from tests.support.councils.small_councils import Teller
 from tests.support.nodes.homes import RunningNode, run_in_thread
+from tests.support.services.tls_certificates import create_certificate
+from tests.walkthroughs.terminal import Step, Terminal
 
 LINE = format_invitation(GatewayInvitation(bytes(32), 4747, "mill.gate.test", bytes(16)))
 
@@ -44,3 +52,33 @@ def test_invalid_invitation_is_refused_before_any_request(here: RunningNode) -> 
 def test_gate_leave_fails_without_a_gateway(here: RunningNode) -> None:
     done = here.home.moot("gate", "leave")
     assert (done.code, done.err) == (1, "moot: This hall does not use a gate.\n")
+
+
+@pytest.fixture
+def moving(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[RunningNode]:
+    """A node whose old name has a certificate, and whose new name has none. Their gateway is off."""
+    lead_names_here(tmp_path, monkeypatch)
+    hall = tmp_path / "home" / "hall"
+    node_port, phone_port = free_ports(2)
+    leases = [NameLease(Teller("gate").node, node_port, f"{name}.gate.test:{phone_port}") for name in ("old", "new")]
+    private_files.write(hall / "gate.json", msgspec.json.encode({"edition": 1, "holds": {"loans": leases}}))
+    private_files.create_folder(hall / "gates")
+    create_certificate(hall / "gates" / "old.gate.test", "old.gate.test")
+    with run_in_thread(hall.parent) as one:
+        yield one
+
+
+@pytest.mark.slow
+def test_gate_leave_warns_before_it_gives_up_the_only_certificate(moving: RunningNode) -> None:
+    terminal = Terminal(moving.home.path, {})
+    terminal.run(Step("moot gate leave", ["Give up the old address anyway? [y/N]: n"]), 1)
+    assert "The new address new.gate.test" in terminal.screen
+    done = moving.home.moot("gate", "leave", "--json")
+    assert (done.code, done.json["name"].partition(":")[0]) == (0, "old.gate.test")
+    assert "has no certificate yet" in done.err
+
+
+def test_gate_leave_does_not_warn_once_the_new_name_has_a_certificate(moving: RunningNode) -> None:
+    create_certificate(moving.home.config.hall_path / "gates" / "new.gate.test", "new.gate.test")
+    done = moving.home.moot("gate", "leave")
+    assert (done.code, done.err) == (0, "")
