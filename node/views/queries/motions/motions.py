@@ -1,5 +1,6 @@
 """Motions as the API shows them: what they would do, who agreed, and their state."""
 
+from functools import partial
 from typing import Literal
 
 from msgspec.structs import replace
@@ -34,11 +35,15 @@ from protocol.ids import format_did_key, format_operation_id
 
 
 def list_motions(service: CouncilSource, council: Council) -> list[MotionAnswer]:
-    """List all motions: open ones first, then the latest first by their authors' clocks. Twins are listed as one."""
+    """List all motions: open ones first, then the latest first by their authors' clocks. Twins are listed as one.
+
+    A motion that cannot be described is left out, and its error is logged.
+    """
     names = PeopleNames(service, council)
     groups = group_twins(council)
     facts = [fact for fact in council.motions.values() if groups.is_lead(fact.id)]
-    answers = [build_motion_answer(service, council, names, fact) for fact in facts]
+    build_answer = partial(build_motion_answer, service, council, names)
+    answers = service.faults.build_each("features", "a motion", facts, build_answer)
     return sorted(answers, key=lambda answer: (answer.state != "open", -answer.time, answer.motion))
 
 

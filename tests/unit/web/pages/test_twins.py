@@ -6,6 +6,7 @@ import pytest
 
 from node.engine.home.keystore import NodeKeys
 from node.views.messages.json_data import is_same_effect
+from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.people import PeopleNames
 from node.views.messages.status import SHARES_NOTE
 from node.views.pending.registry import list_pending_items
@@ -65,6 +66,26 @@ async def test_twins_are_shown_and_withdrawn_as_one_motion(tmp_path: Path) -> No
             "effective",
             "lapsed",
         ]
+
+
+async def test_a_motion_that_cannot_be_shown_leaves_the_others_listed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    cases = found_five()
+    faulty, sound = (cases.move(BEN, office_effect(name, cases.membership(ADA))) for name in ("Cook", "Gardener"))
+
+    def word_or_fail(*args):
+        if args[-1] == faulty:
+            raise ValueError("no words")
+        return word_effect(*args)
+
+    async with open_pages(tmp_path, cases) as hall:
+        service = hall.hall.service
+        monkeypatch.setattr("node.views.queries.motions.motions.word_effect", word_or_fail)
+        listed = list_motions(service, service.councils[cases.council.id])
+        assert [one.motion for one in listed if one.state == "open"] == [format_operation_id(sound)]
+        assert service.faults.counts.pop("features") == 1
+    assert "a motion: ValueError: no words" in caplog.text
 
 
 async def test_backdated_twins_hide_no_reason(tmp_path: Path) -> None:
