@@ -65,10 +65,21 @@ def test_a_delivered_request_is_neither_corrected_nor_cancelled(hall, laptop):
         ticket, asked = ask_to_join(hall, home, name)
         wait_until(laptop, lambda: all(one["state"] == "delivered" for one in list_joining(laptop)))
         assert "The earlier request stands" in home.sign("--as", name, "join", ticket, "--as-name", "Oak").err
-        done = attempt(home, name, "leave", "-c", asked["council"])
-        assert (done.code, done.out) == (1, "")
-        assert "already have your request" in done.err
-    assert len(list_joining(laptop)) == 1
+    done = attempt(hall, "cleo", "leave", "-c", asked["council"])
+    assert (done.code, done.out) == (1, "")
+    assert "already have your request" in done.err
+
+
+def test_a_computer_stops_waiting_for_an_answer_to_a_delivered_request(hall, laptop):
+    for name in "ben", "cleo":
+        _, asked = ask_to_join(hall, laptop, name)
+    wait_until(laptop, lambda: all(one["state"] == "delivered" for one in list_joining(laptop)))
+    leave = ("leave", "-c", asked["council"])
+    done = attempt(laptop, "ben", *leave)
+    assert (done.code, "no longer waits" in done.out, "cancelled" in done.out) == (0, True, False)
+    assert "can still grant it" in done.err
+    assert attempt(laptop, "cleo", *leave, "--json").json == {"operation": None, "effective": False}
+    assert list_joining(laptop) == []
 
 
 def test_the_library_warns_that_the_earlier_request_stands(hall, caplog):
