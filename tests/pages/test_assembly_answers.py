@@ -79,6 +79,16 @@ def open_last_items(ana: Page, evening: PhoneAssembly) -> None:
     assert evening.house.hall.ask("GET", f"/v1/councils/{evening.council}/ballots/{election}")["question"]["seats"] == 2
 
 
+def check_second_call_is_questioned(ana: Page) -> None:
+    """From an assembly's page, try to call another for the same time, and return to that page."""
+    address = ana.url
+    ana.goto(f"{address.rpartition('/')[0]}/new")
+    ana.get_by_label("Item 1", exact=True).fill("The same again")
+    ana.get_by_role("button", name="Call the assembly").click()
+    expect(ana.get_by_text("An assembly is already planned for that time.")).to_be_visible()
+    ana.goto(address)
+
+
 def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     charter = {
         "rules": [NEWEST_RULES, ASSEMBLY_RULES],
@@ -105,6 +115,7 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         expect(ana.locator(".points > li", has_text="3 of 4 votes")).to_contain_text(ITEMS[3])
         assert find_barriers(ana) == []
         evening = PhoneAssembly(house, warm_moot, ana.url)
+        check_second_call_is_questioned(ana)
         warm_moot.clock.reach(begins)
         enter_proxy_from_letter(ana, evening)
         ana.goto(evening.address)

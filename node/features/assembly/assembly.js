@@ -8,6 +8,7 @@ import { parseOperation, unhex } from "./ids.js";
 import { findLetter, keyOfCode, unlockCode } from "./letter_keys.js";
 import { cleanAgenda } from "./pasted_agendas.js";
 import { offerUndo } from "./pasted_lists.js";
+import { warnOfSameStart } from "./same_start.js";
 import { call } from "./submit_operation.js";
 import { oneLine, splitList } from "./typed_text.js";
 
@@ -115,6 +116,7 @@ export function followAgenda(_, form) {
 export async function callAssembly({ path, say }, { notice }, formData, form) {
   const convenes = "convenes" in form.dataset, asList = ({ how, version = null, office = null, open = false }) => [how, version, office, open];
   const items = readItems(form), begins = Number(formData.get("day")) + Number(formData.get("hour"));
+  warnOfSameStart(form, begins);
   const [where, text] = [oneLine(formData.get("where")), formData.get("text").trim()];
   const texts = [...items.map(([title]) => title), ...[where, text].filter(Boolean)];
   const body = ({ now, epoch_digest: epoch }) => {

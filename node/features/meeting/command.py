@@ -1,5 +1,6 @@
 """Call a meeting, see its agenda, and take the minutes."""
 
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
@@ -8,6 +9,8 @@ import click
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council, signs_in_council
+from node.cli.terminal.confirmation import confirm as confirm_action
+from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_lines, clean_text, now_ms, one_line, print_json, print_lines, short_id
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
@@ -15,7 +18,7 @@ from node.cli.terminal.selection import pick_council
 from node.cli.terminal.typed_times import parse_typed_time
 from node.errors import Refused
 from node.features.meeting.messages import describe_sufficiency
-from node.features.meeting.schemas import MeetingAnswer, RepliesAnswer
+from node.features.meeting.schemas import MeetingAnswer, MeetingLine, RepliesAnswer
 from node.features.meeting.selection_command import format_meeting, list_meetings, pick_meeting
 from node.features.meeting.session_command import begin, confirm, end, note
 from node.features.meeting.sheet_command import build_agenda_sheet
@@ -53,6 +56,8 @@ for one in (begin, note, end, confirm):
 def call(caller: CommandContext, when: str, where: str | None, instead: str | None) -> None:
     """Call a meeting, or move one to another time.
 
+    If another meeting begins at the same time, the command warns you. In a terminal, it also asks whether to continue.
+
     Arguments:
         WHEN: The day and time of the meeting, such as "Tuesday 7pm" or "12.1.2027 19:00".
 
@@ -63,6 +68,7 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
     if at < now_ms() - _HOUR_MS:
         raise Refused("meeting-over", "That time has passed. Name one in the future.")
     moved_id = None if instead is None else pick_meeting(signer.client, signer.council.council, instead).meeting
+    _confirm_same_start(caller, list_meetings(signer.client, signer.council.council), at, moved_id)
     operation = signer.sign("meet.call", at=at, title=None if where is None else " ".join(where.split()), on=moved_id)
     line = signer.client.get(f"{signer.path}/meetings/{moved_id or operation}", MeetingAnswer).line
     return caller.print_answer(
@@ -72,6 +78,15 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
             "The agenda is filled in automatically. To see it: moot meeting show",
         ],
     )
+
+
+def _confirm_same_start(caller: CommandContext, meetings: Sequence[MeetingLine], at: int, moved_id: str | None) -> None:
+    """Warn if another meeting begins at the time `at`, and ask at a terminal whether to continue."""
+    for meeting in meetings:
+        if meeting.at == at and meeting.stage in ("called", "on") and meeting.meeting != moved_id:
+            warning = f"A meeting is already planned for that time: {format_meeting(meeting)}"
+            confirm_action([warning], "Have two meetings at that time?" if is_at_terminal(caller) else None)
+            return
 
 
 @command.command("answer", short_help="Say whether you are coming to a meeting.")

@@ -3,13 +3,15 @@ import { encode } from "./codec.js";
 import { sign } from "./key.js";
 import { renew } from "./live_update.js";
 import { hex, parseOperation, unhex } from "./ids.js";
+import { warnOfSameStart } from "./same_start.js";
 import { call } from "./submit_operation.js";
 import { oneLine } from "./typed_text.js";
 
 // The form gives a day as its noon, and the time as an offset from noon. So 7 pm is still 7 pm if the clocks change at
 // night.
-export async function callMeeting({ path, say }, { meeting }, formData) {
+export async function callMeeting({ path, say }, { meeting }, formData, form) {
   const title = oneLine(formData.get("title")), at = Number(formData.get("day")) + Number(formData.get("hour"));
+  warnOfSameStart(form, at);
   const body = { at, ...(title && { title: 0 }), ...(meeting && { on: parseOperation(meeting) }) };
   const id = await say("meet.call", body, { needs: meeting ? [meeting] : [], texts: title ? [title] : [] });
   return { go: `${path}/meet/${meeting ?? id}` };

@@ -8,6 +8,7 @@ import pytest
 
 from node.formats.parsing.durations import format_local_time
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
+from tests.walkthroughs.terminal import Step, Terminal
 
 
 @pytest.mark.slow
@@ -70,3 +71,22 @@ def test_meeting_is_called_held_and_minuted_from_the_terminal(tmp_path: Path) ->
         assert home.moot(*news[1].split()[1:]).out == text
         home.moot("minutes", day, "--html", str(board), "--force")
         assert "<p>Minutes taken by</p>" in board.read_text()
+
+
+@pytest.mark.slow
+def test_a_second_meeting_at_the_same_time_is_questioned(tmp_path: Path) -> None:
+    call = ("meeting", "call", "31.12.2098 19:00", "--json")
+    with run_in_thread(tmp_path / "home") as node:
+        home = node.home
+        home.person("ana")
+        home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
+        home.sign(*call)
+        home.sign("meeting", "off")
+        first = home.sign(*call)
+        moved = home.sign(*call, "--instead", first.json["meeting"], "--where", "In the yard")
+        assert "already planned" not in first.err + moved.err
+        terminal = Terminal(home.path, {"ana": PASSPHRASE})
+        terminal.run(Step("moot meeting call '31.12.2098 19:00'", ["Have two meetings at that time? [y/N]: n"]), 1)
+        second = home.sign(*call)
+        assert "A meeting is already planned for that time" in second.err
+        assert second.json["meeting"] != first.json["meeting"]
