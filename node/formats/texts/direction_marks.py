@@ -29,6 +29,8 @@ _GAP: Final = re.compile(f"{_NOT_LETTER}+")
 _NUMBER: Final = re.compile(r"\d+(?:[.,:/٫٬]\d+)*")
 _INSIDE_NUMBER: Final = re.compile(rf"\d(?:(?![\d \n%€$£]){_NOT_LETTER})+(?=\d)")
 _ARABIC_DATE: Final = re.compile(r"\d\d?\u200f/\d\d?\u200f/\d{4}")
+_WINDOWS_DATE: Final = re.compile(r"[0-9]{1,4}(?:\u200e?[/.-]\u200e?[0-9]{1,4}){2}")
+"""A date as Windows copies it. Its left-to-right marks move nothing, unless something around it runs the other way."""
 _USUAL_FORMS: Final = (
     r"\u2068(?!(?:[^\w\u200e\u200f\u2068\u2069]|[\d_])+(?:\u2069|$))",  # isolated words
     r"\u200e(?=\u2068)",  # a sentence that begins with them
@@ -39,7 +41,7 @@ _USUAL_FORMS: Final = (
 )
 _ARABIC_FORMS: Final = (
     r"\u200f(?=\u2068)",
-    r"\u200f(?=\u200e?[-+−]?\d[\d.,٫٬]*\xa0[A-Za-z$£¥\u20a0-\u20c0\u0621-\u064a])",  # an amount of money
+    r"\u200f(?=\u200e?[-+−]?\d[\d.,٫٬]*\xa0[A-Za-z$£¤¥\u0e3f\u20a0-\u20c0\u0621-\u064a])",  # an amount of money
 )
 _USUAL: Final = {"ltr": re.compile("|".join(_USUAL_FORMS)), "rtl": re.compile("|".join(_USUAL_FORMS + _ARABIC_FORMS))}
 """The ordinary uses of marks, by the direction of the page."""
@@ -63,7 +65,7 @@ def reveal_marks(text: str, direction: str = "ltr", *, is_among_right: bool = Fa
 def _find_misleading(text: str, direction: str, has_right: bool) -> Iterator[int]:
     """Yield the positions of marks that split a number, could swap numbers, or turn left-to-right text around."""
     is_mixed = has_right or direction == "rtl"
-    dates = _find_marks(_ARABIC_DATE, text) if is_mixed else set()
+    dates = _find_marks(_ARABIC_DATE if is_mixed else _WINDOWS_DATE, text)
     yield from _find_marks(_INSIDE_NUMBER, text) - dates
     unusual = _find_marks(_MARK, text) - _find_marks(_USUAL[direction], text) - dates
     if not has_right:

@@ -31,6 +31,8 @@ MISLEADING = [
     "שלם \u2068500 - 5\u2069",
     "שלם \u2068\u31649\u2069\u2068\u31640\u2069",
     "Pay \U000e0041",
+    "ادفع 12/\u200e03/\u200e2027",
+    "Pay 12\u200f/03/2027",
 ]
 ORDINARY = [
     "ادفع \u200f20",
@@ -43,6 +45,18 @@ ORDINARY = [
     "Room \u200e12 or 13",
     "\U0001f3f4\U000e0067\U000e0062\U000e0077\U000e006c\U000e0073\U000e007f",
 ]
+PASTED_DATES = [
+    "\u200e12/\u200e03/\u200e2027",
+    "On \u200e2027\u200e-\u200e03\u200e-\u200e12",
+    "\u200e1.\u200e3.\u200e27",
+]
+
+
+@pytest.mark.parametrize("date", PASTED_DATES)
+def test_a_pasted_date_is_revealed_only_where_its_marks_could_move_something(date):
+    assert reveal_marks(date) == date
+    assert "[U+200E]" in reveal_marks(date, "rtl")
+    assert "[U+200E]" in reveal_marks(date, is_among_right=True)
 
 
 @pytest.mark.parametrize("direction", DIRECTIONS)
@@ -54,7 +68,8 @@ def test_only_misleading_marks_are_revealed(direction):
 @pytest.mark.parametrize("code", ["en", "ar"])
 def test_own_sentences_keep_their_marks(code):
     language = load_language(code)
-    amounts = [language.money(amount, unit) for amount in (123_450, -500) for unit in ("EUR", "USD", "EGP", "INR")]
+    units = ("EUR", "USD", "EGP", "INR", "THB", "XXX")
+    amounts = [language.money(amount, unit) for amount in (123_450, -500) for unit in units]
     values = [*amounts, language.number(-3), "Flat 1", "2nd floor", "شقة 3", "12"]
     pairs = [[first, second] for first in values for second in values]
     texts = [*values, *map(language.join_parts, pairs), *map(language.format_list, pairs), *map(" · ".join, pairs)]
@@ -84,7 +99,8 @@ def test_notifications_reveal_marks():
 def test_scripts_reveal_the_same_marks():
     chance = Random(1)
     pieces = [*MARKS, *"90٣ -/.%aאع😀\u3164\x1b", "\xa0€"]
-    texts = MISLEADING + ORDINARY + ["".join(chance.choices(pieces, k=8)) for _ in range(3000)]
+    texts = [*MISLEADING, *ORDINARY, *PASTED_DATES, load_language("ar").money(1250, "THB")]
+    texts += ["".join(chance.choices(pieces, k=8)) for _ in range(3000)]
     cases = [(text, direction) for text in texts for direction in DIRECTIONS]
     script = load_static_text("direction_marks.js")
     script += f"console.log(JSON.stringify({json.dumps(cases)}.map((one) => revealMarks(...one))));"

@@ -10,6 +10,7 @@ const GAP = /[\P{L}\u115f\u1160\u3164\uffa0]+/gu;
 const NUMBER = /\p{Nd}+(?:[.,:/٫٬]\p{Nd}+)*/gu;
 const INSIDE_NUMBER = /\p{Nd}(?:(?![\p{Nd} \n%€$£])[\P{L}\u115f\u1160\u3164\uffa0])+(?=\p{Nd})/gu;
 const ARABIC_DATE = /\p{Nd}{1,2}\u200f\/\p{Nd}{1,2}\u200f\/\p{Nd}{4}/gu;
+const WINDOWS_DATE = /[0-9]{1,4}(?:\u200e?[/.-]\u200e?[0-9]{1,4}){2}/g;
 const USUAL_FORMS = [
   /\u2068(?![^\p{L}\u200e\u200f\u2068\u2069]+(?:\u2069|$))/gu,
   /\u200e(?=\u2068)/g,
@@ -20,7 +21,7 @@ const USUAL_FORMS = [
 ];
 const ARABIC_FORMS = [
   /\u200f(?=\u2068)/g,
-  /\u200f(?=\u200e?[-+−]?\p{Nd}[\p{Nd}.,٫٬]*\xa0[A-Za-z$£¥\u20a0-\u20c0\u0621-\u064a])/gu,
+  /\u200f(?=\u200e?[-+−]?\p{Nd}[\p{Nd}.,٫٬]*\xa0[A-Za-z$£¤¥\u0e3f\u20a0-\u20c0\u0621-\u064a])/gu,
 ];
 
 /** @param {string} character */
@@ -43,7 +44,7 @@ function keepsDirection(gap) {
 /** @param {string} text @param {string} direction @param {boolean} hasRight */
 function findMisleading(text, direction, hasRight) {
   const isMixed = hasRight || direction === "rtl";
-  const dates = new Set(isMixed ? findMarks(ARABIC_DATE, text) : []);
+  const dates = new Set(findMarks(isMixed ? ARABIC_DATE : WINDOWS_DATE, text));
   const forms = direction === "rtl" ? [...USUAL_FORMS, ...ARABIC_FORMS] : USUAL_FORMS;
   const usual = new Set(forms.flatMap((form) => findMarks(form, text)));
   const turning = hasRight ? [] : findMarks(MARK, text).filter((place) => RIGHT_MARKS.includes(text.charAt(place)));
