@@ -99,6 +99,7 @@ def test_member_starts_a_vote(phones: Phones) -> None:
     expect(phone.get_by_text("“A pump” costs more than there is to spend.")).to_be_visible()
     phone.get_by_role("button", name="Ask everyone").click()
     expect(phone.get_by_text("There is 1,000 to spend.")).to_be_visible()
+    expect(phone.get_by_role("heading", name="What do we buy for the yard? (EUR)")).to_be_visible()
     expect(phone.locator(".answer", has_text="A pump")).to_contain_text("1,250")
 
 

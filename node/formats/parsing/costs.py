@@ -1,10 +1,11 @@
 """Answers with their costs, as people type them on one line: `A bench = 300`, `Ein Rad 1.250,00 €`."""
 
 import re
+from collections.abc import Iterable
 from typing import Final, Literal, NamedTuple
 
-from node.formats.parsing.typed_amounts import parse_money, remove_currency, suggest_money_format
-from node.support.currency_names import identify_currency
+from node.formats.parsing.typed_amounts import parse_money, remove_currency, split_amount, suggest_money_format
+from node.support.currency_names import identify_currency, list_meant_currencies
 
 _MAX_COST: Final = 10**12
 _SEPARATORS: Final = re.compile(r"[=\t]|(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
@@ -71,3 +72,12 @@ def parse_whole_cost(text: str) -> int | CostProblem:
     if amount is None or not 0 < amount < _MAX_COST:
         return CostProblem("amount", text)
     return amount if isinstance(amount, int) else CostProblem("cents", text, str(round(amount * 100)))
+
+
+def find_typed_currency(amounts: Iterable[str]) -> str | None:
+    """Return the first currency that these amounts name, as it was typed. None if they name none, or different ones."""
+    typed = [parts for parts in map(split_amount, amounts) if parts is not None]
+    names = [name for parts in typed for name in parts.names if list_meant_currencies(name)]
+    if names and frozenset.intersection(*map(list_meant_currencies, names)):
+        return names[0]
+    return None

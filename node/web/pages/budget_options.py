@@ -7,7 +7,7 @@ from litestar import Response, post
 from litestar.params import JSONBody
 
 from node.formats.i18n.languages import Language, gettext_noop
-from node.formats.parsing.costs import CostProblem, parse_whole_cost, split_cost
+from node.formats.parsing.costs import CostProblem, find_typed_currency, parse_whole_cost, split_cost
 from node.web.rendering import get_reader
 from node.web.visits import VisitDependency
 
@@ -33,12 +33,14 @@ class ParsedBudget(msgspec.Struct, frozen=True):
     """The parsed options, costs and total of a `BudgetInput`, ready for a ballot's question.
 
     dear: an option that costs more than the whole budget, which may be a mistake.
+    currency: the one that was typed with the amounts. A ballot has no field for it, so the page adds it to the title.
     """
 
     options: list[str]
     costs: list[int]
     budget: int
     dear: str | None
+    currency: str | None
 
 
 def parse_budget(typed: BudgetInput, language: Language) -> ParsedBudget | str:
@@ -48,6 +50,7 @@ def parse_budget(typed: BudgetInput, language: Language) -> ParsedBudget | str:
     """
     names = []
     costs = []
+    amounts = [typed.budget]
     for line in typed.options:
         parts = split_cost(line)
         cost = parts if isinstance(parts, CostProblem) else parse_whole_cost(parts[1])
@@ -55,13 +58,14 @@ def parse_budget(typed: BudgetInput, language: Language) -> ParsedBudget | str:
             return _describe_fault(cost, language)
         names.append(parts[0])
         costs.append(cost)
+        amounts.append(parts[1])
     if not typed.budget.strip():
         return language.gettext("Say how much there is to spend.")
     budget = parse_whole_cost(typed.budget)
     if isinstance(budget, CostProblem):
         return _describe_fault(budget, language)
     too_costly = next((name for name, cost in zip(names, costs, strict=True) if cost > budget), None)
-    return ParsedBudget(names, costs, budget, too_costly)
+    return ParsedBudget(names, costs, budget, too_costly, find_typed_currency(amounts))
 
 
 def _describe_fault(fault: CostProblem, language: Language) -> str:
