@@ -41,7 +41,7 @@ _USUAL_FORMS: Final = (
 )
 _ARABIC_FORMS: Final = (
     r"\u200f(?=\u2068)",
-    r"\u200f(?=\u200e?[-+−]?\d[\d.,٫٬]*\xa0[A-Za-z$£¤¥\u0e3f\u20a0-\u20c0\u0621-\u064a])",  # an amount of money
+    r"\u200f(?=\u200e?[-+−]?\d[\d.,٫٬]*\xa0[A-Za-z$£¥\u0e3f\u20a0-\u20c0\u0621-\u064a])",  # an amount of money
 )
 _USUAL: Final = {"ltr": re.compile("|".join(_USUAL_FORMS)), "rtl": re.compile("|".join(_USUAL_FORMS + _ARABIC_FORMS))}
 """The ordinary uses of marks, by the direction of the page."""

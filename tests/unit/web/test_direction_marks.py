@@ -68,7 +68,7 @@ def test_only_misleading_marks_are_revealed(direction):
 @pytest.mark.parametrize("code", ["en", "ar"])
 def test_own_sentences_keep_their_marks(code):
     language = load_language(code)
-    units = ("EUR", "USD", "EGP", "INR", "THB", "XXX")
+    units = ("EUR", "USD", "EGP", "INR", "THB")
     amounts = [language.money(amount, unit) for amount in (123_450, -500) for unit in units]
     values = [*amounts, language.number(-3), "Flat 1", "2nd floor", "شقة 3", "12"]
     pairs = [[first, second] for first in values for second in values]

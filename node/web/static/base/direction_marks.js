@@ -21,7 +21,7 @@ const USUAL_FORMS = [
 ];
 const ARABIC_FORMS = [
   /\u200f(?=\u2068)/g,
-  /\u200f(?=\u200e?[-+−]?\p{Nd}[\p{Nd}.,٫٬]*\xa0[A-Za-z$£¤¥\u0e3f\u20a0-\u20c0\u0621-\u064a])/gu,
+  /\u200f(?=\u200e?[-+−]?\p{Nd}[\p{Nd}.,٫٬]*\xa0[A-Za-z$£¥\u0e3f\u20a0-\u20c0\u0621-\u064a])/gu,
 ];
 
 /** @param {string} character */
