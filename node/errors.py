@@ -28,6 +28,10 @@ class NeedsWriting(Refused):
     """The database is open for reading only, but has to be changed before it can be used."""
 
 
+class NeedsUpdate(Refused):
+    """The stored data can only be used by a newer version of the program. It is not damaged."""
+
+
 class StoreFailed(FolkmootError):
     """Necessary data could not be read from the disk or written to it.
 

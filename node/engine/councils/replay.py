@@ -11,7 +11,7 @@ from node.engine.councils.replay_cache import CachedChunk, ReplayCache
 from node.engine.councils.state_cache import load_states
 from node.engine.councils.stored_council import StoredCouncil
 from node.engine.storage.store import SavedOperation, Store
-from node.errors import Refused
+from node.errors import NeedsUpdate, Refused
 from node.support.gc_pause import paused_gc
 from protocol.council import operation_outcomes
 from protocol.council.batch_insert import insert_simple_operations
@@ -44,7 +44,7 @@ def replay(
     Returns how many operations of each council were read, and the operations of each council that belong to branches
     (conflicting histories of the council) which the user chose to leave.
 
-    Raises `Refused` if the saved data is inconsistent.
+    Raises `Refused` if the saved data is inconsistent, and `NeedsUpdate` if a council has rules that are unknown here.
 
     councils: those that are loaded already.
     add_council: adds a council to them.
@@ -123,7 +123,13 @@ def _replay_chunk(
         done += 1
         try:
             is_kept = _replay_operation(store, stored, add_council, saved)
-        except (Malformed, UnknownRules) as error:
+        except UnknownRules as rules:
+            raise NeedsUpdate(
+                "store",
+                f"A council in {store.path} uses rules that this version of Folkmoot does not know ({rules}). "
+                "Update Folkmoot, and start it again.",
+            ) from rules
+        except Malformed as error:
             raise Refused(
                 "store",
                 f"{store.path} is inconsistent at operation {format_operation_id(saved.id)}, so it was "
@@ -162,6 +168,8 @@ def _replay_operation(
         add_council(founded, saved_operation.council).set_rows(0, [saved_operation.row])
         return True
     outcome = stored.council.insert(envelope, verified=True)
+    if isinstance(outcome, operation_outcomes.WaitingOperation) and outcome.rules:
+        raise UnknownRules(outcome.rules)
     if not isinstance(outcome, operation_outcomes.InsertedOperation):
         if stored.council.choices:
             return False

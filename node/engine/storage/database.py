@@ -11,7 +11,7 @@ from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import Final
 
-from node.errors import NeedsWriting, Refused, StoreFailed
+from node.errors import NeedsUpdate, NeedsWriting, Refused, StoreFailed
 from node.support import private_files
 from node.support.system import IS_WINDOWS, read_mode
 from protocol.council.epoch.branch import read_epoch_claim
@@ -369,7 +369,7 @@ def check_examinable(db: sqlite3.Connection, path: Path) -> None:
 
 def _check_version(path: Path, version: int) -> None:
     if version > len(_SCHEMA):
-        raise Refused("store", f"{path} was written by a newer version of Folkmoot. Install that version again.")
+        raise NeedsUpdate("store", f"{path} was written by a newer version of Folkmoot. Install that version again.")
 
 
 def is_blank(path: Path) -> bool:
