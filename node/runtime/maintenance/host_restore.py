@@ -3,6 +3,7 @@
 import tarfile
 from collections.abc import Callable, Iterator, Set
 from contextlib import closing, contextmanager
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -22,11 +23,22 @@ from node.runtime.maintenance.restore import restore_backup
 from node.runtime.startup.home_lock import lock_home
 
 
-def restore_host(config: Config, folder: Path, report: Callable[[str], None] = lambda _: None) -> int:
-    """Restore a server and its councils from `folder`, with its kept backups, and return the number of councils.
+@dataclass(frozen=True, slots=True)
+class HostRestore:
+    """The result of restoring a server that hosts councils.
 
-    Raise `Refused` as `restore_backup` does. If a council cannot be restored, the others still are. This can be
-    repeated.
+    councils: the number of those that were restored.
+    refusals: for each of the others, why it was not.
+    """
+
+    councils: int
+    refusals: list[Refused]
+
+
+def restore_host(config: Config, folder: Path, report: Callable[[str], None] = lambda _: None) -> HostRestore:
+    """Restore a server and its councils from `folder`, with its kept backups. This can be repeated.
+
+    Raise `Refused` if the server's own node cannot be restored. If a council cannot, the others still are.
 
     report: gets a sentence about each kept backup, each closed or blocked council, and whatever was not restored.
     """
@@ -67,10 +79,7 @@ def restore_host(config: Config, folder: Path, report: Callable[[str], None] = l
                     store.save_fact(FILE_FACT, b"restored")
     for sentence in describe_closed_rooms(config):
         report(sentence)
-    if refusals:
-        summary = f"Councils restored: {len(files) - len(refusals)} of {len(files)}."
-        raise Refused(refusals[0].rule, "\n".join([*(refused.message for refused in refusals), summary]))
-    return len(files)
+    return HostRestore(len(files) - len(refusals), refusals)
 
 
 def describe_closed_rooms(config: Config) -> Iterator[str]:

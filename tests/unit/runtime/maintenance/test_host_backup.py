@@ -11,6 +11,7 @@ from node.engine.storage.store import Store
 from node.errors import Refused
 from node.runtime.maintenance.backup import restore_backup, verify_backup
 from node.runtime.maintenance.host_backup import back_up_host, restore_host
+from node.runtime.maintenance.host_restore import HostRestore
 from node.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, World, wire
@@ -51,7 +52,7 @@ async def test_host_is_restored_with_its_councils(tmp_path: Path) -> None:
     assert (done.written, done.unchanged, done.failed) == (1, 1, {})
 
     fresh = Config(tmp_path / "fresh", LOOPBACK)
-    assert restore_host(fresh, folder) == 2
+    assert restore_host(fresh, folder) == HostRestore(2, [])
     store = Store(fresh.home / "rooms" / MILL / "folkmoot.db")
     assert store.count() == (1, len(world.said))
     store.close()
@@ -99,8 +100,8 @@ async def test_one_damaged_file_does_not_keep_the_other_councils_from_being_rest
     back_up_host(host, folder, NOW)
     os.truncate(folder / f"{MILL}.backup", 5000)
     fresh = Config(tmp_path / "fresh", LOOPBACK)
-    with pytest.raises(Refused, match=MILL):
-        restore_host(fresh, folder)
+    (refused,) = restore_host(fresh, folder).refusals
+    assert MILL in refused.message
     assert back_up_host(fresh, folder, NOW + 1).written == 1
     assert not list(folder.glob("*.deleted"))
 
@@ -117,5 +118,5 @@ async def test_the_backup_of_one_council_does_not_replace_its_host(tmp_path: Pat
     for step in (restore_backup, verify_backup):  # The command verifies before it stops a running node.
         with pytest.raises(Refused, match="nothing was changed"):
             step(host, folder / f"{MILL}.backup")
-    assert restore_host(host, folder) == 1
+    assert restore_host(host, folder) == HostRestore(1, [])
     assert host.node_key_path.read_bytes() == keys
