@@ -33,6 +33,9 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
     If this computer serves a council's web pages, the backup leaves out some of the data for these pages: unused
     invitation codes, members' email addresses, and members' links to the council's calendar.
 
+    Every backup is checked. If records are damaged or the node's keys are lost, the command exits with 1. Under a new
+    name, it first saves what is left.
+
     If you use the same file each time, the new backup normally replaces the old one. But if the old one has records,
     texts, keys or receipts that this computer has lost, it is kept under another name. Each later backup reminds you of
     that file until you delete it.

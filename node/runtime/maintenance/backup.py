@@ -50,7 +50,7 @@ from node.runtime.maintenance.backup_encryption import is_encrypted
 from node.runtime.maintenance.backup_payers import pack_payers
 from node.runtime.maintenance.backup_summary import Backup, list_people
 from node.runtime.maintenance.kept_backups import choose_kept_path
-from node.runtime.maintenance.repair import has_changed_records
+from node.runtime.maintenance.repair import has_changed_records, has_gaps
 from node.runtime.maintenance.restore import is_unused_home, restore_backup, verify_backup
 from node.support import private_files
 
@@ -67,7 +67,8 @@ def create_backup(
     replace the newer one.
 
     Raise `Refused` if there is nothing to back up, the database is damaged or lost, or `file` cannot be written or is
-    not a backup of this node.
+    not a backup of this node. The rule `backup-flawed` means that `file` was written, with what is left of damaged
+    records or without the node's keys. Changed records and lost keys never replace an earlier backup.
 
     now: in ms since 1970.
     on_wait: called before waiting for another backup to finish.
@@ -90,6 +91,7 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
     key_problem = check_node_keys(config)
     keystore = Keystore(config.keys_dir)
     damaged = [problem for problem in (key_problem, *keystore.list_problems()) if problem is not None]
+    flaws = [] if key_problem is None else [key_problem.message]
     # An existing backup is worth more than a new one that lacks the lost data.
     if (refusal := check_database_present(config)) is not None:
         raise refusal
@@ -114,7 +116,8 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
             small_files[name] = private_files.read(config.home / name)
     digests = {name: sha256(data).hexdigest() for name, data in small_files.items()}
     digests |= {name: hash_file(config.home / name) for name in receipts}
-    is_replacing = _check_destination(config, file, digests, passphrase)
+    _check_destination(config, file, digests, passphrase)
+    is_replacing = file.is_file() and file.stat().st_size > 0
     with (
         open_folder_beside(file) as folder,
         _detect_removed_disk(folder, file),
@@ -126,8 +129,7 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
         councils = operations = 0
         if config.database_path.exists():
             councils, operations = copy_database(config.database_path, copy)
-            if is_replacing:
-                _check_copy(config, copy, file)
+            flaws += _check_copy(config, copy, file, is_replacing=is_replacing)
             pack_payers(config.home, copy)
             digests[DATABASE_FILE] = hash_file(copy)
         manifest = Manifest("folkmoot backup", choose_format_version(digests), now, digests)
@@ -143,6 +145,11 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
             size = write_archive(folder / "new", file, manifest, small_files, large_files, earlier, passphrase)
         except OSError as error:
             raise make_unwritable_refusal(file, error) from error
+    if flaws:
+        if earlier is not None:
+            flaws.append(f"The earlier backup is kept as {earlier}.")
+        details = " ".join(flaws)
+        raise Refused("backup-flawed", f"{file} was written, but is not complete. Keep your older backups. {details}")
     people = list_people(digests)
     return Backup(
         now,
@@ -157,10 +164,20 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
     )
 
 
-def _check_copy(config: Config, copy: Path, file: Path) -> None:
-    """Raise `Refused` if the copy of the database for the backup `file` is damaged, and say where the fault lies."""
+def _check_copy(config: Config, copy: Path, file: Path, *, is_replacing: bool) -> list[str]:
+    """Return what is wrong with the copy of the database for the backup `file`, in sentences.
+
+    Raise `Refused` if changed records would replace an earlier backup. Missing ones may, since the comparison keeps a
+    backup that has them.
+    """
+    flaw = (
+        f"Records in the copy of the database are damaged or missing. Stop the node, and type 'moot repair', with MOOT_HOME set to {config.home}. "
+        "If that finds nothing, use another disk for the backup."
+    )
     if not has_changed_records(copy):
-        return
+        return [flaw] if has_gaps(copy) else []
+    if not is_replacing:
+        return [flaw]  # The database itself cannot be checked if its disk has become read-only.
     if has_changed_records(config.database_path, running=True):
         raise Refused(
             "store",
@@ -182,10 +199,8 @@ def _list_receipts(config: Config) -> list[str]:
     ]
 
 
-def _check_destination(config: Config, file: Path, digests: dict[str, str], passphrase: bytes | None) -> bool:
+def _check_destination(config: Config, file: Path, digests: dict[str, str], passphrase: bytes | None) -> None:
     """Raise `Refused` if `file` is inside the data folder, or would replace anything but a backup of this node.
-
-    Return whether there is a backup at `file` whose manifest can be read.
 
     digests: those of the files in the new backup, by name.
     """
@@ -196,14 +211,13 @@ def _check_destination(config: Config, file: Path, digests: dict[str, str], pass
         )
     try:
         if not file.stat().st_size:
-            return False
+            return
     except (FileNotFoundError, NotADirectoryError):
-        return False
+        return
     except OSError as error:  # The folder is not accessible.
         raise make_unwritable_refusal(file, error) from error
     if passphrase is None and is_encrypted(file):
         raise Refused("backup-other", f"{file} is encrypted. To replace it, add --encrypt. Or choose another name.")
-    has_manifest = False
     saved_key = b""
     try:
         with open_archive(file, passphrase) as tar:
@@ -212,7 +226,6 @@ def _check_destination(config: Config, file: Path, digests: dict[str, str], pass
             if not is_own_backup and NODE_KEY_FILE in digests:
                 with contextlib.suppress(Refused):  # Another node's backup is refused below, even if it is damaged.
                     saved_key = read_small_file(tar, NODE_KEY_FILE)
-        has_manifest = True
     except Refused as refused:
         if refused.rule == "backup-passphrase":
             message = f"{file} is encrypted with another passphrase, so it was not replaced. Enter that one, or choose another name."
@@ -230,9 +243,9 @@ def _check_destination(config: Config, file: Path, digests: dict[str, str], pass
         )
     if not is_own_backup:
         raise Refused(
-            "backup-other", f"{file} already exists, and is not a backup of this computer's data. Choose another name."
+            "backup-other",
+            f"{file} already exists, and is not a backup of this computer's data. Choose another name. If it was one, and is ruined, move it away.",
         )
-    return has_manifest
 
 
 def _is_own_backup(config: Config, digests: dict[str, str], tar: tarfile.TarFile, manifest: Manifest) -> bool:

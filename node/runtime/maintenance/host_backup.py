@@ -16,6 +16,7 @@ from pathlib import Path
 from node.engine.councils.waiting_bundles import BUNDLE_PATTERN
 from node.engine.home.backup_reminder import record_copy
 from node.engine.home.config import Config, load_config
+from node.engine.home.start_record import check_node_keys
 from node.engine.storage.database import is_blank, list_founded_councils
 from node.errors import Refused, StoreFailed
 from node.runtime.hosting.lost_rooms import lacks_council
@@ -36,6 +37,7 @@ class HostBackup:
     written, unchanged: the numbers of councils that were copied, and that had not changed.
     failed: council -> why it could not be copied.
     given_up: the lost councils that are closed, blocked or moved, and so do not count as failed.
+    server_flaw: why the backup of the server's own node is not complete, although it was written.
     """
 
     written: int
@@ -43,6 +45,7 @@ class HostBackup:
     failed: dict[str, str]
     given_up: list[str]
     expiring: list[ExpiringFile]
+    server_flaw: Refused | None
 
 
 def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
@@ -55,7 +58,7 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
     """
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     # Back up the host first. It can find a council that its list lacks, but not one that the disk lacks.
-    create_backup(config, folder / SERVER_FILE, now)
+    server_flaw = _back_up_server(config, folder, now)
     rooms = load_rooms(config)
     labels = rooms.keys() | {home.name for home in _list_rooms(config)}
     rename_files(folder, labels, now)
@@ -67,7 +70,7 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
         home = config.home / "rooms" / label
         file = folder / f"{label}{SUFFIX}"
         changed_ns = _find_last_change(home)
-        if file.exists() and file.stat().st_mtime_ns == changed_ns:
+        if file.exists() and file.stat().st_mtime_ns == changed_ns and check_node_keys(Config(home)) is None:
             unchanged += 1
             continue
         if label in rooms and _is_lost(home, rooms[label]):
@@ -87,9 +90,20 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
             os.utime(file, ns=(changed_ns, changed_ns))
             written += 1
     expiring = expire_files(folder, int(1000 * time.time()))
-    if not failed:
+    if not failed and server_flaw is None:
         record_copy(config, now)
-    return HostBackup(written, unchanged, failed, given_up, expiring)
+    return HostBackup(written, unchanged, failed, given_up, expiring, server_flaw)
+
+
+def _back_up_server(config: Config, folder: Path, now: int) -> Refused | None:
+    """Back up the server's own node. If the file has only what is left, return why, so that the councils follow."""
+    try:
+        create_backup(config, folder / SERVER_FILE, now)
+    except Refused as refused:
+        if refused.rule != "backup-flawed":
+            raise
+        return refused
+    return None
 
 
 def _is_lost(home: Path, room: RegisteredRoom) -> bool:

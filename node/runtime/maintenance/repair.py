@@ -148,6 +148,20 @@ def has_changed_records(database: Path, *, running: bool = False) -> bool:
         return bool(reader.damage)
 
 
+def has_gaps(database: Path) -> bool:
+    """Return whether a database lacks an operation on which another one builds.
+
+    Raise `Malformed` for an operation that cannot be decoded, so ask `has_changed_records` first.
+    """
+    ids = set[bytes]()
+    needed = set[bytes]()
+    with contextlib.closing(SalvageReader(database)) as reader:
+        for _, _, id, raw in reader.list_operations():
+            ids.add(id)
+            needed.update(decode_envelope(raw).operation.deps)
+        return not needed <= ids | {id for _, id, _ in reader.list_rivals()}
+
+
 def _decode_verified(id: bytes, raw: bytes) -> Envelope:
     """Decode a stored envelope. Raise `Malformed` if it has changed since it was saved under `id`."""
     envelope = decode_envelope(raw)

@@ -51,6 +51,7 @@ from node.web.rendering import render_public_page
 from node.web.stays_on import StaysOnQuestion
 from node.web.visits import AccessDenied, Hall, HallDependency
 
+_DAMAGED_NAME: Final = "folkmoot-damaged.backup"
 _CHUNK_BYTES: Final = 1 << 18
 _MAX_PASSPHRASE_BYTES: Final = 1 << 14  # More than a terminal accepts.
 _RESTORE_RULES: Final = {"backup-empty", "backup-memory", "backup-passphrase", "backup-version", "restore-room"}
@@ -110,9 +111,10 @@ class ConfirmedClock(msgspec.Struct, frozen=True):
 
 
 class CreatedBackup(msgspec.Struct, frozen=True):
-    """The address of a new backup, which can be downloaded once."""
+    """The address of a new backup, which can be downloaded once, and whether it has only what is left."""
 
     address: str
+    damaged: bool = False
 
 
 def _get_first_user(hall: Hall, request: BrowserRequest) -> int:
@@ -288,16 +290,42 @@ def _format_backup_date(hall: Hall, language: Language) -> str:
 
 @post("/keeper/backup", status_code=200)
 async def create_backup(hall: HallDependency, request: BrowserRequest) -> CreatedBackup:
-    """Back up this node with `moot backup` to a temporary file, and return the address for downloading it."""
+    """Back up this node with `moot backup` to a temporary file, and return the address for downloading it.
+
+    If records are damaged or the node's keys are lost, the file has what is left, under another name.
+    """
     get_administrator(hall, request)
     _delete_backup(hall)
     folder = Path(tempfile.mkdtemp(prefix="folkmoot-", dir=_TEMPORARY_FOLDER))
-    hall.storage.backup_file = folder / "folkmoot.backup"
-    if (await _run_moot(hall, "backup", str(hall.storage.backup_file))).returncode:
-        _delete_backup(hall)
-        _refuse_if_updated()
-        raise Refused("backup", "No backup could be made.")
-    return CreatedBackup(f"/keeper/backup/{folder.name}")
+    try:
+        file = await _write_backup(hall, folder)
+    except BaseException:
+        shutil.rmtree(folder, ignore_errors=True)
+        raise
+    _delete_backup(hall)  # Another request may have finished meanwhile.
+    hall.storage.backup_file = file
+    return CreatedBackup(f"/keeper/backup/{folder.name}", damaged=file.name == _DAMAGED_NAME)
+
+
+async def _write_backup(hall: Hall, folder: Path) -> Path:
+    """Let `moot backup` write a file into `folder`, and return its path. Raise `Refused` if it wrote none."""
+    file = folder / "folkmoot.backup"
+    process = await _run_moot(hall, "--json-errors", "backup", str(file))
+    if process.returncode == 0:
+        return file
+    if _read_rule(process.stderr) == "backup-flawed":
+        return file.rename(folder / _DAMAGED_NAME)  # Under the usual name, it would replace a good one on a USB stick.
+    _refuse_if_updated()
+    raise Refused("backup", "No backup could be made.")
+
+
+def _read_rule(stderr: bytes) -> str | None:
+    """Return the rule of the error with which `moot --json-errors` has ended, or None if it has crashed."""
+    last_line = stderr.rstrip().rpartition(b"\n")[2]
+    try:
+        return msgspec.json.decode(last_line, type=dict[str, str]).get("rule")
+    except msgspec.DecodeError:
+        return None
 
 
 @get("/keeper/backup/{name:str}", sync_to_thread=False)
@@ -321,7 +349,7 @@ async def _stream_backup(hall: Hall, file: Path) -> AsyncGenerator[bytes, None]:
             chunk = await reader.read(_CHUNK_BYTES)
             while chunk:
                 next_chunk = await reader.read(_CHUNK_BYTES)
-                if not next_chunk:
+                if not next_chunk and file.name != _DAMAGED_NAME:
                     record_copy(hall.local.config, hall.local.clock())
                 yield chunk
                 chunk = next_chunk

@@ -84,7 +84,8 @@ async def test_backup_is_not_overwritten_when_node_keys_are_lost(
     assert home.moot("backup", str(tmp_path / "backup")).code == 1
     assert (tmp_path / "backup").read_bytes() == kept
     # The remaining keys can still be saved from a failing disk.
-    assert "the keys of ana (" in home.moot("backup", str(tmp_path / "new")).out
+    assert home.moot("backup", str(tmp_path / "new")).code == 1
+    assert b"people/ana.key" in (tmp_path / "new").read_bytes()
 
 
 async def test_backup_is_not_overwritten_when_a_persons_key_is_damaged(tmp_path: Path) -> None:

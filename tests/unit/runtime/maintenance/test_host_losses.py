@@ -1,5 +1,7 @@
 """Tests: a host's backups keep what the host has lost, for as long as they say."""
 
+import json
+import os
 import shutil
 import time
 from collections.abc import Iterator
@@ -9,10 +11,23 @@ from pathlib import Path
 import pytest
 import trio
 
+from node.engine.home.backup_reminder import find_last_copy_time
 from node.engine.storage.store import Store
 from node.runtime.gateway.name_registry import NameRegistry
 from protocol.time_units import DAY_SECONDS
-from tests.support.backups.home_scenes import FORD, MILL, ids, new_world, ok, start, store, talk, used_host
+from tests.support.backups.home_scenes import (
+    FORD,
+    MILL,
+    held_in,
+    ids,
+    new_world,
+    ok,
+    spoil,
+    start,
+    store,
+    talk,
+    used_host,
+)
 from tests.support.nodes.hosted_rooms import open_registry
 from tests.support.nodes.hosts import HostHome, host_council
 
@@ -235,3 +250,48 @@ def test_an_older_backup_does_not_end_a_name_that_was_lent_again(tmp_path: Path)
         assert names.find_hall("mill") == b"old"
         assert names.find_hall("ford") == b"new"
     assert not back_up(host)
+
+
+def test_a_quiet_councils_lost_keys_are_reported(tmp_path: Path) -> None:
+    host, _ = used_host(tmp_path)
+    (host.path / "rooms" / MILL / "node.key").unlink()
+    (host.path / "rooms" / FORD / "node.key").write_bytes(bytes(100))
+    nightly = host.moot("gate", "backup", str(tmp_path / "stick"), "--json")
+    assert nightly.code == 1
+    assert json.loads(nightly.out)["failed"].keys() == {MILL, FORD}
+
+
+def test_what_is_left_of_a_server_and_its_councils_is_saved(tmp_path: Path) -> None:
+    host, worlds = used_host(tmp_path)
+    before = find_last_copy_time(host.config)
+    host.config.node_key_path.unlink()
+    first = host.moot("gate", "backup", str(tmp_path / "first"))
+    assert first.code == 1
+    assert "host.backup was written, but is not complete" in first.err
+    assert ids(worlds[MILL]) | ids(worlds[FORD]) <= held_in(tmp_path / "first")
+    assert find_last_copy_time(host.config) == before
+    spoil(host.path / "rooms" / MILL / "folkmoot.db", 3)
+    second = host.moot("gate", "backup", str(tmp_path / "second"))
+    assert second.code == 1
+    for name in ("host", MILL):
+        assert f"{name}.backup was written, but is not complete" in second.err
+
+
+def test_a_new_server_leaves_a_folder_with_a_ruined_list_alone(tmp_path: Path) -> None:
+    host, _ = used_host(tmp_path, (MILL,))
+    file = tmp_path / "stick" / "host.backup"
+    file.write_bytes(bytes(file.stat().st_size))
+    shutil.rmtree(host.path)
+    start(HostHome(host.path).path)
+    assert "move it away" in host.moot("gate", "backup", str(file.parent)).err
+    assert (file.parent / f"{MILL}.backup").exists()
+
+
+def test_a_restore_that_leaves_a_council_out_says_how_to_open_the_others(tmp_path: Path) -> None:
+    host, _ = used_host(tmp_path)
+    os.truncate(tmp_path / "stick" / f"{MILL}.backup", 5000)
+    shutil.rmtree(host.path)
+    done = host.moot("restore", str(tmp_path / "stick"))
+    assert done.code == 1
+    for text in (f"{MILL}.backup", "Councils restored: 1 of 2. Start the node", "moot gate restored"):
+        assert text in done.err

@@ -9,9 +9,13 @@ from pathlib import Path
 import pytest
 import trio
 
+from node.engine.home.backup_reminder import find_last_backup_time
 from node.engine.home.keystore import Keystore
 from node.engine.storage.database import copy_database
 from node.engine.storage.store import Store
+from node.errors import Refused
+from node.runtime.maintenance.backup import create_backup
+from node.runtime.maintenance.backup_encryption import is_encrypted
 from node.runtime.maintenance.kept_backups import choose_kept_path, list_kept_backups
 from node.support import private_files
 from node.testing import node_at
@@ -222,3 +226,65 @@ def test_a_stick_that_changes_data_is_not_called_a_damaged_database(tmp_path, mo
     monkeypatch.setattr("node.runtime.maintenance.backup.copy_database", copy_to_bad_stick)
     assert f"The disk of {file.parent} may be failing" in home.moot("backup", str(file)).err
     assert file.read_bytes() == before
+
+
+FLAWS = {
+    "a changed record": lambda home: spoil(home / "folkmoot.db", 3),
+    "a missing record": lambda home: run_sql(home, "delete from operations where row = 4"),
+    "lost keys": lambda home: (home / "node.key").unlink(),
+}
+
+
+@pytest.mark.parametrize("flaw", FLAWS)
+def test_a_backup_under_a_new_name_saves_what_is_left_and_fails(tmp_path, flaw):
+    home, world = used_home(tmp_path, people=())
+    before = find_last_backup_time(home.config)
+    FLAWS[flaw](home.path)
+    file = tmp_path / "stick" / "tuesday.backup"
+    done = home.moot("backup", str(file))
+    assert done.code == 1
+    assert "was written, but is not complete" in done.err
+    assert len(ids(world) - held_by(file)) <= 1
+    assert find_last_backup_time(home.config) == before
+
+
+def test_an_encrypted_backup_is_checked(tmp_path):
+    home, _ = used_home(tmp_path, people=())
+    spoil(home.config.database_path, 3)
+    file = tmp_path / "stick" / "tuesday.backup"
+    with pytest.raises(Refused, match="was written, but is not complete"):
+        create_backup(home.config, file, 1, passphrase=b"oak and ash")
+    assert is_encrypted(file)
+
+
+def test_a_missing_record_fails_the_backup_that_keeps_the_earlier_one(tmp_path):
+    home, world = used_home(tmp_path, people=())
+    file = tmp_path / "stick" / "mill.backup"
+    FLAWS["a missing record"](home.path)
+    done = home.moot("backup", str(file))
+    (kept,) = list_kept_backups(file)
+    assert done.code == 1
+    assert f"is kept as {kept.path}" in done.err
+    assert ids(world) <= held_by(kept.path)
+
+
+def test_a_persons_damaged_key_does_not_fail_a_backup_under_a_new_name(tmp_path):
+    home, _ = used_home(tmp_path, people=("ana",))
+    before = find_last_backup_time(home.config)
+    (home.path / "people" / "ana.key").write_bytes(b"")
+    ok(home.moot("backup", str(tmp_path / "stick" / "tuesday.backup")))
+    assert find_last_backup_time(home.config) > before
+
+
+def test_a_backup_with_an_unreadable_list_of_files_is_kept_but_no_disk_image_is_touched(tmp_path):
+    home, _ = used_home(tmp_path, people=())
+    file = tmp_path / "stick" / "mill.backup"
+    ruined = file.read_bytes().replace(b'"files":{', b'"files":[', 1)
+    file.write_bytes(ruined)
+    ok(home.moot("backup", str(file)))
+    (kept,) = list_kept_backups(file)
+    assert kept.path.read_bytes() == ruined
+    image = bytes(32768) + b"\x01CD001"
+    file.write_bytes(image)
+    assert home.moot("backup", str(file)).code == 1
+    assert file.read_bytes() == image

@@ -26,10 +26,12 @@ from node.runtime.maintenance.repair import repair_database
 from node.runtime.run import Node, lock_home, read_clock
 from node.support.peer_addresses import parse_address
 from node.testing import LOOPBACK, address, connected, node_at, settled
+from node.web.startup_page import describe_fault
 from protocol.council import charter as charters
 from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
 from protocol.log.operation import Envelope, select_inline_contents
 from tests.network.councils import HALL, keys_of
+from tests.support.backups.home_scenes import start
 from tests.support.councils.small_councils import Person, World, small_charter, wire
 from tests.support.nodes.homes import Home
 
@@ -457,7 +459,9 @@ def test_damage_that_sqlite_overlooks_replaces_no_backup(home: Config, tmp_path:
         db.commit()
     with pytest.raises(Refused, match="moot repair"):
         create_backup(home, file, 2)
-    assert create_backup(home, tmp_path / "what is left", 2).councils == 1
+    with pytest.raises(Refused, match="was written"):
+        create_backup(home, tmp_path / "what is left", 2)
+    assert (tmp_path / "what is left").exists()
     repair_database(home)
     earlier = create_backup(home, file, 3).earlier
     assert earlier is not None
@@ -483,6 +487,18 @@ def test_an_older_program_does_not_take_newer_rules_for_damage(
     with pytest.raises(Refused, match="Install the latest version"):
         repair_database(config)
     assert config.database_path.read_bytes() == before
+    file = tmp_path / "mill.backup"
+    for now in (1, 2):
+        assert create_backup(config, file, now).earlier is None
+    assert restore_backup(config, file).restored_operations == 0
+    assert "moot repair" not in Home(config.home).moot("doctor").out
+    for choices in (None, msgspec.msgpack.encode({9: bytes(32)})):  # Nor are they taken for an abandoned branch.
+        with closing(Store(config.database_path)) as store:
+            store.save_fact(f"branches {world.council.id.hex()}", choices)
+        with pytest.raises(Refused, match=r"folkmoot/99.*Update Folkmoot") as refused:
+            start(config.home)
+        assert "repair" not in refused.value.message.replace(str(tmp_path), "")
+        assert "too old" in describe_fault(refused.value)[0]
 
 
 def test_a_gap_is_found_although_a_branch_was_once_chosen(home: Config, world: World) -> None:

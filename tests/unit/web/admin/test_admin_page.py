@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.backup_reminder import record_copy
+from node.engine.home.backup_reminder import find_last_backup_time, record_copy
 from node.engine.home.replace_home import has_incoming_home
 from node.engine.storage.store import Store
 from node.engine.tellers.clock import Clock
@@ -17,6 +17,7 @@ from node.formats.i18n.languages import load_language
 from node.support.system import read_wall_clock
 from node.views.schemas.maintenance import Finding
 from node.web.admin.doctor_messages import build_doctor_messages
+from tests.support.backups.home_scenes import spoil
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import PATIENCE, Home, RunningNode, run_in_thread
 from tests.support.pages.local_browser import STRANGER, Browser
@@ -63,6 +64,18 @@ def test_the_page_shows_the_computers_state_and_offers_a_backup(
     (tmp_path / "copy").write_bytes(backup)
     restored = Home(tmp_path / "back")
     assert restored.moot("restore", str(tmp_path / "copy"), "--json").json["councils"] == 1
+
+
+@pytest.mark.long
+def test_a_damaged_backup_can_be_downloaded_but_does_not_count(tmp_path: Path) -> None:
+    with run_in_thread(tmp_path / "home") as node:
+        browser = Browser.at(node.home.config)
+        assert browser.begins(ANA).status == 200
+        spoil(node.home.config.database_path, 0)
+        created = browser.ask("POST", "/keeper/backup", {}).said
+        assert created["damaged"]
+        assert browser.ask("GET", created["address"]).status == 200
+        assert find_last_backup_time(node.home.config) is None
 
 
 def test_no_port_is_opened_where_there_is_no_router_to_ask(hall: tuple[RunningNode, Browser]) -> None:
