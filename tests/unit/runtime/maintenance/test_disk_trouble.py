@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.network.test_full_disk import ROOT, can_mount
-from tests.support.backups.home_scenes import RECEIPT, ids, new_world, ok, spoil, start, store, talk, used_home
+from tests.support.backups.home_scenes import RECEIPT, held_by, ids, new_world, ok, spoil, start, store, talk, used_home
 from tests.support.nodes.homes import Home
 
 _ON_SMALL_DISK = """
@@ -86,3 +86,18 @@ def test_an_input_output_error_gets_a_sentence(tmp_path: Path) -> None:
     done = home.moot("backup", str(tmp_path / "tonight.backup"))
     assert done.code == 1
     assert "(Input/output error)" in done.err
+
+
+@pytest.mark.slow
+def test_what_is_left_can_be_saved_from_a_card_that_has_become_read_only(tmp_path: Path) -> None:
+    (tmp_path / "disk").mkdir()
+    if not can_mount(tmp_path / "disk"):
+        pytest.skip("no disk can be mounted here")
+    home, world = used_home(tmp_path, people=())
+    spoil(home.config.database_path, 3)
+    file = tmp_path / "stick" / "rescue.backup"
+    script = 'mount --bind -o ro "$1" "$1" && MOOT_HOME="$1" "$0" -m cli backup "$2"'
+    command = ["unshare", "-rm", "sh", "-c", script, sys.executable, str(home.path), str(file)]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    assert "was written, but is not complete" in done.stderr
+    assert ids(world) <= held_by(file)

@@ -110,3 +110,12 @@ def test_a_deleted_file_leaves_the_other_computer_after_a_month(tmp_path: Path) 
         assert server.run_lines("find folkmoot-old") == 0
         assert len(list(server.elsewhere.rglob("erased"))) == copies
     assert ids(server.world) <= held_in(server.elsewhere / "folkmoot")
+
+
+@pytest.mark.skipif(bool(os.geteuid()), reason="only root gives files to another user")
+def test_the_other_computers_account_gets_no_file_on_the_server(tmp_path: Path) -> None:
+    server = Server(tmp_path)
+    for path in server.elsewhere.rglob("*"):
+        os.chown(path, 1000, 1000)
+    server.run_night()
+    assert {path.stat().st_uid for path in (server.folder, *server.folder.iterdir())} == {0}

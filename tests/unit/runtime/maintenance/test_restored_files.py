@@ -2,9 +2,12 @@
 
 import json
 import tarfile
+from contextlib import closing
 
 import pytest
 
+from node.engine.councils.branch_choice import NO_NEWER_COPY
+from node.engine.storage.store import Store
 from node.support import private_files
 from tests.support.backups.home_scenes import RECEIPT, list_files, ok, start, used_home
 from tests.support.backups.key_damage import change_letter
@@ -102,3 +105,17 @@ def test_payers_come_back_from_a_backup_that_has_no_file_unknown_to_older_versio
     for target, account in ((Home(tmp_path / "new"), "Flat 2"), (home, "Flat 3")):
         ok(target.moot("restore", file))
         assert json.loads(private_files.read(target.path / "payers.json")) == {"a": "Flat 1", "b": account}
+
+
+def test_a_withdrawn_confirmation_does_not_come_back(tmp_path):
+    home, world = used_home(tmp_path, people=())
+    name = NO_NEWER_COPY + world.council.id.hex()
+    file = str(tmp_path / "stick" / "mill.backup")
+    with closing(Store(home.config.database_path)) as store:
+        store.save_fact(name, b"")
+    ok(home.moot("backup", file))
+    with closing(Store(home.config.database_path)) as store:
+        store.save_fact(name, None)
+    ok(home.moot("restore", file))
+    with closing(Store(home.config.database_path)) as store:
+        assert store.load_fact(name) is None
