@@ -11,7 +11,9 @@ from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_roo
 from node.errors import Refused
 from node.web.hosted_space import HostedSpace
 from protocol.codec import decode, encode
+from protocol.council.epoch.transition import leave_message, revocation_message
 from protocol.council.operations.kinds import OPERATION_KINDS
+from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 from tests.support.councils.small_councils import Person, World, attachment, wire
 from tests.support.pages.page_client import open_pages
@@ -79,6 +81,46 @@ def test_a_full_host_accepts_every_deciding_kind(
     assert accepted >= on_pages | set(filter(is_deciding, OPERATION_KINDS))
     assert accepted >= {"council.epoch", "device.enrol", "member.return", "merge", "node.enrol"}
     assert not accepted & {"app.say", "ballot.chat", "comment.write", "council.found", "proposal.open", "talk.like"}
+
+
+@pytest.mark.slow
+@pytest.mark.trio
+@pytest.mark.parametrize("kind", ["ballot.cast", "talk.erase", "device.revoke", "member.leave"])
+async def test_a_member_far_beyond_her_limit_keeps_her_rights(tmp_path: Path, kind: str) -> None:
+    """Her votes of many years are more than any ration."""
+    world = found_council(limits={"storage": 1 << 20})
+    council = world.council.id
+    member = world.council.head.persons()[BEN.key]
+    comment = world.say(BEN, "comment.write", {"on": council, "text": 0}, (council,), texts=("Old.",))
+    terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}}
+    ballot = world.say(ADA, "ballot.open", {"title": 0, **terms, "deadline": world.clock + 10**9}, texts=("A bench?",))
+    motion = world.move(ADA, {"kind": "remove", "membership": member})
+    revocation = sign(BEN.seed, REVOCATION_DOMAIN, revocation_message(council, member, BEN.device()))
+    body, needs = {
+        "ballot.cast": ({"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,)),
+        "talk.erase": ({"operation": comment, "attachments": [0]}, (comment,)),
+        "device.revoke": ({"membership": member, "device": BEN.device(), "grant": revocation}, ()),
+        "member.leave": ({"grant": sign(BEN.seed, LEAVE_DOMAIN, leave_message(council, member))}, ()),
+    }[kind]
+    async with open_pages(tmp_path, world) as pages:
+        for number in range(200):
+            one = world.draft(BEN.device_seed(), "later.kind", {"data": f"{number:012000}"})
+            await pages.node.service.submit([wire(one)], BEN.node)
+        for number in range(20):
+            padding = (attachment(f"{number:060000}"),)
+            one = world.draft(BEN.device_seed(), "motion.assent", {"motion": motion}, (motion,), contents=padding)
+            await pages.node.service.submit([wire(one)], BEN.node)
+        assert pages.node.service.get_author_free_bytes(council, BEN.device()) <= 0
+        _, reply = await pages.press(BEN, "//operations", wire(world.draft(BEN.device_seed(), kind, body, needs)))
+    assert reply.get("state") == "accepted", reply
+
+
+def test_an_oversized_council_cannot_use_up_the_disks_reserve(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The last 500 MB are for the votes of all councils."""
+    monkeypatch.setattr("shutil.disk_usage", lambda _: DiskUsage(GB // 10))
+    HostedSpace(tmp_path, lambda: 10**6).check_operation("ballot.cast")
+    with pytest.raises(Refused):
+        HostedSpace(tmp_path, lambda: 500 * 10**6).check_operation("ballot.cast")
 
 
 def test_the_reserve_has_a_bound_and_freeing_space_stops_last(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
