@@ -11,6 +11,7 @@ from typing import Any, Final
 
 from msgspec import UnsetType
 
+from node.formats.documents.ballot_verdicts import describe_plain_verdict, describe_verdict
 from node.formats.documents.earlier_wording import say_the_same
 from node.formats.documents.result_explanation import (
     ONLY_BY_WEIGHTS,
@@ -26,7 +27,7 @@ from node.formats.parsing.ballot_question import describe_terms, get_rule
 from node.formats.parsing.choice import format_choice
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.member_classes import describe_weights
-from node.formats.parsing.opened_ballots import get_ballot_question, wins_only_by_chosen_weights
+from node.formats.parsing.opened_ballots import get_ballot_question
 from node.support.travelled_text import decode_message, find_json
 from protocol.codec import encode
 from protocol.council.charter import TELLER_PROFILES, UnknownRules, parse_charter
@@ -34,7 +35,6 @@ from protocol.council.operations.assemblies import CallAssembly, CastProxy, Open
 from protocol.council.operations.ballots import CastBody, OpenBallot
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.certificate import Certificate, read_certificate
-from protocol.council.voting.decision_record import get_required_result_by_heads
 from protocol.counting.sortition import Pool
 from protocol.errors import Malformed
 from protocol.ids import digest, format_did_key, format_operation_id
@@ -86,17 +86,11 @@ def read_certificate_file(data: bytes) -> Certificate:
         description = describe_certificate(certificate)
     except UnknownRules:
         return certificate
-    # Earlier versions described an election by ticks as a ranking, and only stated the outcome of the weighted count.
-    descriptions = [description]
-    if is_election(question := get_question(certificate)):
-        descriptions.append(describe_certificate(certificate, as_ranking=True))
-    if description["words"] == ONLY_BY_WEIGHTS:
-        result = certificate.fields()["result"]
-        questions = (question, _read_opening(certificate).question)
-        descriptions += [
-            one | {"words": describe_outcome(asked, result)}
-            for one, asked in zip(descriptions, questions, strict=False)
-        ]
+    question = get_question(certificate)
+    descriptions = [description, *_list_earlier_descriptions(certificate, description, question)]
+    if is_election(question):  # Earlier versions described an election by ticks as a ranking.
+        ranking = describe_certificate(certificate, as_ranking=True)
+        descriptions += _list_earlier_descriptions(certificate, ranking, _read_opening(certificate).question)
     if not certificate.has_evidence() and certificate.closes is not None and _read_opening(certificate).secret:
         # Earlier versions listed the sealed votes of a ballot that opened none, without the keys to check them.
         casts = _describe_casts(certificate, question)
@@ -105,6 +99,19 @@ def read_certificate_file(data: bytes) -> Certificate:
     if not any(say_the_same(value.get("reads"), json.loads(json.dumps(one))) for one in descriptions):
         raise Malformed("certificate-reads", "The readable part of this file does not match the certificate in it.")
     return certificate
+
+
+def _list_earlier_descriptions(
+    certificate: Certificate, description: dict[str, Any], question: BallotQuestion
+) -> list[dict[str, Any]]:
+    """Return a description with each verdict that earlier versions wrote into it, the latest first."""
+    record = certificate.fields()
+    if record["outcome"] != "decided":
+        return [description]
+    verdicts = [describe_plain_verdict(_read_opening(certificate), question, record, str)]
+    if verdicts[0] == ONLY_BY_WEIGHTS:  # The earliest only stated the outcome of the weighted count.
+        verdicts.append(describe_outcome(question, record["result"]))
+    return [description | {"words": verdict} for verdict in verdicts]
 
 
 def _build_object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
@@ -116,12 +123,24 @@ def _build_object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 
 def to_json(certificate: Certificate) -> dict[str, Any]:
-    """Return a ballot's signed result (certificate) for a JSON file: `format`, readable `reads`, and base64 `cbor`."""
+    """Return a ballot's signed result (certificate) for a JSON file: `format`, readable `reads`, and base64 `cbor`.
+
+    `reads` has the plain verdict, since versions up to 0.5.0 refuse a file with any other.
+    """
+    description = describe_certificate(certificate)
     return {
         "format": _FORMAT,
-        "reads": describe_certificate(certificate),
+        "reads": _list_earlier_descriptions(certificate, description, get_question(certificate))[0],
         "cbor": b64encode(certificate.encode()).decode(),
     }
+
+
+def find_corrected_verdict(certificate: Certificate) -> str | None:
+    """Return a certificate's verdict if versions up to 0.5.0 require another one in its JSON file, otherwise None."""
+    description = describe_certificate(certificate)
+    earlier = _list_earlier_descriptions(certificate, description, get_question(certificate))[0]
+    verdict: str = description["words"]
+    return None if verdict == earlier["words"] else verdict
 
 
 def get_question(certificate: Certificate) -> BallotQuestion:
@@ -198,9 +217,7 @@ def _build_description(certificate: Certificate, as_ranking: bool, format_label:
         result = fields["result"]
         equal = fields.get("equal")
         summary = {
-            "words": ONLY_BY_WEIGHTS
-            if wins_only_by_chosen_weights(body, fields)
-            else describe_outcome(question, result, classes, get_required_result_by_heads(fields)),
+            "words": describe_verdict(body, question, fields, format_label),
             "figures": format_result(question, result),
             "equal": None if equal is None else format_result(question, equal),
             "classes": [describe_class_result(question, tally) for tally in classes],

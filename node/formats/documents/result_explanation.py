@@ -165,10 +165,7 @@ def describe_outcome(
 
 
 def note_unchosen(outcome: str, winners: Sequence[str], result: Data) -> str:
-    """Reword a sentence of `describe_outcome` if the signed totals show a winner without any tick or point.
-
-    Certificates keep the plain sentence, because every version checks it word for word.
-    """
+    """Reword a sentence of `describe_outcome` if the signed totals show a winner without any tick or point."""
     sums = (result.get("rounds") or [{}])[0].get("sums")
     if not isinstance(sums, list) or not outcome.startswith("Chosen: "):
         return outcome

@@ -11,31 +11,17 @@ from typing import Any, Final, Literal, NamedTuple
 
 import msgspec
 
+from node.formats.documents.ballot_verdicts import describe_verdict
 from node.formats.documents.proof_limits import CANDIDATES_LIMIT
-from node.formats.documents.result_explanation import (
-    ONLY_BY_WEIGHTS,
-    TOO_FEW_COMMUNES,
-    describe_outcome,
-    format_approval,
-    format_result,
-    lacks_communes,
-    list_winners,
-    note_unchosen,
-)
-from node.formats.documents.signed_results import (
-    LabelFormat,
-    check_results,
-    check_shown_choice,
-    format_classes,
-    format_options,
-)
+from node.formats.documents.result_explanation import format_approval, format_result
+from node.formats.documents.signed_results import LabelFormat, check_results, check_shown_choice, format_options
 from node.formats.parsing.choice import format_choice
-from node.formats.parsing.opened_ballots import classify_question, list_candidates, wins_only_by_chosen_weights
+from node.formats.parsing.opened_ballots import classify_question, list_candidates
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import parse_body
 from protocol.council.operations.seats import Instruct
-from protocol.council.voting.decision_record import get_required_result_by_heads, is_decision_adopted, read_decision
+from protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_operation_id
 from protocol.light_client.trace import TraceStep, VerifiedTrace
@@ -154,18 +140,10 @@ def _summarize_step(
             result = record["result"]
             question = _read_question(step, format_label)
             check_results(question, record)
-            words = (
-                ONLY_BY_WEIGHTS
-                if wins_only_by_chosen_weights(body, record)
-                else describe_outcome(
-                    question, result, format_classes(record, format_label), get_required_result_by_heads(record)
-                )
-            )
-            words = note_unchosen(words, list_winners(question, result), result)
+            words = describe_verdict(body, question, record, format_label)
             figure = format_result(question, result)
             if body.endorses is not None:
                 approval = format_approval(record)
-                words = TOO_FEW_COMMUNES if lacks_communes(record) else words
             first = (result.get("rounds") or [{}])[0]
             answers = [(str(answer), str(weight)) for answer, weight in first.get("answers", [])]
         else:

@@ -1,17 +1,20 @@
 """Tests of what the members of a commune read about their federation's files, and about a look-alike's."""
 
 import contextlib
+import json
 import re
 
 import pytest
 import trio
 
+from node.cli.actions.proofs.votes import check_votes
 from node.engine.councils.council_service import CouncilService
 from node.engine.home.keystore import Keystore, NodeKeys
 from node.engine.storage.store import Store
+from node.formats.documents.certificate_file import find_corrected_verdict, to_json
 from node.testing import give_keys
 from protocol.council.federation.trace_legs import build_first_leg
-from protocol.council.voting.certificate import build_certificate
+from protocol.council.voting.certificate import build_certificate, read_certificate
 from protocol.ids import format_operation_id
 from protocol.light_client.trace import TRACE_FORMAT, Trace
 from tests.support.assemblies.checked_files import export_log
@@ -164,3 +167,28 @@ def test_an_approval_counts_communes_and_their_people(tmp_path, request, agreein
         assert f"{outcome} {len(agreeing)} of 3 communes agreed, with {people} people." in check(home, data)
     for page in check_files(tmp_path, proofs):
         assert f"Communes that agreed: {len(agreeing)} of 3. People in them: {people}." in page
+
+
+def reword(certificate, words):
+    """Return the JSON file of a certificate, with `words` as its verdict."""
+    file = to_json(certificate)
+    return json.dumps(file | {"reads": file["reads"] | {"words": words}}).encode()
+
+
+@pytest.mark.parametrize("agreeing", [(0, 2), (2,)])
+def test_a_json_proof_may_say_that_too_few_communes_agreed_only_if_that_is_true(tmp_path, agreeing):
+    top = found_federation(found_commune("mill", 3), found_commune("barn", 3), found_commune("weir", 12))
+    ballot = top.ask(top.adopt()[1])
+    for commune in agreeing:
+        top.answer(commune, ballot, "yes")
+    top.count(ballot)
+    certificate = read_certificate(save_files(top.world, ballot)["certificate"])
+    is_rejected = len(agreeing) == 1
+    rejected = "Rejected: too few communes agreed."
+    files = [reword(certificate, words) for words in ("Adopted.", rejected, "Rejected.")]
+    earlier, corrected, forged = (check_votes(data, set()) for data in files)
+    assert (earlier.fields["ok"], corrected.fields["ok"], forged.fields["ok"]) == (True, is_rejected, False)
+    assert earlier.fields["reads"]["words"] == (rejected if is_rejected else "Adopted.")
+    assert [page != "edited" for page in check_files(tmp_path, files)] == [True, is_rejected, False]
+    assert find_corrected_verdict(certificate) == (rejected if is_rejected else None)
+    assert to_json(certificate)["reads"]["words"] == "Adopted.", "versions up to 0.5.0 refuse any other sentence"

@@ -4,17 +4,21 @@ import io
 import json
 import zipfile
 from codecs import BOM_UTF8
+from contextlib import closing
 from copy import deepcopy
 from pathlib import Path
 from random import Random
 
 import msgspec
 import pytest
+import trio
 
 from node.cli.actions.proofs.files import check_file
 from node.cli.actions.proofs.votes import check_votes
+from node.engine.councils.council_service import CouncilService
 from node.engine.serialization.log_archive import read_archived_log
 from node.engine.serialization.log_export import LogHead, pack_log
+from node.engine.storage.store import Store
 from node.errors import Refused
 from node.formats.documents.certificate_file import to_json
 from node.formats.parsing.pledges import build_pledge_question
@@ -26,7 +30,7 @@ from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.federation.trace_legs import build_first_leg
 from protocol.council.voting.certificate import build_certificate
 from protocol.council.voting.decision_record import decision_message
-from protocol.ids import digest
+from protocol.ids import digest, format_operation_id
 from protocol.keys import DECISION_DOMAIN, EPOCH_DOMAIN, sign
 from protocol.light_client.trace import TRACE_FORMAT, Trace
 from protocol.log.bundle import MAX_HEADS, BundleHeader, pack_header
@@ -36,7 +40,7 @@ from tests.support.assemblies.checked_files import MINUTE, SavingCouncil, export
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
-from tests.support.nodes.homes import Home
+from tests.support.nodes.homes import Home, run_in_thread
 from tests.support.pages.proof_checker import check_files
 from tests.vectors.council_histories import cast_in_ballot
 from tests.vectors.door_certificates import certify_ballot
@@ -244,6 +248,26 @@ def test_the_label_of_an_option_cannot_pass_for_the_verdict(tmp_path, monkeypatc
         shown = Home(tmp_path / "home").moot("verify", str(tmp_path / "file")).out
         assert "Chosen: “Oak'. Genuine”." in shown
         assert "Oak”" not in shown
+
+
+def test_a_json_proof_may_say_that_no_one_chose_a_winner_only_if_that_is_true(tmp_path) -> None:
+    cases, ballot, load = hold_vote({"rule": "approval/1", "options": ["Oak", "Ash"], "seats": 2}, [0])
+    file = to_json(build_certificate(ballot, ballot.final, load, casts=True))
+    true = "No one chose Ash. The result is still: Oak, Ash."
+    verdicts = ["Chosen: Oak, Ash.", true, "No one chose Oak. The result is still: Oak, Ash."]
+    files = [json.dumps(file | {"reads": file["reads"] | {"words": words}}).encode() for words in verdicts]
+    assert [page != "edited" for page in check_files(tmp_path, files)] == [True, True, False]
+    reports = [check_votes(data, set()).fields for data in files]
+    assert [report["reads"] and report["reads"]["words"] for report in reports] == [true, true, None]
+    home = Home(tmp_path / "home")
+    home.config.database_path.parent.mkdir(parents=True, exist_ok=True)
+    with closing(Store(home.config.database_path)) as store:
+        trio.run(CouncilService(store, lambda: cases.clock, bytes(32)).submit, [one.encode() for one in cases.said])
+    with run_in_thread(home.path):
+        saved = home.moot("certificate", "get", format_operation_id(ballot.id))
+    assert saved.code == 0
+    assert json.loads(saved.out)["reads"]["words"] == verdicts[0], "versions up to 0.5.0 refuse any other sentence"
+    assert true in saved.err
 
 
 def test_an_assemblys_decision_that_waits_for_member_councils_is_only_a_count(tmp_path) -> None:

@@ -35,8 +35,7 @@ from node.formats.documents.certificate_file import (
 )
 from node.formats.documents.minutes import format_long_date, format_long_time
 from node.formats.documents.proof_limits import EFFECT_UNPROVED, complete_findings, list_unseated_winners
-from node.formats.documents.result_explanation import TOO_FEW_COMMUNES, format_approval, lacks_communes, note_unchosen
-from node.formats.documents.signed_results import LabelFormat
+from node.formats.documents.result_explanation import format_approval
 from node.support.library_check import check_libsodium
 from protocol.council.assembly.assembly_file import AssemblyVote, is_assembly_file, read_assembly_file, verify_assembly
 from protocol.council.charter import UnknownRules
@@ -96,7 +95,7 @@ def _check_certificate(
     certificate = findings.verified
     assert certificate is not None
     try:
-        summary = _describe_valid(certificate)
+        summary = describe_certificate(certificate)
     except UnknownRules as rules:
         return _refuse(refuse_unknown_rules(str(rules)), findings)
     if certificate.assembly is None:
@@ -104,7 +103,7 @@ def _check_certificate(
     else:
         conditions = list(describe_conditions(certificate))
     shown = _correct_words(certificate, summary)
-    quoted = _correct_words(certificate, _describe_valid(certificate, quote_name))
+    quoted = _correct_words(certificate, describe_certificate(certificate, format_label=quote_name))
     return ProofReport(
         "certificate",
         _to_json(findings, summary),
@@ -122,17 +121,6 @@ def _check_certificate(
 
 def _is_approval(certificate: Certificate) -> bool:
     return decode_envelope(certificate.opening).operation.body.get("endorses") is not None
-
-
-def _describe_valid(certificate: Certificate, format_label: LabelFormat = str) -> dict[str, Any]:
-    """Return the summary of a valid certificate, in which an endorsement also needs enough communes.
-
-    `describe_certificate` cannot say so, since its words are saved in files, and every version compares them.
-    """
-    summary = describe_certificate(certificate, format_label=format_label)
-    if _is_approval(certificate) and lacks_communes(certificate.fields()):
-        return {**summary, "words": TOO_FEW_COMMUNES}
-    return summary
 
 
 def _summarize_vote(certificate: Certificate, summary: dict[str, Any]) -> list[str]:
@@ -310,7 +298,7 @@ def _apply_effect(vote: AssemblyVote, summary: dict[str, Any], unseated: Sequenc
 
 
 def _correct_words(certificate: Certificate, summary: dict[str, Any]) -> dict[str, Any]:
-    """Return the summary of a vote, which says so if no one chose a winner, or if an assembly withdrew it.
+    """Return the summary of a vote, which says so if an assembly withdrew it.
 
     At a terminal, that of an endorsement gets its count in words, as `approval`.
     """
@@ -321,8 +309,7 @@ def _correct_words(certificate: Certificate, summary: dict[str, Any]) -> dict[st
     record = read_decision(certificate.record)
     if _is_approval(certificate) and is_read_at_terminal() and (approval := format_approval(record)):
         return {**summary, "approval": approval, "equal": None}
-    result = record["result"]
-    return {**summary, "words": note_unchosen(summary["words"], summary["elected"], result)}
+    return summary
 
 
 def _describe_count(summary: dict[str, Any]) -> str:

@@ -46,3 +46,9 @@ export function winsOnlyByChosenWeights({ record: { result, equal }, opening: { 
   const listWinners = ({ elected }) => (body.effect?.kind === "elect-delegates" ? elected : [...elected].sort());
   return !isSame(listWinners(result), listWinners(equal));
 }
+
+// Return the names of the winners that got no tick or point.
+export function listUnchosen({ record: { result }, opening: { body } }) {
+  const sums = result?.rounds?.[0]?.sums;
+  return (result?.elected ?? []).filter((option) => String(sums?.[option]) === "0").map((option) => body.question.options[option]);
+}

@@ -3,7 +3,7 @@ import { decode, join } from "../base/codec.js";
 import { hex, operationText, personText, unhex } from "../base/ids.js";
 import { verify } from "../base/key.js";
 import { checkAssembly, checkCertificate, isAdopted } from "./proof_certificate.js";
-import { winsOnlyByChosenWeights } from "./proof_elections.js";
+import { listUnchosen, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { isTickedElection } from "./ticked_elections.js";
 import { checkSeals } from "./proof_seal.js";
 import { Invalid, insist, readText } from "./proof_signatures.js";
@@ -15,6 +15,7 @@ const CBOR_MAP = 5;  // the major type with which all proofs begin
 const ENCODING_BY_MARK = { fffe: "utf-16le", feff: "utf-16be" };  // Windows PowerShell saves a command's output as UTF-16.
 const decodeText = (bytes) => new TextDecoder(ENCODING_BY_MARK[hex(bytes.subarray(0, 2))]).decode(bytes);
 const compact = (text) => text?.replace(/[\s\p{Cc}]/gu, "") ?? null;
+const TOO_FEW_COMMUNES = "Rejected: too few communes agreed.";
 const READABLE_FIELDS = [
   "council", "ballot", "title", "text", "question", "terms", "deadline", "weights", "hidden", "drawn", "committee", "remit", "epoch", "people", "voted",
   "outcome", "words", "figures", "equal", "classes", "explanation", "ties", "elected", "round", "tellers", "needed", "record", "casts",
@@ -59,13 +60,15 @@ function listClaims(reads, vote) {
     [[Boolean(reads.secret), reads.votes?.length ?? 0], [Boolean(opening.body.secret), file.votes?.length ?? 0]],
     [reads.casts?.map(({ voter, revision, choice, owner }) => ({ voter, revision, choice, owner })) ?? null, listCasts(file)],
   ];
-  // The sentence about an endorsement only describes the votes by weight. So do files of earlier versions.
-  if (!winsOnlyByChosenWeights(vote)) claims.push([reads.words.startsWith("Adopted"), Boolean(answers && (opening.body.endorses ? record.result.elected.length : isAdopted(vote)))]);
+  // Otherwise, the sentence about an endorsement only describes the votes by weight, as in files of earlier versions.
+  if (reads.words === TOO_FEW_COMMUNES) claims.push([true, Boolean(opening.body.endorses && record.result?.elected.length && !isAdopted(vote))]);
+  else if (!winsOnlyByChosenWeights(vote)) claims.push([reads.words.startsWith("Adopted"), Boolean(answers && (opening.body.endorses ? record.result.elected.length : isAdopted(vote)))]);
   if (answers) {
     const totals = Object.fromEntries(answers);
     claims.push([reads.figures.split(",")[0], `${totals.yes ?? totals.agree}-${totals.no ?? totals.disagree}`]);
   }
   if (/^(Chosen|Drawn|Elected): /.test(reads.words)) claims.push([reads.words.replace(/^\w+: /, ""), `${elected.join(", ")}.`]);
+  if (reads.words.startsWith("No one chose ")) claims.push([reads.words, `No one chose ${listUnchosen(vote).join(", ")}. The result is still: ${elected.join(", ")}.`]);
   if (reads.words === "No one is elected.") claims.push([elected, []]);
   return claims;
 }

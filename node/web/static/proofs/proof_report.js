@@ -1,7 +1,7 @@
 // Describe what a checked proof shows, and what it does not. The report is a list of lines, each [style, text].
 import { hex, operationText, personText } from "../base/ids.js";
 import { countApproval, isAdopted } from "./proof_certificate.js";
-import { ITEM_DECIDED, listTicks, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
+import { ITEM_DECIDED, listTicks, listUnchosen, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { isTickedElection } from "./ticked_elections.js";
 import { readText } from "./proof_signatures.js";
 
@@ -68,7 +68,7 @@ export class Report {
     const isElection = Boolean(effect?.candidates), chosen = result.elected.filter((option) => !isElection || effect.candidates[option]);
     const names = this.formatList(chosen.filter((option) => !listUnseated(vote).includes(option)).map((option) => options[option]));
     if (!names) return this.say(isElection ? "nobody" : "nothing");
-    const unchosen = chosen.filter((option) => String(sums?.[option]) === "0").map((option) => options[option]);
+    const unchosen = listUnchosen(vote);
     if (unchosen.length && !isElection) return this.say("unchosen", { options: this.formatList(unchosen), names });
     return this.say(rule === "sortition/1" ? "drawn" : isElection ? "elected" : "chosen", { names });
   }
