@@ -5,6 +5,7 @@ from litestar.params import FromPath, FromQuery
 
 from node.features.assembly import queries
 from node.features.assembly.messages import build_paper_reader
+from node.features.assembly.notice_queries import describe_notice_problem
 from node.features.assembly.pages import build_invitation, list_agenda
 from node.web import hooks
 from node.web.components.qr_codes import render_address_code
@@ -31,6 +32,7 @@ def show_letters(
         "us",
         **build_invitation(visit, called, reader),
         agenda=list_agenda(visit, called, items, reader),
+        problem=describe_notice_problem(visit.council, called, visit.service.clock(), reader.language),
         members=visit.people,
         letters=[person for person in visit.people if person.membership in (who or [])],
         has_ended=queries.is_over(called, visit.service.clock()),

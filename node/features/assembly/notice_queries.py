@@ -75,11 +75,19 @@ def list_problem_times(council: Council, assembly: Assembly, now: int) -> list[i
     return [get_notice_start(council, assembly) + 1] if state == "unconfirmed" else []
 
 
-def describe_notice_problem(council: Council, assembly: Assembly, now: int, language: Language) -> str:
-    """Say that an assembly can decide nothing, or is unconfirmed. Empty otherwise, and once it has had a vote."""
+def find_notice_problem(council: Council, assembly: Assembly, now: int) -> Literal["void", "unconfirmed"] | None:
+    """Return whether an assembly can decide nothing, or is unconfirmed. None otherwise, and once it has had a vote."""
     if assembly.has_accepted_vote:
-        return ""
+        return None
     state = find_notice_state(council, assembly, now)
     if state in VOID_STATES:
+        return "void"
+    return "unconfirmed" if state == "unconfirmed" else None
+
+
+def describe_notice_problem(council: Council, assembly: Assembly, now: int, language: Language) -> str:
+    """Return the result of `find_notice_problem` as a sentence. Empty if there is no problem."""
+    problem = find_notice_problem(council, assembly, now)
+    if problem == "void":
         return language.gettext("This assembly can decide nothing.")
-    return language.gettext("This assembly is unconfirmed.") if state == "unconfirmed" else ""
+    return language.gettext("This assembly is unconfirmed.") if problem == "unconfirmed" else ""

@@ -1,5 +1,6 @@
 """Tests of what members are told when an invitation or a vote fails, or a proxy's vote is missing."""
 
+import dataclasses
 import json
 import re
 from pathlib import Path
@@ -11,11 +12,13 @@ from node.features.assembly import calendar
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from node.features.assembly.notice_queries import find_notice_state
 from node.runtime.run import read_clock
+from node.views.queries.ballots.proxies import find_proxy
 from node.web.notifications.chat_messages import build_news
 from node.web.notifications.chat_rooms import ChatRoom
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, sign_new_teller
+from tests.life.predictions.terminal import read_commands
 from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Teller
@@ -43,7 +46,8 @@ async def read_everywhere(hall: PageClient, us: AssemblyCouncil, call: bytes) ->
     service = hall.node.service
     council = service.councils[us.world.council.id]
     (event,) = calendar.list_events(service, council, us.member(CYD), hall.hall.load_language("en"))
-    pages = [await read(hall, CYD, path) for path in ("", "/meetings", build_assembly_path(call))]
+    letter = f"{build_assembly_path(call)}/letters?who={format_operation_id(us.member(BEN))}"
+    pages = [await read(hall, CYD, path) for path in ("", "/meetings", build_assembly_path(call), letter)]
     return [" ".join(email), " ".join(chat), event.words, *pages]
 
 
@@ -128,6 +132,31 @@ async def test_minutes_and_the_big_screen_claim_no_lateness_without_evidence(tmp
             assert "could not decide" not in text
         _, reply = await hall.press(ADA, f"{build_assembly_path(call)}/openings", {"items": [0]})
         assert "is unconfirmed" in str(reply)
+
+
+@pytest.mark.trio
+async def test_a_terminal_still_says_that_an_assembly_is_unconfirmed_once_it_has_begun(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    us.reach(call_while_teller_is_off(us))
+    us.wait(30 * MINUTE)
+    async with open_pages(tmp_path, us.world) as hall:
+        assert "This assembly is unconfirmed" in str(await read_commands(hall, BEN, "", [[]]))
+
+
+@pytest.mark.parametrize("holders", [(BEN, CYD), (CYD, BEN)])
+def test_of_two_proxies_named_in_one_millisecond_the_one_who_counts_is_shown(holders) -> None:
+    us = AssemblyCouncil()
+    call = us.call(ROOF)
+    council = us.world.council
+    assembly = council.assemblies[call]
+    first = assembly.proxies.kept[appoint_proxy(us, call, DOV, holders[0])]
+    # Her other device chose at the same time, and its operation arrives later.
+    other_id = bytes(32) if holders[0] is BEN else b"\xff" * 32
+    assembly.proxies.add(dataclasses.replace(first, id=other_id, choice=us.member(holders[1])))
+    us.reach(call)
+    ballot = council.box.ballots[us.open(call, 0)]
+    appointments, _ = ballot.group_by_owner(assembly.proxies.kept)
+    assert find_proxy(council, assembly, us.member(DOV)) == appointments[us.member(DOV)][0].choice
 
 
 @pytest.mark.trio

@@ -10,6 +10,7 @@ from protocol.council.assembly.assemblies import Assembly
 from protocol.council.assembly.item_ballot import ItemBallot, ProxyVote
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.electorate import sort_by_precedence
 from protocol.ids import Membership
 from protocol.tellers.ballot_close import CastVote
 
@@ -27,9 +28,7 @@ def find_given_proxy(council: Council, assembly: Assembly, member: Membership) -
     memberships = persons.all(member)
     devices = roll[member].devices
     grants = [cast for cast in assembly.proxies.kept.values() if cast.voter in memberships and cast.device in devices]
-    return max(
-        grants, key=lambda cast: (memberships.index(Membership(cast.voter)), cast.revision, cast.time), default=None
-    )
+    return next(iter(sort_by_precedence(grants, persons)), None)
 
 
 def find_replaced_proxy(assembly: Assembly, member: Membership) -> CastVote | None:
