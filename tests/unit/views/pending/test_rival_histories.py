@@ -65,6 +65,7 @@ class Parent(Commune):
     def check_warnings(self, folder, advice, *paths):
         async def read(pages):
             shown = [read_part(await pages.page(ADA, path)) for path in ("", "/unheard", self.motion_path, *paths)]
+            assert "Decisions that do not count" not in await pages.page(ADA, "/unheard")
             for command in (["seat", "list"], ["motion", "show", format_operation_id(self.motion)]):
                 words = [*command, "-c", format_operation_id(self.council.id)]
                 shown.append(str(await read_commands(pages, ADA, "Quay", [words])))
