@@ -206,8 +206,9 @@ class QuestionFinder:
         )
         for home, text in self._approvals:
             if text.ballot is not None and (text in named or text.ballot in ballots):
-                how = "no | abstain" if text.missing else "yes | no | abstain"
-                yield OpenQuestion("approval", text.ballot, list_approval_titles(text)[0], home, text.council, how)
+                yield OpenQuestion(
+                    "approval", text.ballot, list_approval_titles(text)[0], home, text.council, text.choices
+                )
 
     def _find_motions(self, query: str) -> Iterator[OpenQuestion]:
         for home in self._homes:

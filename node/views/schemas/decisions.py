@@ -180,6 +180,8 @@ class MotionAnswer(Answer, frozen=True):
     """
     effect_notes: list[str] = msgspec.field(default_factory=list)
     """Warnings and consequences for those who are about to agree. Empty once the change is decided."""
+    key_refusal: str | None = None
+    """Why no one can agree on this node: a proposed teller has reported another key. Do not offer a yes then."""
 
 
 class AgreeingAnswer(Answer, frozen=True):

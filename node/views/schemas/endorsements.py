@@ -139,6 +139,14 @@ class EndorsementAnswer(Answer, frozen=True):
         """The name of the council from which members are told that the question comes."""
         return self.origin or self.council_name
 
+    key_refusal: str | None = None
+    """Why no one can say yes on this node: a proposed teller has reported another key. Do not offer a yes then."""
+
+    @property
+    def choices(self) -> str:
+        """The answers that can be given, as a command shows them."""
+        return "no | abstain" if self.missing or self.key_refusal else "yes | no | abstain"
+
 
 class AnswerTime(Answer, frozen=True):
     """Until when a council's members can answer a question from above.

@@ -10,6 +10,7 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.home.keystore import NodeKeys
 from node.engine.storage.store import Store
 from protocol.ids import format_operation_id, parse_operation_id
+from tests.life.predictions.terminal import read_commands
 from tests.support.councils.small_councils import seed
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.endorsing_federations import TieredWorld
@@ -157,3 +158,25 @@ def test_a_piped_motion_has_its_warning_on_stderr(tmp_path):
         for command in (("motion", "show"), ("show",)):
             shown = home.moot(*command, id)
             assert (list_warnings(shown.out), list_warnings(shown.err)) == ([], ["false"]), shown
+
+
+@pytest.mark.parametrize("way", ["motion", "endorsement"])
+@pytest.mark.trio
+async def test_a_terminal_stops_suggesting_a_yes_once_a_key_is_false(tmp_path, way):
+    us = FiveComputers()
+    id = ask_communes(us, "Ben!") if way == "endorsement" else us.propose("Ben!")
+    council = ["-c", format_operation_id(us.council.id)]
+    commands = [["show", id, *council]]
+    if way == "motion":
+        commands += [[], ["remind", *council], ["council", "show", *council]]
+
+    async def list_offers(pages):
+        outputs = [await read_commands(pages, BEN, "", [command]) for command in commands]
+        texts = [" ".join(claim.words for claim in claims) for claims in outputs]
+        return [bool(re.search(r"moot assent|To answer yes", text)) for text in texts]
+
+    async with open_pages(tmp_path, us) as pages:
+        await pages.node.service.submit([one.encode() for one in us.parent.said])
+        assert all(await list_offers(pages))
+        us.report_keys(pages.node.service)
+        assert not any(await list_offers(pages))

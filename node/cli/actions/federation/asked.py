@@ -108,7 +108,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     print_lines([f"Add --pass to tell {name} too."] if answer.can_pass else [])
     if not (answer.binds and is_answer_offered(answer.id)) or (endorsement and endorsement.all_answered):
         return
-    if answer.missing:
+    if answer.missing or (endorsement and endorsement.key_refusal):
         print_lines(f"To answer no or abstain: {suggest_answer(f'moot endorse {label} no', answer.id, 'no', council)}")
     elif endorsement:
         command = suggest_answer(f"moot endorse {label} yes", answer.id, "yes", council)

@@ -25,6 +25,7 @@ from node.views.messages.federation.relay_notes import build_relay_notes
 from node.views.messages.federation.waiting_details import describe_asked_effect
 from node.views.messages.people import PeopleNames
 from node.views.messages.rule_versions import join_english_names
+from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.endings import is_ending
 from node.views.queries.federation.answer_windows import find_answer_window
@@ -279,6 +280,9 @@ def _build_answer(
         concerned=None if concerned is None else concerned.name,
         again=again,
         ending=ending,
+        key_refusal=check_ballot_keys(service, council, ballot).refusal
+        if ballot and standing and standing.takes_votes
+        else None,
         **build_relay_notes(service, ballot)._asdict(),
         closed=subject.passes is None
         and (subject.id not in council.head.waiting() or subject.referral is not find_referral(council, subject.id)),

@@ -116,8 +116,9 @@ def build_motion_answer(
         notes += list_seat_warnings(service, council, names, effect)
     elif isinstance(effect, SeatChild):
         notes += list_rival_warnings(council, names, effect.application)
-    if settled is None and isinstance(effect, TellersChange):
-        notes += check_effect_keys(service, council, effect).warnings
+    keys = check_effect_keys(service, council, effect if settled is None else None)
+    if isinstance(effect, TellersChange):
+        notes += keys.warnings
     state: Literal["open", "effective", "lapsed"] = "effective"
     if lapsed or obsolete_reason is not None:
         state = "lapsed"
@@ -134,6 +135,7 @@ def build_motion_answer(
         effect_title=wording.title,
         effect_rows=wording.rows,
         effect_notes=[] if obsolete_reason else notes,
+        key_refusal=keys.refusal,
         mover=names.person(fact.membership),
         time=fact.time,
         reason=attachment_text(service, council, fact.id, body.reason),
