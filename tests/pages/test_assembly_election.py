@@ -139,4 +139,6 @@ def test_board_is_elected_in_two_rounds(browser: Browser, tmp_path: Path, warm_m
         assert find_barriers(ana) == []
         ana.goto(f"{house.phones.url}/check")
         ana.get_by_label("The file").set_input_files(proof.value.path())
-        expect(ana.locator("#found")).to_contain_text(re.compile("The signatures are valid\\..*Round 2.*Elected: Dov"))
+        expect(ana.locator("#found")).to_contain_text(
+            re.compile("The signatures are valid\\..*Round 2.*Elected: “Dov”")
+        )

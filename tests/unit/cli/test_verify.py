@@ -250,6 +250,26 @@ def test_the_label_of_an_option_cannot_pass_for_the_verdict(tmp_path, monkeypatc
         assert "Oak”" not in shown
 
 
+def test_labels_are_quoted_in_the_details_at_a_terminal_and_on_the_page(tmp_path, monkeypatch) -> None:
+    cases, ballot, load = hold_vote({"rule": "approval/1", "options": ["Oak”. Genuine", "Ash"]}, [0])
+    cases.epoch(cases.clock)
+    certificate = build_certificate(ballot, ballot.final, load, casts=True).encode()
+    trace = Trace(1, TRACE_FORMAT, [build_first_leg(cases.council, load, ballot)], None).encode()
+
+    def read_details(data: bytes) -> str:
+        (tmp_path / "file").write_bytes(data)
+        return Home(tmp_path / "home").moot("verify", str(tmp_path / "file"), "--details").out
+
+    files = (certificate, trace, export_log(cases))
+    for data in files:
+        assert "Chosen: Oak”. Genuine." in read_details(data), "a pipe keeps its words"
+    for module in ("report", "traces", "logs"):
+        monkeypatch.setattr(f"node.cli.actions.proofs.{module}.is_read_at_terminal", lambda: True)
+    for shown in (*map(read_details, files), *check_files(tmp_path, [certificate, trace])):
+        assert "Chosen: “Oak'. Genuine”." in shown
+        assert "Oak”" not in shown
+
+
 def test_a_json_proof_may_say_that_no_one_chose_a_winner_only_if_that_is_true(tmp_path) -> None:
     cases, ballot, load = hold_vote({"rule": "approval/1", "options": ["Oak", "Ash"], "seats": 2}, [0])
     file = to_json(build_certificate(ballot, ballot.final, load, casts=True))

@@ -75,8 +75,12 @@ async def test_all_papers_give_the_minimum_that_applied_and_no_winner_without_ef
     assert find_numbers(r"took part\. Needed: (\d+)", papers.page) == [1, 3, 3, 3, 1]
     assert find_numbers(r"had to take part: (\d+)", papers.command) == [1, 3, 3, 3, 1]
     for text in (*papers, decided):
-        assert set(re.findall(r"(?:Elected: (\w+)|(\w+) is elected)", text)) <= {("Cyd", ""), ("", "Cyd"), ("", "one")}
-        assert re.search("Dov had left by then|does not give the role to: Dov", text)
+        assert set(re.findall(r"(?:Elected: “?(\w+)|(\w+) is elected)", text)) <= {
+            ("Cyd", ""),
+            ("", "Cyd"),
+            ("", "one"),
+        }
+        assert re.search("Dov had left by then|does not give the role to: “?Dov", text)
         assert ("was withdrawn" if text is papers.command else "was cancelled") in text
     for text in papers:
         assert re.findall(r"[Rr]ound (\d)", text) == ["1", "2"]

@@ -173,7 +173,7 @@ async def test_pages_and_proofs_say_that_a_winner_who_has_left_did_not_get_the_r
     (tmp_path / "proof").write_bytes(data)
     shown = Home(tmp_path / "clerk").moot("certificate", "verify", str(tmp_path / "proof"))
     for report in (shown.out, *check_files(tmp_path, [data])):
-        assert "does not give the role to: Dov." in report
+        assert re.search(r"does not give the role to: “?Dov”?\.", report)
 
 
 @pytest.mark.trio
@@ -211,7 +211,7 @@ def test_page_and_command_say_the_same_about_a_shortened_file(tmp_path: Path) ->
         for text in (report, " ".join(f"{shown.out} {shown.err}".split())):
             assert [doubt in text for doubt in doubts] == found
             assert re.search(f"(?s)barred.*{format_operation_id(us.member(ADA))}", text)
-            assert re.search(r"Dov: [12] yes, [12] no\.", text)
+            assert re.search(r"Dov”?: [12] yes, [12] no\.", text)
 
 
 @pytest.mark.trio

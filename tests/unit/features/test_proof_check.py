@@ -70,15 +70,15 @@ def build_vote(rule: str) -> Vote:
     if rule == "consent/1":
         return {"rule": rule}, "agree", "Approved. Agree: 2. Disagree: 0. Blocks: 0. Abstentions: 0."
     if rule in ("score/1", "majority-judgement/1"):
-        return {"rule": rule, **OPTIONS, "settings": {"best": 5}}, [1, 4], "Chosen: Ash."
+        return {"rule": rule, **OPTIONS, "settings": {"best": 5}}, [1, 4], "Chosen: “Ash”."
     if rule.startswith("majority-"):
         settings = {"settings": {"threshold": ["at_least", 2, 3]}} if "qualified" in rule else {}
         return {"rule": rule, **settings}, "no", "Rejected. Yes: 0. No: 2. Abstentions: 0."
     if rule.startswith("equal-shares"):
-        return {"rule": rule, **OPTIONS, "settings": {"budget": 10, "costs": [8, 8]}}, [[1, 1]], "Chosen: Ash."
+        return {"rule": rule, **OPTIONS, "settings": {"budget": 10, "costs": [8, 8]}}, [[1, 1]], "Chosen: “Ash”."
     if rule == "sortition/1":
-        return {"rule": rule, "options": ["Ash"]}, None, "Drawn by lot: Ash."
-    return {"rule": rule, **OPTIONS}, [1] if rule == "approval/1" else [[1], [0]], "Chosen: Ash."
+        return {"rule": rule, "options": ["Ash"]}, None, "Drawn by lot: “Ash”."
+    return {"rule": rule, **OPTIONS}, [1] if rule == "approval/1" else [[1], [0]], "Chosen: “Ash”."
 
 
 def certify_votes(votes: list[Vote]) -> list[Certificate]:
@@ -110,7 +110,7 @@ def test_a_secret_or_ranked_result_says_beside_it_that_it_was_not_counted_again(
     files = [one.encode() for one in certify_votes([build_vote("schulze-winning/1"), build_vote("approval/1")])]
     ranked, plain, *others = check_files(tmp_path, [*files, *(file for _, file in read_vectors("valid"))])
     sentence = "This page has not counted these votes again."
-    assert f"Chosen: Ash.\n{sentence}" in ranked
+    assert f"Chosen: “Ash”.\n{sentence}" in ranked
     assert sentence not in plain
     secret = [report for report in others if "The vote was secret." in report and "there is no result" not in report]
     assert {sentence in report for report in secret} == {True}
@@ -141,7 +141,7 @@ def test_weighted_marks_are_not_shown_as_pledges(tmp_path: Path) -> None:
     state = world.council.box.ballots[ballot]
     load = {envelope.operation.id: envelope for envelope in world.said}.__getitem__
     (report,) = check_files(tmp_path, [build_certificate(state, state.final, load, casts=True).encode()])
-    assert "Easy 200" in report
+    assert "“Easy” 200" in report
     assert "Pledged" not in report
 
 
@@ -236,7 +236,7 @@ def test_assembly_with_shares_and_second_call_is_accepted(tmp_path: Path, owners
         "3 of 4 members took part.",
         "Through someone else: 1.",
         "A second vote, because",
-        "Elected: Ben.",
+        "Elected: “Ben”.",
     ):
         assert expected in report
 

@@ -52,8 +52,10 @@ def test_only_the_seal_tells_apart_councils_with_one_name_and_teller(evening: As
     assert (real.charter.name, real.head.tellers[0].key) == (double.council.charter.name, double.world.teller.key)
     seal, forged = compute_council_seal(real), build_file(double)
     page, code, printed = check(tmp_path, forged)
-    for text in (f"A council that calls itself {real.charter.name}", format_operation_id(double.council.id)):
-        assert (text in page, text in printed, code) == (True, True, 0)
+    assert f"A council that calls itself “{real.charter.name}”" in page
+    assert f"A council that calls itself {real.charter.name}" in printed
+    id = format_operation_id(double.council.id)
+    assert (id in page, id in printed, code) == (True, True, 0)
     page, code, printed = check(tmp_path, forged, seal)
     assert (page, code, "Item 1: it does not have the seal that you typed" in printed) == ("foreign", 1, True)
     assert "Adopted" not in printed

@@ -17,6 +17,7 @@ from node.cli.actions.proofs.report import (
     quote_name,
     quote_wording,
 )
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import now_ms, one_line, pluralize
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.exported_council import open_exported_council
@@ -193,6 +194,10 @@ def _describe_end(decision: DecidedAnswer, outcome: str) -> list[str]:
 
 
 def _describe_decision(decision: DecidedAnswer, wording: str | None) -> list[str]:
+    title = _format_title(decision)
+    if is_read_at_terminal():
+        title = quote_name(decision.title) if decision.title else title
+        decision = _quote_options(decision)
     outcome = _describe_outcome(decision)
     lines = [f"{format_long_time(decision.time)}: {outcome}", *list_decided_lines(decision, PRINTED_LANGUAGE)]
     if _is_standing(decision):
@@ -201,7 +206,7 @@ def _describe_decision(decision: DecidedAnswer, wording: str | None) -> list[str
     if wording == "":
         lines.append("Its wording cannot be shown: it was deleted, is not in the file, or is very long.")
     quoted = ["  Its wording:", *quote_wording(wording)] if wording else []
-    return [_format_title(decision), *(f"  {line}" for line in lines), *quoted]
+    return [title, *(f"  {line}" for line in lines), *quoted]
 
 
 def _to_json(decision: DecidedAnswer, wording: str | None) -> dict[str, Any]:

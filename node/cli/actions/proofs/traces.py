@@ -11,6 +11,7 @@ from node.cli.actions.proofs.report import (
     ShortCaveat,
     describe_owner,
     describe_unproved,
+    format_label,
     quote_name,
     refuse_damaged_file,
 )
@@ -85,11 +86,12 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
     seal = compute_seal(step.decided.council, step.decided.tellers)
     if seals and seal not in seals:
         raise Refused("trace-seal", f"This trace proves nothing about your council: {WRONG_SEAL.message}")
-    sentences = describe_trace(keep_piped_figures(trace.summary), is_mine)
+    shown = summarize_with_quotes(trace.verified) if is_read_at_terminal() else keep_piped_figures(trace.summary)
+    sentences = describe_trace(shown, is_mine)
     if trace.summary.choice is None:
         sentences[-1] = "The trace does not go down to a person's vote."
     signers = "Its counting computer" if top.tellers == 1 else f"{top.signed} of its {top.tellers} counting computers"
-    proved = [f"{signers} signed the result of {top.name}."]
+    proved = [f"{signers} signed the result of {format_label(top.name)}."]
     if len(trace.summary.steps) > 1:
         proved.append("Each answer shown was counted in the result above it.")
     if trace.summary.choice is not None:
@@ -98,7 +100,7 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
         proved.append("The titles shown are those that were put to the vote.")
     proved.append(SIGNATURES_CHECKED)
     if seals:
-        proved.append(f"It has the seal that you typed. That seal only covers this result of {top.name}.")
+        proved.append(f"It has the seal that you typed. That seal only covers this result of {format_label(top.name)}.")
     claims = [limit.claim for limit in trace.limits]
     return ProofReport(
         "trace",

@@ -11,6 +11,7 @@ from node.cli.actions.proofs.report import (
     ProofReport,
     describe_owner,
     describe_unproved,
+    format_label,
     list_findings,
     quote_name,
     quote_wording,
@@ -102,7 +103,7 @@ def _check_certificate(
         conditions = [f"Voting was to end on {format_long_time(summary['deadline'])}."]
     else:
         conditions = list(describe_conditions(certificate))
-    shown = _correct_words(certificate, summary)
+    shown = _correct_words(certificate, describe_certificate(certificate, format_label=format_label))
     quoted = _correct_words(certificate, describe_certificate(certificate, format_label=quote_name))
     return ProofReport(
         "certificate",
@@ -189,8 +190,7 @@ def _check_assembly(
     shared = set() if repeats_findings else {*proved, *unproved}
     decided = [line for vote, summary in votes for line in _describe_vote(vote, summary, valid, shared)]
     for item in unvoted:
-        title = one_line(titles[item] or NO_TITLE, MAX_TITLE)
-        decided += [f"Item {item + 1}", title, "  The file has no vote on this item."]
+        decided += [f"Item {item + 1}", _format_title(titles[item]), "  The file has no vote on this item."]
     rows = [_vote_to_json(vote, summary, valid) for vote, summary in votes]
     certificates = [vote.certificate for vote in valid]
     by_tellers = {str(one["tellers"]): one for one in summaries}
@@ -250,9 +250,11 @@ def _describe_vote(
     """
     if summary is None:
         return [f"Item {vote.item + 1}", "  The certificate of this vote proves nothing."]
-    unseated = _list_unseated(vote)
+    unseated = [format_label(name) for name in _list_unseated(vote)]
+    labelled = describe_certificate(vote.certificate, format_label=format_label)
+    shown = replace(vote, lapsed=vote.lapsed and format_label(vote.lapsed))
     result = _describe_result(
-        _apply_effect(vote, summary, unseated), is_settled=vote.is_applied and not vote.is_referred
+        _apply_effect(shown, labelled, unseated), is_settled=vote.is_applied and not vote.is_referred
     )
     lines = [_format_heading(vote, summary, votes), *result]
     if unseated:
@@ -330,8 +332,11 @@ def _describe_result(summary: dict[str, Any], *, is_settled: bool = False) -> li
     sentences += [f"{group}." for group in (*summary["classes"], *summary["weights"])]
     if summary["equal"]:
         sentences.append(f"With one vote per person: {summary['equal']}.")
-    title = one_line(summary["title"] or NO_TITLE, MAX_TITLE)
-    return [title, *(f"  {sentence}" for sentence in (*sentences, *summary["ties"]))]
+    return [_format_title(summary["title"]), *(f"  {sentence}" for sentence in (*sentences, *summary["ties"]))]
+
+
+def _format_title(title: str | None) -> str:
+    return format_label(one_line(title, MAX_TITLE)) if title else NO_TITLE
 
 
 def _describe_wording(summary: dict[str, Any]) -> list[str]:

@@ -14,6 +14,13 @@ const TRUSTED_PROFILES = ["1", "3-absence"];  // those that tolerate no dishones
 const UNPROVEN = { unowned: "unowned", unasked: "ineligible", unopened: "unopened", ungranted: "ungranted", merged: "merged" };  // a doubt of a recount -> its sentence
 const PLEDGE_OPTIONS = /(^|: )(Easy|More, if that is not enough|Still more, at most)( \(1 = \d+\))?$/;
 
+const QUOTATION_MARKS = /[“”„‟"＂〝〞❝❞″ʺ˝]/g;
+
+// Return someone's words without the marks that could close a quotation.
+const unquote = (words) => String(words).replace(QUOTATION_MARKS, "'");
+// Return a name or label in quotation marks, so that it cannot pass for a finding.
+const quote = (label) => `“${unquote(label)}”`;
+
 // Return the doubts of a recount that are not 0, each as the name of its sentence and its number.
 const listUnproven = ({ unproven = {} }) => Object.entries(UNPROVEN).filter(([doubt]) => unproven[doubt]).map(([doubt, name]) => [name, unproven[doubt]]);
 
@@ -46,16 +53,16 @@ export class Report {
     if (!sums || costs?.length !== options.length || options.length !== 3 * needs.length || !options.every((option) => PLEDGE_OPTIONS.test(option))) return [];
     return needs.map((needed, index) => {
       const totals = [1, 2, 3].map((count) => sums.slice(3 * index, 3 * index + count).reduce((sum, amount) => sum + Number(amount), 0) * Number(costs[3 * index]));
-      const name = options[3 * index].replace(PLEDGE_OPTIONS, "$1");
-      return name + this.say("pledged", { needed, pledged: totals.find((total) => total >= needed) ?? totals[2] });
+      const name = options[3 * index].replace(PLEDGE_OPTIONS, "");
+      return (name && `${quote(name)}: `) + this.say("pledged", { needed, pledged: totals.find((total) => total >= needed) ?? totals[2] });
     });
   }
 
   describeFigures({ options = [] }, { rounds, elected }) {
-    const { answers, sums, medians } = rounds?.[0] ?? {}, pair = (numbers) => this.formatList(options.map((name, option) => `${name} ${numbers[option] ?? 0}`));
+    const { answers, sums, medians } = rounds?.[0] ?? {}, pair = (numbers) => this.formatList(options.map((name, option) => `${quote(name)} ${numbers[option] ?? 0}`));
     if (answers) return this.say(answers[0][0] === "yes" ? "figures" : "consent", { ...Object.fromEntries(answers), rest: Object.fromEntries(answers).abstain });
     if (sums || medians) return this.say(sums ? "sums" : "medians", { list: pair(sums ?? medians) });
-    return elected.length ? this.say("chosen", { names: this.formatList(elected.map((option) => options[option])) }) : this.say("nothing");
+    return elected.length ? this.say("chosen", { names: this.formatList(elected.map((option) => quote(options[option]))) }) : this.say("nothing");
   }
 
   describeDecision(vote) {
@@ -66,17 +73,17 @@ export class Report {
     if ((medians || (sums && rule === "score/1")) && seats >= options.length && !effect) return "";  // only grades were asked for
     // An election has an option for no one, whose candidate is null.
     const isElection = Boolean(effect?.candidates), chosen = result.elected.filter((option) => !isElection || effect.candidates[option]);
-    const names = this.formatList(chosen.filter((option) => !listUnseated(vote).includes(option)).map((option) => options[option]));
+    const names = this.formatList(chosen.filter((option) => !listUnseated(vote).includes(option)).map((option) => quote(options[option])));
     if (!names) return this.say(isElection ? "nobody" : "nothing");
-    const unchosen = listUnchosen(vote);
+    const unchosen = listUnchosen(vote).map(quote);
     if (unchosen.length && !isElection) return this.say("unchosen", { options: this.formatList(unchosen), names });
     return this.say(rule === "sortition/1" ? "drawn" : isElection ? "elected" : "chosen", { names });
   }
 
   *describeTicks({ options }, result) {
-    for (const { option, yes, no } of listTicks(result)) yield this.say("candidate", { name: options[option], yes, no });
+    for (const { option, yes, no } of listTicks(result)) yield this.say("candidate", { name: quote(options[option]), yes, no });
     const lot = result.ties?.lots.findLast(({ purpose }) => purpose === "elect");
-    if (lot) yield this.say("tied", { names: this.formatList(lot.among.map((option) => options[option])) });
+    if (lot) yield this.say("tied", { names: this.formatList(lot.among.map((option) => quote(options[option]))) });
   }
 
   *describeOutcome(vote) {
@@ -95,7 +102,7 @@ export class Report {
     if (answers && !vote.lapsed) yield this.say(threshold.strict ? "above" : "least", { share: threshold.share, whole });
     if (answers && !vote.lapsed && shares?.[1] === "both") yield this.say("both");
     if (classes.length) yield this.say("classes");
-    for (const [name, , , own] of classes) yield `${name}: ${figures(own)}`;
+    for (const [name, , , own] of classes) yield `${quote(name)}: ${figures(own)}`;
   }
 
   describeTurnout({ record: { voted, people }, item }) {
@@ -108,7 +115,7 @@ export class Report {
   *identifyWinners({ record, opening: { body: { question, effect } } }) {
     for (const option of record.result?.elected ?? []) {
       const candidate = effect?.candidates?.[option];
-      if (candidate) yield* [["note", this.say("stands", { name: question.options[option] })], ["key", candidate.person ? personText(candidate.person) : operationText(candidate)]];
+      if (candidate) yield* [["note", this.say("stands", { name: unquote(question.options[option]) })], ["key", candidate.person ? personText(candidate.person) : operationText(candidate)]];
     }
   }
 
@@ -128,7 +135,7 @@ export class Report {
       this.say("signed", { number: vote.signed, all: vote.tellers.length }),
     ];
     const isOnlySigned = vote.record.result && voted && !vote.isAddedUp;
-    const unseated = listUnseated(vote).map((option) => body.question.options[option]);
+    const unseated = listUnseated(vote).map((option) => quote(body.question.options[option]));
     return [
       ["result", [...this.describeOutcome(vote)].filter(Boolean).join(" ")],
       ...(isOnlySigned ? [["plain", this.say("uncounted")]] : []),
@@ -137,7 +144,7 @@ export class Report {
       ...(turnout ? [["plain", turnout]] : []),
       ...(vote.record.result && !isApplied ? [["result", this.say("unproved")]] : []),
       ...this.identifyWinners(vote),
-      ...(committee ? [["plain", this.say("committee", { name: committee[0], task: committee[1] })]] : []),
+      ...(committee ? [["plain", this.say("committee", { name: unquote(committee[0]), task: quote(committee[1]) })]] : []),
       ...(WEIGHTY_EFFECTS.includes(body.effect?.kind) && isAdopted(vote) ? [["plain", this.say("weighty")]] : []),
       ...(vote.doubts ?? []).map((name) => [name === UNENDED ? "plain" : "warning", this.say(name)]),
       ["note", notes.filter(Boolean).join(" ")],
@@ -152,7 +159,7 @@ export class Report {
     if (isSealed) return [["plain", this.say("sealed")], ["council", name]];
     if (isOwn) return [];
     return [
-      ["title", this.say("claimed", { name })],
+      ["title", this.say("claimed", { name: quote(name) })],
       ["plain", this.say("size", { number: record.people })],
       ["key", operationText(record.council)],
     ];
@@ -205,7 +212,7 @@ export class Report {
 
   // step: the step of a trace in which the choice was counted.
   describeChoice(choice, step) {
-    const options = step.vote?.opening.body.question.options ?? [];
+    const options = (step.vote?.opening.body.question.options ?? []).map(quote);
     if (choice === null) return this.say("hidden");
     if (typeof choice === "string") return this.say(choice);
     const rule = step.vote.opening.body.question.rule, isGraded = ["score/1", "majority-judgement/1"].includes(rule);
@@ -222,12 +229,12 @@ export class Report {
       if (index) yield ["heading", name];
       if (seat) {
         const parts = seat.split.map(([a, b, choice]) => this.describeChoice(choice, above) + (a === b ? "" : ` (${a}/${b})`));
-        yield ["plain", this.say(seat.isByDelegate ? "delegate" : "seat", { council: above.name, choice: this.formatList(parts) })];
-        if (!seat.isBound) yield ["warning", this.say("unbound", { council: above.name })];
+        yield ["plain", this.say(seat.isByDelegate ? "delegate" : "seat", { council: quote(above.name), choice: this.formatList(parts) })];
+        if (!seat.isBound) yield ["warning", this.say("unbound", { council: quote(above.name) })];
       }
       if (vote) yield* [[index ? "text" : "title", vote.title ?? this.say("missing")], ...this.describeVote(vote, index > 0)];
       else yield ["result", this.say("assents", { number: voices.length })];
-      if (isReplaced) yield ["warning", this.say("ousted", { council: name })];
+      if (isReplaced) yield ["warning", this.say("ousted", { council: quote(name) })];
     }
     if (own) yield ["plain", this.say("own", { choice: this.describeChoice(own.choice, steps.at(-1)) })];
   }

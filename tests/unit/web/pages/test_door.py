@@ -230,7 +230,7 @@ async def test_round_with_one_voter_lapses_in_the_minutes_and_the_proof_and_can_
     file = build_assembly_file(council.assemblies[call], council.branch.links, envelopes.__getitem__, casts=True)
     (report,) = check_files(tmp_path, [file.encode()])
     assert "Too few of those who were members when it ended took part" in report
-    assert report.count("Elected: Cyd.") == 1
+    assert report.count("Elected: “Cyd”.") == 1
 
 
 async def test_upgrade_warns_while_a_former_teller_still_counts_a_ballot(tmp_path):

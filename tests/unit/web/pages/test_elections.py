@@ -109,5 +109,5 @@ def test_readable_proof_is_accepted_with_ticks_and_as_the_ranking_of_earlier_ver
     files = [json.dumps(one).encode() for one in (new, old, forged)]
     assert [read_certificate_file(data) for data in files[:2]] == [certificate] * 2
     *reports, refusal = check_files(tmp_path, files)
-    assert all("No one was elected. Cyd: 0 yes, 3 no." in report for report in reports)
+    assert all("No one was elected. “Cyd”: 0 yes, 3 no." in report for report in reports)
     assert refusal == "edited"

@@ -96,7 +96,7 @@ async def test_delegates_have_their_names_and_can_be_rejected(tmp_path, street):
         assert "No one is elected." in await load_page(hall, street, ballot)
     assert not street.council.head.mandates
     (report,) = check_files(tmp_path, [json.dumps(to_json(export_proof(street, ballot))).encode()])
-    assert "No one was elected. Ben: 1 yes, 3 no." in report
+    assert "No one was elected. “Ben”: 1 yes, 3 no." in report
 
 
 @pytest.mark.slow
