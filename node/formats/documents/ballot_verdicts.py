@@ -40,4 +40,4 @@ def describe_plain_verdict(
     if wins_only_by_chosen_weights(opening, record):
         return ONLY_BY_WEIGHTS
     classes = format_classes(record, format_label)
-    return describe_outcome(question, record["result"], classes, get_required_result_by_heads(record))
+    return describe_outcome(question, record["result"], classes, get_required_result_by_heads(dict(record)))
