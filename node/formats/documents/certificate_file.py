@@ -123,14 +123,10 @@ def _build_object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 
 def to_json(certificate: Certificate) -> dict[str, Any]:
-    """Return a ballot's signed result (certificate) for a JSON file: `format`, readable `reads`, and base64 `cbor`.
-
-    `reads` has the plain verdict, since versions up to 0.5.0 refuse a file with any other.
-    """
-    description = describe_certificate(certificate)
+    """Return a ballot's signed result (certificate) for a JSON file: `format`, readable `reads`, and base64 `cbor`."""
     return {
         "format": _FORMAT,
-        "reads": _list_earlier_descriptions(certificate, description, get_question(certificate))[0],
+        "reads": describe_certificate(certificate),
         "cbor": b64encode(certificate.encode()).decode(),
     }
 

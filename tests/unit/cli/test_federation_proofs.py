@@ -191,4 +191,4 @@ def test_a_json_proof_may_say_that_too_few_communes_agreed_only_if_that_is_true(
     assert earlier.fields["reads"]["words"] == (rejected if is_rejected else "Adopted.")
     assert [page != "edited" for page in check_files(tmp_path, files)] == [True, is_rejected, False]
     assert find_corrected_verdict(certificate) == (rejected if is_rejected else None)
-    assert to_json(certificate)["reads"]["words"] == "Adopted.", "versions up to 0.5.0 refuse any other sentence"
+    assert to_json(certificate)["reads"]["words"] == earlier.fields["reads"]["words"]

@@ -286,7 +286,7 @@ def test_a_json_proof_may_say_that_no_one_chose_a_winner_only_if_that_is_true(tm
     with run_in_thread(home.path):
         saved = home.moot("certificate", "get", format_operation_id(ballot.id))
     assert saved.code == 0
-    assert json.loads(saved.out)["reads"]["words"] == verdicts[0], "versions up to 0.5.0 refuse any other sentence"
+    assert json.loads(saved.out)["reads"]["words"] == true
     assert true in saved.err
 
 
