@@ -209,8 +209,7 @@ async def open_node(
                 await nursery.start(connections.run)
                 protocols.pass_exchange.start(nursery)
                 teller_keys.start(nursery)
-                if not rests:
-                    _start_connection_checks(nursery, node)
+                _start_connection_checks(nursery, node, rests=rests)
                 _start_council_tasks(nursery, node, carriers, orphans, clock)
                 try:
                     yield node
@@ -222,11 +221,17 @@ async def open_node(
                     nursery.cancel_scope.cancel()
 
 
-def _start_connection_checks(nursery: trio.Nursery, node: Node) -> None:
-    """Start the tasks from which the teller learns whether votes could reach it until a deadline."""
+def _start_connection_checks(nursery: trio.Nursery, node: Node, *, rests: bool) -> None:
+    """Start the tasks from which the teller learns whether votes could reach it until a deadline.
+
+    rests: whether the node exits when idle. It then has no steady peers, but can stall like any other.
+    """
     teller = node.teller
-    node.steady_peers.start(nursery)
-    stalls = StallWatch(node.service.clock, node.steady_peers.check_connection, teller.received, teller.wake)
+    check_peers = teller.check_connection
+    if not rests:
+        node.steady_peers.start(nursery)
+        check_peers = node.steady_peers.check_connection
+    stalls = StallWatch(node.service.clock, check_peers, teller.received, teller.wake)
     IsolatedNursery(nursery, "teller", node.arrival_counts.faults).keep_running(stalls.run)
     teller.check_connection = stalls.check_connection
 

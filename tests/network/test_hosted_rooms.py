@@ -4,13 +4,19 @@ import os
 import signal
 import ssl
 import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
+from node.client.cancellation import pace_attempts
 from node.runtime.hosting.wake_record import WakeRecord, load_wake_record
 from node.testing import node_at
+from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_operation_id
+from protocol.log.operation import Draft
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 from tests.support.councils.small_councils import World
 from tests.support.harness.clocks import Clock
@@ -159,3 +165,65 @@ async def test_a_room_that_is_in_use_gets_a_renewed_certificate(
         with ada.connect() as connection:
             assert connection.getpeercert(binary_form=True) == ssl.PEM_cert_to_DER_cert(renewed)
         assert ada.ask(f"/c/{format_operation_id(world.council.id)}")[0] == 200, "she is still signed in"
+
+
+def wait_until(at: int) -> None:
+    """Return once the clock shows `at`, in ms since 1970."""
+    assert any(time.time() * 1000 >= at for _ in pace_attempts(time.monotonic() + 60))
+
+
+@contextmanager
+def freeze_room(host: HostHome, begins: int, ends: int) -> Iterator[None]:
+    """Freeze the mill's process between two times, in ms since 1970. The block runs at the beginning."""
+    wait_until(begins)
+    room = find_process(host, MILL)
+    assert room is not None
+    os.kill(room, signal.SIGSTOP)
+    try:
+        yield
+        wait_until(ends)
+    finally:
+        os.kill(room, signal.SIGCONT)
+
+
+def wait_for_close(host: HostHome, world: World, id: str) -> Ballot:
+    """Return the mill's ballot once its teller has decided whether to count or to extend it."""
+    for _ in pace_attempts(time.monotonic() + 60):
+        ballot = load_ballot(host.path / "rooms" / MILL, world, id)
+        if ballot.instances and ballot.instances[0].agreement.decided is not None:
+            return ballot
+    raise AssertionError("The ballot was neither counted nor extended.")
+
+
+@pytest.mark.long
+@pytest.mark.trio
+async def test_a_room_extends_a_vote_for_an_answer_that_a_freeze_held_up(tmp_path: Path) -> None:
+    host = HostHome(tmp_path / "host")
+    ends = int(time.time() * 1000) + 45_000
+    world, ballot = make_voting_council(ADA, ends)
+    await host_council(host, MILL, world)
+    # A preloaded `moot` does not look for stalls.
+    with host.running(), ThreadPoolExecutor() as phone:
+        ada = host.phone(MILL, ADA)
+        assert ada.sign_in() == 200
+        at = ada.ask(f"/c/{format_operation_id(world.council.id)}/draft", {"needs": [ballot]})[1]
+        body = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"}
+        deps = tuple(map(parse_operation_id, at["deps"]))
+        vote = Draft(world.council.id, ADA.device(), at["depth"], deps, at["now"], "ballot.cast", body, ())
+        with freeze_room(host, ends - 5000, ends + 2000):
+            phone.submit(ada.ask, "/operations", vote.signed(ADA.device_seed()).encode())
+        extended = wait_for_close(host, world, ballot)
+    assert (len(extended.casts), len(extended.instances)) == (1, 2)
+
+
+@pytest.mark.long
+@pytest.mark.trio
+async def test_a_room_without_visitors_stays_to_count_after_a_freeze(tmp_path: Path) -> None:
+    host = HostHome(tmp_path / "host")
+    ends = int(time.time() * 1000) + 45_000
+    world, ballot = make_voting_council(ADA, ends)
+    await host_council(host, MILL, world, 2)
+    with host.running():
+        with freeze_room(host, ends - 5000, ends + 12_000):
+            pass
+        assert len(wait_for_close(host, world, ballot).instances) == 1

@@ -19,6 +19,7 @@ from node.web.notifications.chat_messages import find_next_chat_time
 from node.web.notifications.push_messages import find_next_message_time
 from node.web.open_rescue import RESCUE_MS, RescueLimits
 from node.web.visits import Hall
+from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 from protocol.council.voting.lost_keys import lacks_keys
 from protocol.time_units import DAY_SECONDS
 
@@ -116,6 +117,8 @@ class RoomTasks:
     def is_counting(self, within_ms: int) -> bool:
         """Return whether a vote is being counted now, or ends within `within_ms`."""
         now = self._node.service.clock()
+        if any(now - end <= ATTENDANCE_PERIOD for end in self._list_missed_ends(now)):
+            return True  # The teller may be listening for votes that a stall has held up.
         return any(at <= now + within_ms for at in self._list_count_times())
 
     def has_errands(self) -> bool:
