@@ -184,15 +184,15 @@ class Clock:
             )
         return None
 
-    def save_time(self) -> None:
+    def save_time(self, interval_ms: int = _SAVE_INTERVAL_MS) -> None:
         """Save the current time in the database, so that a clock that goes back is noticed even after a restart.
 
-        Do nothing if the clock seems to be wrong, or if the saved time is less than a minute old.
+        Do nothing if the clock seems to be wrong, or if the saved time is less than `interval_ms` old.
         """
         now = self._now()
         if not self._saves:
             return
-        if not self._latest - _MAX_BACKWARD_MS <= now <= self._latest + _SAVE_INTERVAL_MS and self.find_doubt() is None:
+        if not self._latest - _MAX_BACKWARD_MS <= now <= self._latest + interval_ms and self.find_doubt() is None:
             self._save_trusted_time(now)
 
     def find_time_without_jump(self) -> int | None:

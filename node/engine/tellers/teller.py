@@ -373,6 +373,8 @@ class Teller(OperationObserver):
                 self._is_working = True
                 if events is None:
                     return
+                if self._tellerships:
+                    self._time.note_running()
                 # A deadline that has passed may belong to any council.
                 check_all = not events or any(isinstance(item, MissedEvents) for item in events)
                 changed = {item.council for item in events if not isinstance(item, MissedEvents)}

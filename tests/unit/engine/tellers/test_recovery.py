@@ -5,6 +5,7 @@ wait, and the message about it.
 from pathlib import Path
 
 import pytest
+import trio
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.storage.store import Store
@@ -12,6 +13,7 @@ from node.engine.tellers.restored_teller import RecoveryTimeouts, TellerRecovery
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
 from tests.support.federations.federations import decide, found_parent
+from tests.support.nodes.teller_rooms import DAY, Room, play
 
 pytestmark = pytest.mark.trio
 
@@ -197,6 +199,22 @@ async def test_a_teller_back_after_days_first_checks_whether_others_replaced_it(
     assert hall.recall.find_possible_sources(world.council.id) is None, "that is no copy"
     hall.now += 540
     assert not hall.recall.is_waiting(world.council.id)
+
+
+@pytest.mark.parametrize(("days_off", "reason"), [(0, "was not shut down properly"), (2, "was off for days")])
+async def test_quiet_days_before_a_crash_do_not_count_as_time_off(tmp_path: Path, days_off: int, reason: str) -> None:
+    async def story(room: Room) -> str | None:
+        hall = await room.add_computer(HALL)
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(hall.teller.run)
+            await room.run(3 * DAY, DAY / 2)
+            nursery.cancel_scope.cancel()
+        await hall.stop()
+        await room.run(days_off * DAY, DAY)
+        await hall.start(cut_off=True, patience=RecoveryTimeouts(5, 600))
+        return hall.teller.find_silence_reason(room.id)
+
+    assert reason in await trio.to_thread.run_sync(play, tmp_path, story)
 
 
 @pytest.mark.parametrize(
