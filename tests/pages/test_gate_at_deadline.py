@@ -3,7 +3,10 @@
 import os
 import signal
 import time
+from dataclasses import replace
 from pathlib import Path
+
+import pytest
 
 from node.client import Client
 from node.client.cancellation import pace_attempts
@@ -14,7 +17,9 @@ from protocol.log.operation import Draft
 from tests.pages.gateways import run_gateway_and_hall
 from tests.pages.halls import ADA, BEN, CLEO, RunningHall, run_adas_node
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
-from tests.support.councils.small_councils import Person, World
+from tests.support.assemblies.assembly_pages import ROOF
+from tests.support.assemblies.small_assemblies import CYD, DAY, MINUTE, AssemblyCouncil
+from tests.support.councils.small_councils import Person, World, wire
 from tests.support.harness.repetitions import covered_by
 
 
@@ -68,3 +73,56 @@ def test_second_computer_does_not_stand_in_for_a_silent_gate(tmp_path: Path) -> 
         vote(CLEO, "no")
         client.wait(None, lambda: read().is_final or None, 120)
         assert [one.cast.fate for one in read().votes] == ["counted"] * 3
+
+
+@pytest.mark.long
+def test_assembly_waits_for_its_gate_and_counts_the_votes_that_waited(tmp_path: Path) -> None:
+    us = AssemblyCouncil(clock=time.time_ns() // 1_000_000 - 16 * DAY, vote=60)
+    call = us.call(ROOF, after=16 * DAY - 10 * MINUTE)
+    us.reach(call)
+    us.tellers.clear()  # From now on, the node signs as the teller.
+    council = us.world.council.id
+    with run_gateway_and_hall(tmp_path, others=[us.world]) as (gate, hall):
+        name = format_operation_id(council)
+        client = Client(load_config(hall.node.home))
+        room = replace(hall, url=f"http://localhost:{load_config(hall.node.home).settings.hall_port}")
+        headers = {who.name: sign_in_headers(hall, who) for who in (ADA, CYD)}
+        headers["Ben"] = sign_in_headers(room, BEN)
+        us.world.clock = time.time_ns() // 1_000_000 - 45_000  # The vote ends in 75 seconds.
+        opening = us.open(call, 0, minutes=2)
+        ballot = format_operation_id(opening)
+        send_request(hall, "POST", "/operations", wire(us.world.said[-1]), **headers["Ada"])
+
+        def read() -> BallotAnswer:
+            return client.get(f"/v1/councils/{name}/ballots/{ballot}", BallotAnswer)
+
+        client.wait(None, lambda: read().phase == "open" or None, 20)
+        at = post_json(hall, f"/c/{name}/draft", {"needs": [ballot]}, **headers["Ada"]).json
+
+        def vote(way: RunningHall, who: Person, choice: str) -> bool:
+            """Send a vote that was signed before the deadline. Return whether the hall could be reached."""
+            body = {"ballot": opening, "revision": 0, "choice": choice}
+            deps = tuple(sorted(map(parse_operation_id, at["deps"])))
+            cast = Draft(council, who.device(), at["depth"], deps, at["now"], "ballot.cast", body, ())
+            try:
+                send_request(way, "POST", "/operations", cast.signed(who.device_seed()).encode(), **headers[who.name])
+            except OSError:
+                return False
+            return True
+
+        assert vote(hall, ADA, "yes")
+        # A new gate is only missed if it was connected for most of the time.
+        outage = read().deadline / 1000 - 10
+        assert any(time.time() >= outage for _ in pace_attempts(time.monotonic() + 90))
+        os.kill(gate.pid, signal.SIGSTOP)
+        try:
+            assert any(read().awaits_gate or read().missed for _ in pace_attempts(time.monotonic() + 120))
+            assert vote(room, BEN, "no"), "this one certainly arrives before the extension"
+            page = send_request(room, "GET", f"/c/{name}/b/{ballot}", **headers["Ben"]).said.decode()
+            assert "The count is waiting." in page
+            assert "is on its way." in page
+        finally:
+            os.kill(gate.pid, signal.SIGCONT)
+        assert any(vote(hall, CYD, "no") for _ in pace_attempts(time.monotonic() + 70))
+        client.wait(None, lambda: read().is_final or None, 180)
+        assert [one.cast.fate for one in read().votes if one.cast] == ["counted"] * 3

@@ -90,6 +90,8 @@ class CouncilService(CouncilReader):
         It uses the time of most other nodes if that is earlier, and this clock may be ahead. The teller, which compares
         clocks, sets it.
         """
+        self.is_awaiting_gate: Callable[[Council, int], bool] = lambda council, deadline: False
+        """Returns whether this node's teller holds back the votes with a deadline (ms). See `SteadyPeers`."""
         self._validator = OperationValidator(store, self._stored, self._add_council, self._is_expected)
         self._full_limbos: set[bytes] = set()
         self._feed = EventFeed()

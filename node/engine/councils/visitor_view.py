@@ -169,6 +169,9 @@ class VisitorView:
     def earliest_clock(self) -> int:
         return self._service.earliest_clock()
 
+    def is_awaiting_gate(self, council: Council, deadline: int) -> bool:
+        return self._service.is_awaiting_gate(council, deadline)
+
     def list_unlisted_keys(self, council: Council) -> Iterable[UnlistedKeys]:
         return self._service.list_unlisted_keys(council)
 

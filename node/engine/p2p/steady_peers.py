@@ -6,6 +6,9 @@ ballot.
 
 Running is not the same as having listened. After a start, a sleep or a step of its clock, a teller lets phones and
 peers reach it before it attends a deadline or ends a ballot early.
+
+At an assembly, an extension can be as short as a minute, and runs from the close. So a sole teller first waits for the
+gateway of its phones, if that was away at the deadline.
 """
 
 import logging
@@ -49,6 +52,9 @@ _LISTENING_MS: Final = _PAUSE_MS + _RETRY_MS
 """The time to reconnect, and for every phone to try again."""
 _SLOWEST_SYNC_MS: Final = VOTE_CHANGE_PERIOD
 """For how long after its return a teller assumes that a peer which has not synced yet is about to."""
+_GATE_WAIT_MS: Final = 600_000
+"""For how long after the deadline a sole teller holds back an assembly's close while its phones' gateway is away."""
+_GATE_RETRY_SECONDS: Final = 5.0
 ANSWER_SECONDS: Final = 30.0
 """How long a test waits for the answers of connected peers."""
 
@@ -124,6 +130,8 @@ class _ConnectionTest:
     was_off: bool
     """Whether this node started or woke at about the deadline, so that a failure does not show that it is cut off."""
     result: bool | None = None
+    silent_gates: set[bytes] = field(default_factory=set)
+    """The gateways that phones needed for an assembly's vote at a sole teller, and that have not answered."""
 
 
 class _Requirement(NamedTuple):
@@ -134,6 +142,11 @@ class _Requirement(NamedTuple):
 
     def is_met(self, answering_peers: Set[bytes]) -> bool:
         return sum(not group.isdisjoint(answering_peers) for group in self.groups) >= self.needed
+
+
+def _may_wait_for_gate(ballot: Ballot) -> bool:
+    """Return whether this is an assembly's vote that has a sole teller, and can get its first extension."""
+    return ballot.profile.n == 1 and ballot.assembly is not None and can_get_first_extension(ballot, ballot.current)
 
 
 class SteadyPeers:
@@ -265,7 +278,21 @@ class SteadyPeers:
         test = tests[deadline]
         if test.result is False and test.was_off and now < deadline + ATTENDANCE_PERIOD:
             return None  # Readers take a close in that period to mean that the teller was on, but cut off.
+        if self.is_awaiting_gate(council, deadline):
+            return None
         return test.result
+
+    def is_awaiting_gate(self, council: Council, deadline: int) -> bool:
+        """Return whether this node's teller holds back the close of an assembly's vote until its gateway is back.
+
+        deadline: the end of the vote, in ms since 1970.
+        """
+        test = self._tests.get(council.id, {}).get(deadline)
+        if test is None or test.result is not False or self._service.clock() >= deadline + _GATE_WAIT_MS:
+            return False
+        end = deadline - self._clock_offset
+        reconnected = {peer for peer, connection in self._connections.items() if connection.since >= end}
+        return not test.silent_gates <= reconnected
 
     def _has_caught_up(self, council: Council) -> bool:
         """Return whether phones and peers could deliver what they had kept while this node was away."""
@@ -309,6 +336,8 @@ class SteadyPeers:
         else:
             requirements = self._list_requirements(council, ballots, deadline)
         peers = {peer for requirement in requirements for group in requirement.groups for peer in group}
+        if all(map(_may_wait_for_gate, ballots)):
+            test.silent_gates = peers.intersection(self.list_phone_gates())
         resting = set(filter(self._is_resting, peers))  # For hosted tellers, `Teller.count_contacts` decides.
         if all(requirement.is_met(resting) for requirement in requirements):
             test.result = True
@@ -398,12 +427,10 @@ class SteadyPeers:
             return all(requirement.is_met(answering_peers) for requirement in requirements)
 
         async def ask(peer: bytes, scope: trio.CancelScope) -> None:
-            try:
-                await self._host.fetch_addresses(peer)  # Nodes of every version, and gateways, answer this at once.
-            except (HostError, Malformed) as error:
-                log.debug("%s did not answer at the end of a vote: %s", format_node_key(peer), error)
+            if not await self._ask_peer(peer):
                 return
             answering_peers.add(peer)
+            test.silent_gates.discard(peer)
             if has_passed():
                 scope.cancel()
 
@@ -416,11 +443,32 @@ class SteadyPeers:
         finally:
             test.result = has_passed()
             self._on_result()
+        if not test.result:
+            for gate in test.silent_gates:
+                self._nursery.start_isolated(self._keep_asking_gate, test, gate)
         if not test.result and test.was_off:
             await trio.sleep(max(0, deadline + ATTENDANCE_PERIOD + 1 - self._service.clock()) / 1000)
             self._on_result()
         elif not test.result:
             log.warning(
-                "This node seems to be cut off from peers or phones at the end of a vote: %d of its usual peers answered.",
+                "This node seems to be busy, or cut off from peers or phones, at the end of a vote: %d of its usual peers answered.",
                 len(answering_peers),
             )
+
+    async def _keep_asking_gate(self, test: _ConnectionTest, gate: bytes) -> None:
+        """Notice the return of a gateway whose connection outlasts the outage, so that it never connects anew."""
+        with trio.move_on_after(_GATE_WAIT_MS / 1000):
+            while gate in self._host.list_connected_peers():
+                if await self._ask_peer(gate):
+                    test.silent_gates.discard(gate)
+                    return
+                await trio.sleep(_GATE_RETRY_SECONDS)
+
+    async def _ask_peer(self, peer: bytes) -> bool:
+        """Return whether a connected peer answers."""
+        try:
+            await self._host.fetch_addresses(peer)  # Nodes of every version, and gateways, answer this at once.
+        except (HostError, Malformed) as error:
+            log.debug("%s did not answer at the end of a vote: %s", format_node_key(peer), error)
+            return False
+        return True

@@ -174,9 +174,10 @@ def describe_vote(source: MinutesSource, ballot: ItemBallot) -> ResultText:
         if line.lapsed is None:
             return result
     ballot_line = build_ballot_line(source.service, source.council, source.names, ballot)
-    return result._replace(
-        headline=str(describe_ballot_status(ballot_line, source.reader, off=source.off, held=source.held))
-    )
+    status = describe_ballot_status(ballot_line, source.reader, off=source.off, held=source.held)
+    if ballot_line.awaits_gate:  # The big screen has room for only a few words in its headline.
+        return ResultText(status.words, " ".join(status.more))
+    return result._replace(headline=str(status))
 
 
 def _build_item(
@@ -341,7 +342,7 @@ def _describe_opening(source: MinutesSource, assembly: Assembly, ballot: ItemBal
     if today(start, language.zone) > today(assembly.body.begins, language.zone):
         sentences.append(language.gettext("That was after the day of the assembly."))
     if ballot.current.number:
-        sentences.append(language.gettext("Voting was extended, because counting computers were off or cut off."))
+        sentences.append(language.gettext("Voting was extended, because counting computers were off, busy or cut off."))
     if end is not None and today(end, language.zone) == today(start, language.zone):
         sentences.append(language.gettext("It ended at %(hour)s.", hour=language.hour(end)))
     elif end is not None:

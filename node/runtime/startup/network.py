@@ -88,9 +88,15 @@ class PeerProtocols:
         teller = state.teller
         faults = state.arrival_counts.faults
         run_clock = read_run_clock if clock is read_wall_clock else clock
+
+        def handle_tested() -> None:
+            teller.wake()
+            service.signal_change()  # Open pages have to show if the count now waits for the gateway.
+
         self.steady_peers = SteadyPeers(
-            host, service, store, run_clock, connections.is_resting, teller.received, teller.wake, faults
+            host, service, store, run_clock, connections.is_resting, teller.received, handle_tested, faults
         )
+        service.is_awaiting_gate = self.steady_peers.is_awaiting_gate
         self.syncer = Syncer(
             host,
             service,

@@ -524,7 +524,10 @@ class BallotHead(Answer, frozen=True):
     missed: int | None = None
     """The previous deadline, at which too few tellers were online; null if the ballot was not extended."""
     cut_off: bool = False
-    """Whether the only teller was on at that deadline, but was too busy, or cut off from its usual nodes or gate."""
+    """Whether the only teller was on at that deadline, but was too busy, or cut off from its usual nodes or gate.
+
+    False if it closed the ballot over a minute late, since the log then does not show whether it was on.
+    """
 
     @property
     def is_final(self) -> bool:
@@ -573,6 +576,11 @@ class BallotHead(Answer, frozen=True):
     """True if it takes no answers because a majority has asked to withdraw it, and the tellers have yet to act."""
     stuck: bool = False
     """Whether its result is a day overdue, and one of its tellers was replaced. It can still get a result."""
+    awaits_gate: bool = False
+    """True while the only teller of an assembly's vote waits for its phones' gate, before it extends the vote.
+
+    Only that teller's own node knows this. Other nodes say false.
+    """
 
     def __post_init__(self) -> None:
         """Fill in the phase, which a node of an earlier release does not send."""

@@ -17,6 +17,7 @@ from node.engine.storage.database import copy_database
 from node.engine.storage.store import Store
 from node.engine.tellers.clock import Clock
 from node.engine.tellers.teller import Teller as NodeTeller
+from node.engine.transport.errors import HostError
 from node.support.isolated_tasks import FaultCounter
 from protocol.council.charter import ASSEMBLY_RULES
 from protocol.council.rules import NEWEST_RULES
@@ -33,10 +34,11 @@ HALL, BARN, MILL, FORGE = (Teller(name) for name in ("hall", "barn", "mill", "fo
 
 
 class StandInHost:
-    """A network in which `peers` are connected, and answer."""
+    """A network in which `peers` are connected. They answer, unless they are among `silent_peers`."""
 
     def __init__(self, peers: set[bytes]) -> None:
         self.peers = peers
+        self.silent_peers: set[bytes] = set()
         self.peers_changed = trio.Event()
 
     def list_connected_peers(self) -> set[bytes]:
@@ -44,6 +46,9 @@ class StandInHost:
 
     async def fetch_addresses(self, peer: bytes) -> None:
         await trio.lowlevel.checkpoint()
+        if peer in self.silent_peers:
+            await trio.sleep(10)
+            raise HostError("The peer did not answer.")
 
     async def switch(self, peer: bytes, *, on: bool) -> None:
         """Connect or disconnect a peer, and let the node notice."""
@@ -71,7 +76,7 @@ class Computer:
     def read_run_clock(self) -> int:
         return (self.room.world.clock if self.is_on else self.off_since) - self.slept
 
-    async def start(self, **how: bool) -> None:
+    async def start(self, **how: Any) -> None:
         self.is_on = True
         self.store = Store(self.path)
         clock = Clock(self.store, self.now, lambda: self.room.world.clock, lambda: self.has_time_server)
@@ -91,6 +96,7 @@ class Computer:
             FaultCounter(),
         )
         self.teller.check_connection = self.steady.check_connection
+        self.service.is_awaiting_gate = self.steady.is_awaiting_gate
         self.scope = await self.room.nursery.start(self._watch)
         if self.room.id not in self.service.councils:
             await self.service.submit([wire(self.room.world.said[0])])

@@ -123,7 +123,29 @@ async def test_phones_and_the_wall_say_why_a_vote_was_extended(tmp_path: Path) -
     async with open_pages(tmp_path, us.world) as hall:
         for part in ("", "/wall"):
             page = await hall.page(BEN, build_assembly_path(call) + part)
-            assert "The counting computer was off at" in plain_page_text(page)
+            assert "The counting computer was off, busy or cut off at" in plain_page_text(page)
+
+
+async def test_every_page_of_a_vote_says_that_its_count_waits_for_the_gate(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = us.call(ROOF)
+    us.reach(call)
+    roof = us.open(call, 0)
+    paths = (build_assembly_path(call), f"{build_assembly_path(call)}/wall", f"/b/{format_operation_id(roof)}")
+    async with open_pages(tmp_path, us.world) as hall:
+        for path in (paths[0], paths[2]):
+            assert "Leave this page open, even after the end." in await hall.page(BEN, path), (
+                "for a phone that is cut off"
+            )
+        us.world.clock += 8 * MINUTE
+        assert "The result of a vote is waiting for" in plain_page_text(await hall.page(BEN))
+        hall.node.service.is_awaiting_gate = lambda council, deadline: True
+        hall.node.service.signal_change()
+        for path in paths:
+            page = plain_page_text(await hall.page(BEN, path))
+            assert "The count is waiting." in page, path
+            assert "Keep the page open on your phone." in page, path
+        assert "The result of a vote is waiting for" not in plain_page_text(await hall.page(BEN))
 
 
 async def test_a_proxy_answers_for_others_unless_they_vote_themselves(tmp_path: Path) -> None:

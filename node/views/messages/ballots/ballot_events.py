@@ -125,7 +125,7 @@ def describe_ballot_operation(
 
 def _describe_absence(council: Council, id: bytes, body: CloseBody) -> str:
     """Return a clause which says that the teller of a close missed the deadline. Empty if it did not."""
-    absent = ", but was off or cut off at the deadline"
+    absent = ", but was off, busy or cut off at the deadline"
     ballot = council.box.ballots.get(body.ballot)
     if not body.attended:
         return absent

@@ -57,6 +57,8 @@ def describe_ballot_status(
         return _describe_void(ballot, reader.language)
     if held and ballot.state == "closed":
         return _describe_held(ballot, reader.language)
+    if ballot.awaits_gate:
+        return _add_own_vote(_describe_gate_wait(reader.language), ballot, reader)
     if ballot.drawn and ballot.state != "certified":
         return _describe_drawing(ballot, reader, off)
     if ballot.phase == "open":
@@ -240,6 +242,13 @@ def _describe_held(ballot: BallotAnswer | BallotLine, language: Language) -> Sta
     return StatusText("held", text)
 
 
+def _describe_gate_wait(language: Language) -> StatusText:
+    reason = language.gettext("Some phones may be cut off from the counting computer.")
+    outlook = language.gettext("Voting continues when they can reach it again, or ten minutes after the end.")
+    advice = language.gettext("Keep the page open on your phone.")
+    return StatusText("awaits-gate", language.gettext("The count is waiting."), more=(reason, outlook, advice))
+
+
 def _add_stop(text: str, ballot: BallotAnswer | BallotLine, language: Language) -> str:
     """Add to what a closed ballot waits for whether its voting is over, or may still be extended."""
     if not ballot.may_continue:
@@ -340,7 +349,7 @@ def describe_extension(ballot: BallotAnswer | BallotLine, reader: Reader) -> str
             until=reader.language.until(ballot.end, reader.now),
         )
     text = reader.language.ngettext(
-        "The counting computer was off at %(hour)s %(day)s, so voting continues %(until)s.",
+        "The counting computer was off, busy or cut off at %(hour)s %(day)s, so voting continues %(until)s.",
         "Too few of the counting computers were on at %(hour)s %(day)s, so voting continues %(until)s.",
         _count_tellers(ballot),
         hour=reader.language.hour(ballot.missed),

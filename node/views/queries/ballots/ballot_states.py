@@ -89,6 +89,7 @@ class Standing(NamedTuple):
     called_off: bool = False
     never_opened: bool = False
     stuck: bool = False
+    awaits_gate: bool = False
 
     @property
     def takes_votes(self) -> bool:
@@ -115,6 +116,7 @@ def find_standing(service: CouncilSource, council: Council, ballot: Ballot) -> S
             delayed=is_result_far(ballot, now),
             called_off=is_called_off(ballot),
             stuck=is_stuck(council, ballot, now),
+            awaits_gate=may_be_extended(ballot) and service.is_awaiting_gate(council, ballot.current.deadline),
         )
     if ballot.endorsing:
         if (limit := find_answer_limit(service, ballot)) is None:

@@ -106,6 +106,7 @@ def _build_head(service: CouncilSource, council: Council, names: PeopleNames, ba
         cut_off=was_cut_off(ballot),
         delayed=standing.delayed,
         stuck=standing.stuck,
+        awaits_gate=standing.awaits_gate,
         drawn=ballot.drawn,
         hidden=ballot.body.hidden,
         state=state,

@@ -24,7 +24,7 @@ from protocol.time_units import DAY_MS
 _PATIENCE_MS: Final = 600_000
 """How long working tellers may take to accept a ballot, or to put a decision into effect."""
 _OPENING: Final = gettext_noop("A new vote is waiting for: %(computers)s.")
-_EXTENDED: Final = gettext_noop("A vote was extended. Off or cut off at its deadline: %(computers)s.")
+_EXTENDED: Final = gettext_noop("A vote was extended. Off, busy or cut off at its deadline: %(computers)s.")
 _RESULT: Final = gettext_noop("The result of a vote is waiting for: %(computers)s.")
 _STUCK: Final = gettext_noop("The count of a vote is stuck. It is waiting for: %(computers)s.")
 _DECISION: Final = gettext_noop("A decision is overdue. It is waiting for: %(computers)s.")
@@ -114,6 +114,8 @@ def _find_ballot_delay(
     now = local.service.earliest_clock()
     attempt = ballot.current
     standing = find_standing(local.service, council, ballot)
+    if standing.awaits_gate:
+        return None  # Its teller is working, and the ballot's status says what it waits for.
     age = now - council.time_of(ballot.id)
     phase = standing.phase
     is_running = now < standing.end and not has_stopped(ballot)

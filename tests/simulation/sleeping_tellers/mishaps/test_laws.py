@@ -7,6 +7,7 @@ import pytest
 from . import planted_faults as faults
 from .laws import check
 from .limits import LIMITS
+from .play import play
 from .random_stories import draw_story
 from .story import COMMUNE, DAY, FEDERAL_KINDS, HOUR, MINUTE, SECOND, Act, Outage, Story
 
@@ -196,3 +197,13 @@ def test_a_former_teller_without_a_line_misses_a_removal_that_its_successor_reco
     story = Story("plain", (*VOTES, *REMOVAL), changes=((3 * MINUTE, ("t1",)),), outages=outages)
     verdict = check(story)
     assert (verdict.name, verdict.limits) == ("excepted", {"tellers miss the only extension"}), verdict.details
+
+
+def test_assembly_loses_no_vote_in_eight_minutes_without_a_line() -> None:
+    """That is longer than its extension, and the laws would allow the loss."""
+    acts = [(2 * MINUTE, Act("vote", (name, "yes"))) for name in ("Ada", "Ben")]
+    acts += [(END - 2 * MINUTE, Act("vote_by_phone", (name, "no"))) for name in ("Cyd", "Dov", "Eve")]
+    outage = Outage("t0", "no line", END - 3 * MINUTE, 8 * MINUTE)
+    diary = play(Story("assembly", tuple(acts), outages=(outage,), phones_at="t0", has_gate=True))
+    assert diary.outcome.result == "rejected 2:3"
+    assert diary.deadlines[-1] < END + 15 * MINUTE

@@ -1,9 +1,14 @@
-"""Tests: a sole teller extends a ballot once if its phones' gate was away, and for no other gate."""
+"""Tests: a sole teller extends a ballot once if its phones' gate was away, and for no other gate.
+
+At an assembly, it first waits for that gate.
+"""
 
 from pathlib import Path
 
 import pytest
 
+from node.views.queries.ballots.ballot_states import find_standing
+from protocol.council.voting.ballot import Ballot
 from tests.support.nodes.teller_rooms import DAY, HALL, HOUR, MINUTE, Computer, Room, play
 
 GATE = bytes([1]) * 32
@@ -116,3 +121,99 @@ def test_gate_that_is_gone_for_good_stops_extending_votes(tmp_path: Path, days: 
         return await hold_vote(room, hall, GATE)
 
     assert play(tmp_path, story) == "adopted 2:1"
+
+
+def is_shown_as_waiting(hall: Computer, ballot: Ballot) -> bool:
+    council = hall.service.get_council(hall.room.id)
+    return find_standing(hall.service, council, council.box.ballots[ballot.id]).awaits_gate
+
+
+async def begin_assembly_vote(room: Room) -> Ballot:
+    """Open a vote of two minutes, in which two of five say yes."""
+    await room.call_assembly()
+    ballot = await room.open_item(2 * MINUTE)
+    room.vote(ballot, "yes", *room.people[:2])
+    await room.run(30, 30)
+    return ballot
+
+
+async def count_minutes_until_result(room: Room, ballot: Ballot, step: int = MINUTE) -> int:
+    """Let the vote end. Return how long after its first deadline the result was there."""
+    await room.run_until(ballot.body.deadline, step)
+    while room.result(ballot) == "open":
+        await room.run(step, step)
+    return (room.world.clock - ballot.body.deadline) // (1000 * MINUTE)
+
+
+@pytest.mark.parametrize("keeps_connection", [False, True])
+def test_assembly_waits_until_its_gate_is_back(tmp_path: Path, keeps_connection: bool) -> None:
+    async def story(room: Room) -> tuple[str, int]:
+        hall = await start_hall(room, {GATE})
+        ballot = await begin_assembly_vote(room)
+        hall.host.silent_peers.add(GATE)
+        await hall.host.switch(GATE, on=keeps_connection)
+        await room.run_until(ballot.body.deadline, 30)
+        await room.run(8 * MINUTE, 30)
+        assert is_shown_as_waiting(hall, ballot)
+        hall.host.silent_peers.clear()
+        await hall.host.switch(GATE, on=True)
+        await room.run(NEXT_TRY)
+        assert not is_shown_as_waiting(hall, ballot)
+        room.vote(ballot, "no", *room.people[2:])
+        minutes = await count_minutes_until_result(room, ballot, 10)
+        return room.result(ballot), minutes
+
+    assert play(tmp_path, story) == ("rejected 2:3", 9)
+
+
+@pytest.mark.parametrize(
+    ("lenders", "loses_gate", "minutes"),
+    [
+        pytest.param({GATE}, True, 11, id="ten minutes for a gate, and one extension"),
+        pytest.param({GATE}, False, 0, id="none while the gate answers"),
+        pytest.param(set(), False, 1, id="one extension without a gate"),
+        pytest.param({MEETING_POINT}, True, 1, id="and for a meeting point"),
+    ],
+)
+def test_assembly_that_loses_its_peers_waits_only_briefly(
+    tmp_path: Path, lenders: set[bytes], loses_gate: bool, minutes: int
+) -> None:
+    async def story(room: Room) -> tuple[str, int]:
+        hall = await start_hall(room, lenders)
+        ballot = await begin_assembly_vote(room)
+        for peer in {room.people[1].node, *(lenders if loses_gate else ())}:
+            await hall.host.switch(peer, on=False)
+        waited = await count_minutes_until_result(room, ballot, 15)
+        return room.result(ballot), waited
+
+    assert play(tmp_path, story) == ("adopted 2:0", minutes)
+
+
+def test_ordinary_vote_is_extended_without_waiting_for_the_gate(tmp_path: Path) -> None:
+    async def story(room: Room) -> int:
+        hall = await start_hall(room, {GATE})
+        await room.run(HOUR, HOUR)
+        ballot = await room.open_ballot(2 * MINUTE)
+        await room.run(30, 30)
+        await hall.host.switch(GATE, on=False)
+        await room.run_until(ballot.body.deadline + 10_000, 10)
+        assert not is_shown_as_waiting(hall, ballot)
+        return len(ballot.instances) - 1
+
+    assert play(tmp_path, story) == 1
+
+
+@pytest.mark.parametrize(("hours_on", "hours_off", "delay"), [(2, 22, 0), (72, 0, DAY)])
+def test_laptop_that_is_closed_delays_a_result_by_one_extension_at_most(
+    tmp_path: Path, hours_on: int, hours_off: int, delay: int
+) -> None:
+    async def story(room: Room) -> int:
+        hall = await start_hall(room, set())
+        await room.run(hours_on * HOUR, 6 * HOUR)
+        await hall.host.switch(room.people[1].node, on=False)
+        await room.run(hours_off * HOUR, 6 * HOUR)
+        ballot = await room.open_ballot(2 * HOUR)
+        room.vote(ballot, "yes", *room.people[:3])
+        return await count_minutes_until_result(room, ballot, HOUR)
+
+    assert play(tmp_path, story) == delay // MINUTE

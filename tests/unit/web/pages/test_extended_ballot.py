@@ -43,7 +43,7 @@ async def test_pages_say_why_a_vote_was_extended_and_until_when(tmp_path: Path, 
             (ben, "/proposals"),
         ):
             page = await hall.page(who, path)
-            assert "The counting computer was off at" in page, path
+            assert "The counting computer was off, busy or cut off at" in page, path
             assert "so voting continues until" in page
 
 
