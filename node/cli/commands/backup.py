@@ -57,6 +57,7 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
 
     from node.cli.commands._shared_home import choose_home
     from node.cli.terminal.passphrase import choose_passphrase
+    from node.engine.councils.waiting_bundles import describe_waiting_records
     from node.engine.home.backup_reminder import record_backup, record_copy
     from node.runtime.maintenance.backup import create_backup, find_waiting_records
     from node.runtime.maintenance.backup_comparison import DAMAGED_PARTS
@@ -82,10 +83,9 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
                 f"{kept.path} was kept on {format_time(kept.set_aside)}, and may have something that this computer has lost. {_DELETION_ADVICE}"
             )
     if waiting := find_waiting_records(caller.config()):
-        print_notes(
-            f"Records from a repair or a restore still wait in {waiting}, and backups leave these files out. "
-            "The running node adds the records once it has all earlier ones. Make another backup then, and keep your older backups until then."
-        )
+        print_notes(describe_waiting_records(waiting))
+    for problem in caller.keystore().list_problems():
+        print_notes(problem.message)
     if caller.as_json:
         return print_json(
             {

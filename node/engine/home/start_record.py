@@ -9,7 +9,7 @@ from typing import Final
 from node.engine.home.config import Config
 from node.engine.home.keystore import NodeKeys
 from node.engine.storage.database import is_blank
-from node.engine.storage.salvage import is_unsalvageable
+from node.engine.storage.salvage import SalvageReader, is_unsalvageable
 from node.engine.storage.store import Store
 from node.errors import Refused
 from node.support import private_files
@@ -136,6 +136,16 @@ def check_node_keys(config: Config) -> Refused | None:
     except Refused as refused:
         return refused if refused.rule == "node-key-damaged" else None
     return None
+
+
+def check_keys_fit(config: Config, copy: Path) -> Refused | None:
+    """Return the error to show if a copy of the node's database was written with other keys than it has, or None."""
+    with closing(SalvageReader(copy)) as reader:
+        saved = reader.read_fact(_NODE_FACT)
+    if saved is None or saved == read_node_key(config.node_key_path):
+        return None
+    problem = "belongs to another node" if config.node_key_path.exists() else "is missing"
+    return _build_lost_keys_error(f"{config.node_key_path} {problem}")
 
 
 def _build_lost_keys_error(problem: str) -> Refused:

@@ -150,6 +150,14 @@ class SalvageReader:
             if type(row[0]) is int and type(row[1]) is bytes and type(row[2]) is bytes:
                 yield row[0], row[1], row[2]
 
+    def read_council_ids(self) -> dict[int, bytes]:
+        """Return the id of each council, by its number."""
+        return dict(self._list_rows("councils", ["number", "id"]))
+
+    def read_fact(self, name: str) -> bytes | None:
+        """Return the stored value with this name, or None if there is none, or it cannot be read."""
+        return next((value for one, value in self._list_rows("facts", ["name", "value"]) if one == name), None)
+
     def copy_tables(self, target: Path, tables: Sequence[str] = UNCHECKED_TABLES) -> int:
         """Copy the rows of `tables` that are missing in the database at `target`, all of them or none.
 

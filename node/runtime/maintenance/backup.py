@@ -23,10 +23,10 @@ from collections.abc import Callable, Iterator
 from hashlib import sha256
 from pathlib import Path
 
-from node.engine.councils.waiting_bundles import BUNDLE_PATTERN, is_from_log
+from node.engine.councils.waiting_bundles import find_waiting_records
 from node.engine.home.config import Config
 from node.engine.home.keystore import Keystore, find_key_owner, shares_node_seed
-from node.engine.home.start_record import check_database_present, check_node_keys
+from node.engine.home.start_record import check_database_present, check_keys_fit, check_node_keys
 from node.engine.storage.database import copy_database
 from node.errors import Refused, StoreFailed
 from node.runtime.maintenance.backup_archive import (
@@ -80,13 +80,6 @@ def create_backup(
         return _write_backup(config, file, now, passphrase)
 
 
-def find_waiting_records(config: Config) -> Path | None:
-    """Return the pattern of the files in which restored records wait, or None if none do. Backups leave them out."""
-    if any(map(is_from_log, config.home.glob(BUNDLE_PATTERN))):
-        return config.home / BUNDLE_PATTERN
-    return None
-
-
 def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None) -> Backup:
     key_problem = check_node_keys(config)
     keystore = Keystore(config.keys_dir)
@@ -130,6 +123,10 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
         if config.database_path.exists():
             councils, operations = copy_database(config.database_path, copy)
             flaws += _check_copy(config, copy, file, is_replacing=is_replacing)
+            if key_problem is None and (misfit := check_keys_fit(config, copy)) is not None:
+                if is_replacing:
+                    raise misfit
+                flaws.append(misfit.message)
             pack_payers(config.home, copy)
             digests[DATABASE_FILE] = hash_file(copy)
         manifest = Manifest("folkmoot backup", choose_format_version(digests), now, digests)
@@ -150,7 +147,7 @@ def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None
             flaws.append(f"The earlier backup is kept as {earlier}.")
         details = " ".join(flaws)
         raise Refused("backup-flawed", f"{file} was written, but is not complete. Keep your older backups. {details}")
-    people = list_people(digests)
+    people = tuple(name for name in list_people(digests) if find_key_owner(small_files[f"people/{name}.key"]))
     return Backup(
         now,
         size,

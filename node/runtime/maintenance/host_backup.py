@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from node.engine.councils.waiting_bundles import BUNDLE_PATTERN
+from node.engine.councils.waiting_bundles import BUNDLE_PATTERN, find_waiting_records
 from node.engine.home.backup_reminder import record_copy
 from node.engine.home.config import Config, load_config
 from node.engine.home.start_record import check_node_keys
@@ -38,6 +38,7 @@ class HostBackup:
     failed: council -> why it could not be copied.
     given_up: the lost councils that are closed, blocked or moved, and so do not count as failed.
     server_flaw: why the backup of the server's own node is not complete, although it was written.
+    waiting: the patterns of the files with records that the backups leave out.
     """
 
     written: int
@@ -46,6 +47,7 @@ class HostBackup:
     given_up: list[str]
     expiring: list[ExpiringFile]
     server_flaw: Refused | None
+    waiting: list[Path]
 
 
 def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
@@ -89,10 +91,16 @@ def back_up_host(config: Config, folder: Path, now: int) -> HostBackup:
         else:
             os.utime(file, ns=(changed_ns, changed_ns))
             written += 1
-    expiring = expire_files(folder, int(1000 * time.time()))
+    # An earlier file may be the only complete one until a backup succeeds.
+    failing = {f"{label}{SUFFIX}" for label in failed}
+    if server_flaw is not None:
+        failing.add(SERVER_FILE)
+    expiring = expire_files(folder, int(1000 * time.time()), failing)
     if not failed and server_flaw is None:
         record_copy(config, now)
-    return HostBackup(written, unchanged, failed, given_up, expiring, server_flaw)
+    homes = [config, *(Config(home) for home in _list_rooms(config))]
+    waiting = [pattern for one in homes if (pattern := find_waiting_records(one))]
+    return HostBackup(written, unchanged, failed, given_up, expiring, server_flaw, waiting)
 
 
 def _back_up_server(config: Config, folder: Path, now: int) -> Refused | None:
@@ -100,6 +108,8 @@ def _back_up_server(config: Config, folder: Path, now: int) -> Refused | None:
     try:
         create_backup(config, folder / SERVER_FILE, now)
     except Refused as refused:
+        if refused.rule in ("node-key-lost", "node-key-damaged"):  # Without it, the folder may be another server's.
+            raise Refused(refused.rule, f"{refused.message} No council was backed up.") from refused
         if refused.rule != "backup-flawed":
             raise
         return refused

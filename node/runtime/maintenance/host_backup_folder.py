@@ -60,8 +60,11 @@ def rename_files(folder: Path, rooms: Set[str], now: int) -> None:
             file.rename(file.with_suffix(DELETED_SUFFIX))
 
 
-def expire_files(folder: Path, now: int) -> list[ExpiringFile]:
-    """Delete the files whose month is over at `now` (ms since 1970), and return those whose month is running."""
+def expire_files(folder: Path, now: int, failing: Set[str] = frozenset()) -> list[ExpiringFile]:
+    """Delete the files whose month is over at `now` (ms since 1970), and return those whose month is running.
+
+    failing: the names of the files whose backup has just failed. Their kept files begin another month instead.
+    """
     deleted = dict[str, ExpiringFile]()
     for label, file in list_room_files(folder, DELETED_SUFFIX).items():
         status = file.stat()
@@ -73,7 +76,8 @@ def expire_files(folder: Path, now: int) -> list[ExpiringFile]:
             continue  # It belongs to another command's backup.
         path = kept.path
         until = kept.set_aside + _KEEP_MS
-        if ".before-repair-" in path.name:  # Version 0.4.0 announced no end, so its month begins now.
+        has_no_end = ".before-repair-" in path.name  # Version 0.4.0 announced none.
+        if has_no_end or (until < now and kept.original.name in failing):
             path = path.rename(choose_kept_path(kept.original, now))
             until = now + _KEEP_MS
         if label in deleted:

@@ -130,16 +130,24 @@ def repair_database(config: Config, *, anew: bool = False) -> RepairResult:
 
 
 def has_changed_records(database: Path, *, running: bool = False) -> bool:
-    """Return whether an operation or attachment in a database differs from what was signed.
+    """Return whether an operation or attachment in a database differs from what was signed, or is out of its place.
 
     SQLite has no checksums, so it reads and copies such data without an error.
 
     running: whether a node may be using the database.
     """
     with contextlib.closing(SalvageReader(database, running=running)) as reader:
-        for row, _, id, raw in reader.list_operations():
+        councils = reader.read_council_ids()
+        placed = {id for _, id, _ in reader.list_rivals()}
+        overdue = set[bytes]()
+        for row, number, id, raw in reader.list_operations():
             try:
-                references = _decode_verified(id, raw).operation.contents
+                operation = _decode_verified(id, raw).operation
+                if id in overdue or councils.get(number) != (operation.council or id):
+                    return True
+                placed.add(id)
+                overdue.update(dep for dep in operation.deps if dep not in placed)
+                references = operation.contents
                 for index, salt, data in reader.list_attachments_of(row):
                     if index < len(references) and references[index].sort == ATTACHMENT:
                         verify_content(data, salt, references[index])

@@ -22,6 +22,7 @@ from litestar.response import Redirect, Stream
 
 from node.api.streaming import build_stream
 from node.engine.councils.visitor_view import VisitorView
+from node.engine.councils.waiting_bundles import find_waiting_records
 from node.engine.federation.teller_offers import get_stays_on, list_counted_communes, set_stays_on
 from node.engine.home.backup_reminder import find_last_copy_time, record_copy
 from node.engine.home.replace_home import confirm_incoming_home, prepare_incoming_home, serves_other_groups
@@ -111,10 +112,14 @@ class ConfirmedClock(msgspec.Struct, frozen=True):
 
 
 class CreatedBackup(msgspec.Struct, frozen=True):
-    """The address of a new backup, which can be downloaded once, and whether it has only what is left."""
+    """The address of a new backup, which can be downloaded once, and whether it has only what is left.
+
+    waiting: whether it lacks records that wait for lost ones.
+    """
 
     address: str
     damaged: bool = False
+    waiting: bool = False
 
 
 def _get_first_user(hall: Hall, request: BrowserRequest) -> int:
@@ -304,7 +309,8 @@ async def create_backup(hall: HallDependency, request: BrowserRequest) -> Create
         raise
     _delete_backup(hall)  # Another request may have finished meanwhile.
     hall.storage.backup_file = file
-    return CreatedBackup(f"/keeper/backup/{folder.name}", damaged=file.name == _DAMAGED_NAME)
+    waiting = find_waiting_records(hall.local.config) is not None
+    return CreatedBackup(f"/keeper/backup/{folder.name}", damaged=file.name == _DAMAGED_NAME, waiting=waiting)
 
 
 async def _write_backup(hall: Hall, folder: Path) -> Path:

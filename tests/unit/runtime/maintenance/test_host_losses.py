@@ -3,17 +3,21 @@
 import json
 import os
 import shutil
+import sqlite3
 import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import trio
 
 from node.engine.home.backup_reminder import find_last_copy_time
+from node.engine.home.config import load_config
 from node.engine.storage.store import Store
 from node.runtime.gateway.name_registry import NameRegistry
+from node.runtime.maintenance.repair import repair_database
 from protocol.time_units import DAY_SECONDS
 from tests.support.backups.home_scenes import (
     FORD,
@@ -295,3 +299,25 @@ def test_a_restore_that_leaves_a_council_out_says_how_to_open_the_others(tmp_pat
     assert done.code == 1
     for text in (f"{MILL}.backup", "Councils restored: 1 of 2. Start the node", "moot gate restored"):
         assert text in done.err
+
+
+def test_the_last_complete_file_outlasts_a_month_of_failed_backups(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    host, worlds = used_host(tmp_path, (MILL,))
+    stick = tmp_path / "stick"
+    with closing(sqlite3.connect(host.path / "rooms" / MILL / "folkmoot.db")) as db, db:
+        db.execute("delete from operations where row = 4")
+    assert host.moot("gate", "backup", str(stick)).code == 1
+    later = time.time() + 31 * DAY_SECONDS
+    monkeypatch.setattr("node.runtime.maintenance.host_backup.time", SimpleNamespace(time=lambda: later))
+    assert host.moot("gate", "backup", str(stick)).code == 1
+    assert ids(worlds[MILL]) <= held_in(stick)
+
+
+def test_a_hosts_backup_names_the_records_that_wait_after_a_repair(tmp_path: Path) -> None:
+    host, _ = used_host(tmp_path, (MILL,))
+    room = host.path / "rooms" / MILL
+    spoil(room / "folkmoot.db", 3)
+    repair_database(load_config(room))
+    assert f"still wait in {room}" in ok(host.moot("gate", "backup", str(tmp_path / "second"))).err

@@ -248,6 +248,31 @@ def test_a_backup_under_a_new_name_saves_what_is_left_and_fails(tmp_path, flaw):
     assert find_last_backup_time(home.config) == before
 
 
+def change_host_seed(home):
+    keys = json.loads((home / "node.key").read_bytes())
+    (home / "node.key").write_text(json.dumps({**keys, "host_seed": keys["teller_seed"]}))
+
+
+MISPLACEMENTS = {
+    "another key": change_host_seed,
+    "another council's number": lambda home: run_sql(home, "update operations set council = 7 where row = 4"),
+    "another council's id": lambda home: run_sql(home, "update councils set id = zeroblob(length(id))"),
+    "a later row": lambda home: run_sql(home, "update operations set row = 1000 where row = 1"),
+}
+
+
+@pytest.mark.parametrize("flaw", MISPLACEMENTS)
+def test_readable_data_with_which_no_node_starts_fails_a_backup_and_replaces_none(tmp_path, flaw):
+    home, _ = used_home(tmp_path, people=())
+    start(home.path)
+    file = tmp_path / "stick" / "mill.backup"
+    good = file.read_bytes()
+    MISPLACEMENTS[flaw](home.path)
+    assert home.moot("backup", str(file)).code == 1
+    assert file.read_bytes() == good
+    assert "was written, but is not complete" in home.moot("backup", str(file.with_stem("tuesday"))).err
+
+
 def test_an_encrypted_backup_is_checked(tmp_path):
     home, _ = used_home(tmp_path, people=())
     spoil(home.config.database_path, 3)
@@ -272,7 +297,9 @@ def test_a_persons_damaged_key_does_not_fail_a_backup_under_a_new_name(tmp_path)
     home, _ = used_home(tmp_path, people=("ana",))
     before = find_last_backup_time(home.config)
     (home.path / "people" / "ana.key").write_bytes(b"")
-    ok(home.moot("backup", str(tmp_path / "stick" / "tuesday.backup")))
+    done = ok(home.moot("backup", str(tmp_path / "stick" / "tuesday.backup")))
+    assert "ana.key" in done.err
+    assert "keys of ana" not in done.out
     assert find_last_backup_time(home.config) > before
 
 
