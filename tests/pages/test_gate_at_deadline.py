@@ -76,6 +76,7 @@ def test_second_computer_does_not_stand_in_for_a_silent_gate(tmp_path: Path) -> 
 
 
 @pytest.mark.long
+@pytest.mark.xdist_group("waiting")
 def test_assembly_waits_for_its_gate_and_counts_the_votes_that_waited(tmp_path: Path) -> None:
     us = AssemblyCouncil(clock=time.time_ns() // 1_000_000 - 16 * DAY, vote=60)
     call = us.call(ROOF, after=16 * DAY - 10 * MINUTE)

@@ -291,7 +291,9 @@ class SteadyPeers:
         if test is None or test.result is not False or self._service.clock() >= deadline + _GATE_WAIT_MS:
             return False
         end = deadline - self._clock_offset
-        reconnected = {peer for peer, connection in self._connections.items() if connection.since >= end}
+        # A router that restarts can connect for a moment, in which no phone tries.
+        settled = self._service.clock() - self._clock_offset - _RETRY_MS
+        reconnected = {peer for peer, connection in self._connections.items() if end <= connection.since <= settled}
         return not test.silent_gates <= reconnected
 
     def _has_caught_up(self, council: Council) -> bool:
@@ -336,7 +338,7 @@ class SteadyPeers:
         else:
             requirements = self._list_requirements(council, ballots, deadline)
         peers = {peer for requirement in requirements for group in requirement.groups for peer in group}
-        if all(map(_may_wait_for_gate, ballots)):
+        if any(map(_may_wait_for_gate, ballots)) and all(ballot.profile.n == 1 for ballot in ballots):
             test.silent_gates = peers.intersection(self.list_phone_gates())
         resting = set(filter(self._is_resting, peers))  # For hosted tellers, `Teller.count_contacts` decides.
         if all(requirement.is_met(resting) for requirement in requirements):
@@ -459,10 +461,11 @@ class SteadyPeers:
         """Notice the return of a gateway whose connection outlasts the outage, so that it never connects anew."""
         with trio.move_on_after(_GATE_WAIT_MS / 1000):
             while gate in self._host.list_connected_peers():
-                if await self._ask_peer(gate):
+                has_answered = await self._ask_peer(gate)
+                await trio.sleep(_RETRY_MS / 1000 if has_answered else _GATE_RETRY_SECONDS)
+                if has_answered and await self._ask_peer(gate):
                     test.silent_gates.discard(gate)
                     return
-                await trio.sleep(_GATE_RETRY_SECONDS)
 
     async def _ask_peer(self, peer: bytes) -> bool:
         """Return whether a connected peer answers."""

@@ -29,6 +29,9 @@ _CLOCK_FACT: Final = "clock"
 _MAX_BACKWARD_MS: Final = 2 * 60_000  # A time server sets a clock back by less than this.
 _MAX_FORWARD_MS: Final = 10 * 60_000
 _SAVE_INTERVAL_MS: Final = 60_000
+_RUNNING_FACT: Final = "clock running"
+_RUNNING_INTERVAL_MS: Final = 3_600_000
+"""Far below the day after which a teller counts as having been away, and rare enough to spare a memory card."""
 _LEAP_FACT: Final = "clock-leap"
 """The name under which the database stores that the clock was far ahead when the node started.
 
@@ -84,7 +87,9 @@ class Clock:
         self._steady_clock = steady_clock
         self._is_synchronised = is_synchronised
         self._latest = int(store.load_fact(_CLOCK_FACT) or b"0")
-        self.downtime = now() - self._latest if self._latest else 0
+        self._running = int(store.load_fact(_RUNNING_FACT) or b"0")
+        last_on = max(self._latest, min(self._running, now()))
+        self.downtime = now() - last_on if self._latest else 0
         """The time for which the node was off before this start, in ms. Negative if the clock has gone back since."""
         before, since = (int(time) for time in (store.load_fact(_LEAP_FACT) or b"0 0").split())
         self._leap = (before, since) if since else None
@@ -184,15 +189,26 @@ class Clock:
             )
         return None
 
-    def save_time(self, interval_ms: int = _SAVE_INTERVAL_MS) -> None:
+    def note_running(self) -> None:
+        """Save the time now and then, so that quiet days before a crash do not count as `downtime`.
+
+        It is kept apart from that of `save_time`. A computer without a clock battery restarts up to an hour behind,
+        and would then stop counting.
+        """
+        now = self._now()
+        if self._saves and abs(now - self._running) > _RUNNING_INTERVAL_MS and self.find_doubt() is None:
+            self._running = now
+            self._store.save_fact(_RUNNING_FACT, b"%d" % now)
+
+    def save_time(self) -> None:
         """Save the current time in the database, so that a clock that goes back is noticed even after a restart.
 
-        Do nothing if the clock seems to be wrong, or if the saved time is less than `interval_ms` old.
+        Do nothing if the clock seems to be wrong, or if the saved time is less than a minute old.
         """
         now = self._now()
         if not self._saves:
             return
-        if not self._latest - _MAX_BACKWARD_MS <= now <= self._latest + interval_ms and self.find_doubt() is None:
+        if not self._latest - _MAX_BACKWARD_MS <= now <= self._latest + _SAVE_INTERVAL_MS and self.find_doubt() is None:
             self._save_trusted_time(now)
 
     def find_time_without_jump(self) -> int | None:

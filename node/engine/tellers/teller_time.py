@@ -6,7 +6,6 @@ thresholds differ, because they guard against different cases.
 
 import logging
 from collections.abc import Callable, Sequence
-from typing import Final
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.storage.store import Store
@@ -19,9 +18,6 @@ from node.support.system.shell import SET_CLOCK
 from protocol.council.council import Council
 
 log = logging.getLogger("folkmoot.teller")
-
-_QUIET_SAVE_INTERVAL_MS: Final = 3_600_000
-"""Far below the day after which a teller counts as having been away, and rare enough to spare a memory card."""
 
 
 class TellerTime:
@@ -118,9 +114,9 @@ class TellerTime:
         return set(head.map_teller_nodes(keys - {self._key}).values())
 
     def note_running(self) -> None:
-        """Save the time now and then, so that quiet days before a crash do not count as time for which it was off."""
+        """Let the clock record that this node is on."""
         if self._clock is not None:
-            self._clock.save_time(_QUIET_SAVE_INTERVAL_MS)
+            self._clock.note_running()
 
     def time_operations(self, council: bytes, operations: Sequence[bytes]) -> list[tuple[bytes, int]]:
         """Return the arrival times to save for new operations of a council, as (operation, ms since 1970).

@@ -157,13 +157,38 @@ def test_assembly_waits_until_its_gate_is_back(tmp_path: Path, keeps_connection:
         assert is_shown_as_waiting(hall, ballot)
         hall.host.silent_peers.clear()
         await hall.host.switch(GATE, on=True)
-        await room.run(NEXT_TRY)
+        await room.run(40, 5)
         assert not is_shown_as_waiting(hall, ballot)
         room.vote(ballot, "no", *room.people[2:])
         minutes = await count_minutes_until_result(room, ballot, 10)
         return room.result(ballot), minutes
 
     assert play(tmp_path, story) == ("rejected 2:3", 9)
+
+
+@pytest.mark.parametrize("mishap", ["the gate returns for a moment", "another ballot has the same deadline"])
+def test_wait_for_the_gate_outlasts_a_mishap(tmp_path: Path, mishap: str) -> None:
+    async def story(room: Room) -> str:
+        hall = await start_hall(room, {GATE})
+        ballot = await begin_assembly_vote(room)
+        deadline = ballot.body.deadline
+        if mishap == "another ballot has the same deadline":
+            terms = {"epoch": room.world.council.head.digest, "question": {"rule": "majority-simple/1"}}
+            room.world.say(room.people[1], "ballot.open", {"title": 0, "deadline": deadline, **terms}, texts=("Tea?",))
+            await room.run(0)
+        await hall.host.switch(GATE, on=False)
+        await room.run_until(deadline + 2000 * MINUTE, 15)
+        if mishap == "the gate returns for a moment":
+            await hall.host.switch(GATE, on=True)
+            await room.run(5)
+            await hall.host.switch(GATE, on=False)
+        await room.run_until(deadline + 8000 * MINUTE, 15)
+        await hall.host.switch(GATE, on=True)
+        room.vote(ballot, "no", *room.people[2:])
+        await room.run(3 * MINUTE, 15)
+        return room.result(ballot)
+
+    assert play(tmp_path, story) == "rejected 2:3"
 
 
 @pytest.mark.parametrize(

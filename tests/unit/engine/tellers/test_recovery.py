@@ -13,7 +13,7 @@ from node.engine.tellers.restored_teller import RecoveryTimeouts, TellerRecovery
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
 from tests.support.federations.federations import decide, found_parent
-from tests.support.nodes.teller_rooms import DAY, Room, play
+from tests.support.nodes.teller_rooms import DAY, MINUTE, Room, play
 
 pytestmark = pytest.mark.trio
 
@@ -215,6 +215,27 @@ async def test_quiet_days_before_a_crash_do_not_count_as_time_off(tmp_path: Path
         return hall.teller.find_silence_reason(room.id)
 
     assert reason in await trio.to_thread.run_sync(play, tmp_path, story)
+
+
+async def test_a_quiet_teller_without_a_clock_battery_counts_after_a_power_cut(tmp_path: Path) -> None:
+    async def story(room: Room) -> str:
+        hall = await room.add_computer(HALL)
+        hall.has_time_server = False
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(hall.teller.run)
+            await room.run(195 * MINUTE, 61 * MINUTE)
+            nursery.cancel_scope.cancel()
+        await hall.stop()
+        room.world.clock -= 50 * 60_000  # Such a computer starts with the time that it last saved.
+        await hall.start(cut_off=True, patience=RecoveryTimeouts(5, 600))
+        for node in room.world.council.head.listed():
+            hall.teller.handle_synced(room.id, node)
+        ballot = await room.open_ballot(5 * MINUTE)
+        room.vote(ballot, "yes", *room.people[:3])
+        await room.run(60 * MINUTE, MINUTE)
+        return room.result(ballot)
+
+    assert await trio.to_thread.run_sync(play, tmp_path, story) == "adopted 3:0"
 
 
 @pytest.mark.parametrize(
