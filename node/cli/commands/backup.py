@@ -57,9 +57,8 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
 
     from node.cli.commands._shared_home import choose_home
     from node.cli.terminal.passphrase import choose_passphrase
-    from node.engine.councils.waiting_bundles import describe_waiting_records
     from node.engine.home.backup_reminder import record_backup, record_copy
-    from node.runtime.maintenance.backup import create_backup, find_waiting_records
+    from node.runtime.maintenance.backup import create_backup, describe_waiting_records, find_waiting_records
     from node.runtime.maintenance.backup_comparison import DAMAGED_PARTS
     from node.runtime.maintenance.kept_backups import list_kept_backups
 

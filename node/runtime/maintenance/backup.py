@@ -23,7 +23,7 @@ from collections.abc import Callable, Iterator
 from hashlib import sha256
 from pathlib import Path
 
-from node.engine.councils.waiting_bundles import find_waiting_records
+from node.engine.councils.waiting_bundles import BUNDLE_PATTERN, has_waiting_records
 from node.engine.home.config import Config
 from node.engine.home.keystore import Keystore, find_key_owner, shares_node_seed
 from node.engine.home.start_record import check_database_present, check_keys_fit, check_node_keys
@@ -54,7 +54,15 @@ from node.runtime.maintenance.repair import has_changed_records, has_gaps
 from node.runtime.maintenance.restore import is_unused_home, restore_backup, verify_backup
 from node.support import private_files
 
-__all__ = ["Backup", "create_backup", "find_waiting_records", "is_unused_home", "restore_backup", "verify_backup"]
+__all__ = [
+    "Backup",
+    "create_backup",
+    "describe_waiting_records",
+    "find_waiting_records",
+    "is_unused_home",
+    "restore_backup",
+    "verify_backup",
+]
 
 
 def create_backup(
@@ -78,6 +86,19 @@ def create_backup(
         with contextlib.suppress(OSError):  # `_write_backup` reports errors about the folder.
             stack.enter_context(private_files.lock_folder(file.absolute().parent, on_wait))
         return _write_backup(config, file, now, passphrase)
+
+
+def find_waiting_records(config: Config) -> Path | None:
+    """Return the pattern of the files in which restored records wait, or None if none do. Backups leave them out."""
+    return config.home / BUNDLE_PATTERN if has_waiting_records(config.home) else None
+
+
+def describe_waiting_records(pattern: Path) -> str:
+    """Tell someone who has made a backup that it lacks the files that `find_waiting_records` has found."""
+    return (
+        f"Records from a repair or a restore still wait in {pattern}, and backups leave these files out. "
+        "The running node adds the records once it has all earlier ones. Make another backup then, and keep your older backups until then."
+    )
 
 
 def _write_backup(config: Config, file: Path, now: int, passphrase: bytes | None) -> Backup:

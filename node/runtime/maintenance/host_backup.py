@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from node.engine.councils.waiting_bundles import BUNDLE_PATTERN, find_waiting_records
+from node.engine.councils.waiting_bundles import BUNDLE_PATTERN
 from node.engine.home.backup_reminder import record_copy
 from node.engine.home.config import Config, load_config
 from node.engine.home.start_record import check_node_keys
@@ -23,7 +23,7 @@ from node.runtime.hosting.lost_rooms import lacks_council
 from node.runtime.hosting.room_homes import is_being_deleted
 from node.runtime.hosting.room_registry import RegisteredRoom, is_room_label
 from node.runtime.hosting.saved_lists import load_rooms
-from node.runtime.maintenance.backup import create_backup
+from node.runtime.maintenance.backup import create_backup, find_waiting_records
 from node.runtime.maintenance.host_backup_folder import SERVER_FILE, SUFFIX, ExpiringFile, expire_files, rename_files
 from node.runtime.maintenance.host_restore import restore_host
 

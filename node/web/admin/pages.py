@@ -22,7 +22,7 @@ from litestar.response import Redirect, Stream
 
 from node.api.streaming import build_stream
 from node.engine.councils.visitor_view import VisitorView
-from node.engine.councils.waiting_bundles import find_waiting_records
+from node.engine.councils.waiting_bundles import has_waiting_records
 from node.engine.federation.teller_offers import get_stays_on, list_counted_communes, set_stays_on
 from node.engine.home.backup_reminder import find_last_copy_time, record_copy
 from node.engine.home.replace_home import confirm_incoming_home, prepare_incoming_home, serves_other_groups
@@ -309,7 +309,7 @@ async def create_backup(hall: HallDependency, request: BrowserRequest) -> Create
         raise
     _delete_backup(hall)  # Another request may have finished meanwhile.
     hall.storage.backup_file = file
-    waiting = find_waiting_records(hall.local.config) is not None
+    waiting = has_waiting_records(hall.local.config.home)
     return CreatedBackup(f"/keeper/backup/{folder.name}", damaged=file.name == _DAMAGED_NAME, waiting=waiting)
 
 
