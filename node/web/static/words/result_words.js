@@ -27,7 +27,7 @@ const report = new Report({
 // A change can win its count, and still have too few members behind it.
 const isWithoutEffect = (vote) => vote.effect?.kind === "lapse" || Boolean(vote.effect?.kind === "decision" && vote.opening.body.effect && isAdopted(vote));
 
-// Return the outcome in sentences, such as "Chosen: Oak. Totals: Oak 3, Larch 1."
+// Return the outcome in sentences, such as "Chosen: “Oak”. Totals: “Oak” 3, “Larch” 1."
 export function describeResult(vote) {
   const { outcome, result } = vote.record, { question } = vote.opening.body;
   if (vote.isWithdrawn) return gettext("This vote was cancelled.");

@@ -4,13 +4,16 @@ import json
 
 import pytest
 
+from protocol.council.operations.kinds import enrolment_message
 from protocol.ids import format_did_key, format_operation_id
+from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 
 ADA = Person("Ada")
+NEW_ADA = Person("Ada", 1)
 BEN = Person("Ben")
 
 
@@ -38,13 +41,19 @@ async def test_another_member_is_not_offered_the_new_keys(pages):
     ]
 
 
-async def ask_for_adas_keys(pages, who):
-    """Send the request from the phone of `who`. Return the status, and whether that phone has to replace its key."""
+async def ask_for_adas_keys(pages, who, person=NEW_ADA):
+    """Send the request from the phone of `who`. Return the status, and whether that phone has to replace its key.
+
+    person: who has the recovery words that are to be Ada's.
+    """
     cookies = await enter_adas_code(pages)
     founder = pages.world.council.id
-    proofs = who.enrolment(founder)
-    keys = {name: format_did_key(proofs[name]) for name in ("person", "device")}
-    signatures = {name: proofs[name].hex() for name in ("grant", "possession")}
+    message = enrolment_message(founder, person.key, who.device())
+    keys = {"person": format_did_key(person.key), "device": format_did_key(who.device())}
+    signatures = {
+        "grant": sign(person.seed, ENROLMENT_DOMAIN, message).hex(),
+        "possession": sign(who.device_seed(), POSSESSION_DOMAIN, message).hex(),
+    }
     body = {"membership": format_operation_id(founder), **keys, **signatures}
     status, reply = await pages.post(None, "//keys", body, cookies=cookies)
     return status, json.loads(reply).get("ended")
@@ -53,6 +62,10 @@ async def ask_for_adas_keys(pages, who):
 async def test_another_members_phone_is_not_told_to_replace_its_key(pages):
     assert await ask_for_adas_keys(pages, ADA) == (200, True)
     assert await ask_for_adas_keys(pages, BEN) == (409, None)
+
+
+async def test_unchanged_words_are_refused_before_the_phone_replaces_its_key(pages):
+    assert await ask_for_adas_keys(pages, ADA, person=ADA) == (409, None)
 
 
 async def test_phone_keeps_the_key_with_which_it_signs_in_another_council(pages):
