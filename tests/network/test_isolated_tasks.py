@@ -52,6 +52,7 @@ _NOT_RUN_HERE: Final = {
     "_close_double": "comes where two nodes dial each other: tests/network/test_surplus_connections.py",
     "_close_when_silent": "hangs up on a peer that is not needed: tests/network/test_surplus_connections.py",
     "_run_test": "tests a teller's connections at a deadline: tests/network/test_cut_off_teller.py",
+    "_keep_asking_gate": "waits for a gate at an assembly: tests/pages/test_gate_at_deadline.py",
     "ask": "tests one of these connections: tests/network/test_cut_off_teller.py",
     "_warn_copies": "comes where two computers have one key: tests/network/test_address_exchange.py",
     "_fetch_phone": "one phone at a gate: tests/network/test_gateway_server.py",
