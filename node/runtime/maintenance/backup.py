@@ -50,7 +50,7 @@ from node.runtime.maintenance.backup_encryption import is_encrypted
 from node.runtime.maintenance.backup_payers import pack_payers
 from node.runtime.maintenance.backup_summary import Backup, list_people
 from node.runtime.maintenance.kept_backups import choose_kept_path
-from node.runtime.maintenance.repair import has_changed_records, has_gaps
+from node.runtime.maintenance.repair import find_record_damage
 from node.runtime.maintenance.restore import is_unused_home, restore_backup, verify_backup
 from node.support import private_files
 
@@ -192,11 +192,12 @@ def _check_copy(config: Config, copy: Path, file: Path, *, is_replacing: bool) -
         f"Records in the copy of the database are damaged or missing. Stop the node, and type 'moot repair', with MOOT_HOME set to {config.home}. "
         "If that finds nothing, use another disk for the backup."
     )
-    if not has_changed_records(copy):
-        return [flaw] if has_gaps(copy) else []
-    if not is_replacing:
+    damage = find_record_damage(copy)
+    if damage is None:
+        return []
+    if damage == "missing" or not is_replacing:
         return [flaw]  # The database itself cannot be checked if its disk has become read-only.
-    if has_changed_records(config.database_path, running=True):
+    if find_record_damage(config.database_path, running=True) == "changed":
         raise Refused(
             "store",
             f"{config.database_path} is damaged, so {file} was not replaced. Repair it with 'moot repair', or choose another name for this backup.",

@@ -8,7 +8,7 @@ survive comes back from the other members' nodes.
 import contextlib
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Final
+from typing import Final, Literal
 
 from node.engine.councils import branch_choice
 from node.engine.councils import orphaned_operations as unplaced
@@ -129,10 +129,12 @@ def repair_database(config: Config, *, anew: bool = False) -> RepairResult:
     return result
 
 
-def has_changed_records(database: Path, *, running: bool = False) -> bool:
-    """Return whether an operation or attachment in a database differs from what was signed, or is out of its place.
+def find_record_damage(database: Path, *, running: bool = False) -> Literal["changed", "missing"] | None:
+    """Return what is wrong with the records of a database, or None if nothing is.
 
-    SQLite has no checksums, so it reads and copies such data without an error.
+    "changed": an operation or attachment differs from what was signed, or is out of its place. SQLite has no checksums,
+    so it reads and copies such data without an error.
+    "missing": all are intact, but one builds on an operation that the database lacks.
 
     running: whether a node may be using the database.
     """
@@ -144,7 +146,7 @@ def has_changed_records(database: Path, *, running: bool = False) -> bool:
             try:
                 operation = _decode_verified(id, raw).operation
                 if id in overdue or councils.get(number) != (operation.council or id):
-                    return True
+                    return "changed"
                 placed.add(id)
                 overdue.update(dep for dep in operation.deps if dep not in placed)
                 references = operation.contents
@@ -152,22 +154,10 @@ def has_changed_records(database: Path, *, running: bool = False) -> bool:
                     if index < len(references) and references[index].sort == ATTACHMENT:
                         verify_content(data, salt, references[index])
             except Malformed:
-                return True
-        return bool(reader.damage)
-
-
-def has_gaps(database: Path) -> bool:
-    """Return whether a database lacks an operation on which another one builds.
-
-    Raise `Malformed` for an operation that cannot be decoded, so ask `has_changed_records` first.
-    """
-    ids = set[bytes]()
-    needed = set[bytes]()
-    with contextlib.closing(SalvageReader(database)) as reader:
-        for _, _, id, raw in reader.list_operations():
-            ids.add(id)
-            needed.update(decode_envelope(raw).operation.deps)
-        return not needed <= ids | {id for _, id, _ in reader.list_rivals()}
+                return "changed"
+        if reader.damage:
+            return "changed"
+        return "missing" if overdue else None
 
 
 def _decode_verified(id: bytes, raw: bytes) -> Envelope:

@@ -39,7 +39,7 @@ from node.runtime.maintenance.backup_payers import unpack_payers
 from node.runtime.maintenance.backup_summary import Backup, list_people
 from node.runtime.maintenance.lost_records import find_lost_records
 from node.runtime.maintenance.merge_databases import merge_databases
-from node.runtime.maintenance.repair import REPAIR_FACT, has_changed_records, set_aside_database
+from node.runtime.maintenance.repair import REPAIR_FACT, find_record_damage, set_aside_database
 from node.runtime.startup.home_lock import lock_home
 from node.support import private_files
 from node.support.system import read_wall_clock
@@ -105,7 +105,7 @@ def _restore_without_node(
 
 def _merge_node(config: Config, unpacked: Path, manifest: Manifest, summary: Backup) -> Backup:
     """Restore what the node in the data folder lacks. Raise `Refused` if its database needs a repair first."""
-    if has_changed_records(config.database_path):
+    if find_record_damage(config.database_path) == "changed":
         # A damaged record would count as present. The folder is named, since a host has one for each council.
         message = f"{config.database_path} is damaged. Repair it with 'moot repair', then restore again. For the repair, set MOOT_HOME to {config.home}."
         raise Refused("restore-damaged", message)

@@ -304,7 +304,7 @@ async def create_backup(hall: HallDependency, request: BrowserRequest) -> Create
     folder = Path(tempfile.mkdtemp(prefix="folkmoot-", dir=_TEMPORARY_FOLDER))
     try:
         file = await _write_backup(hall, folder)
-    except BaseException:
+    except BaseException:  # also when cancelled, so that no file with the keys stays behind
         shutil.rmtree(folder, ignore_errors=True)
         raise
     _delete_backup(hall)  # Another request may have finished meanwhile.
