@@ -289,6 +289,8 @@ class _DatabaseRepair:
             return
         operation = envelope.operation
         repaired = self._get_council(operation.council or operation.id)
+        if repaired.id not in self._council_numbers:
+            self._note_damage("a council was missing from the list of councils")
         number = self._council_numbers.get(repaired.id, saved.council)
         if number != saved.council:
             self._note_damage("operations were saved under another council's number")

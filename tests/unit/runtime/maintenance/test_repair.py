@@ -442,6 +442,17 @@ def test_a_changed_council_number_is_corrected(home: Config, world: World) -> No
     trio.run(start_and_stop, home.home)
 
 
+def test_a_council_that_is_missing_from_the_list_is_entered_again(home: Config, world: World) -> None:
+    with closing(sqlite3.connect(home.database_path)) as db:
+        db.execute("delete from councils")
+        db.commit()
+    report = repair_database(home)
+    assert report.damage == ["a council was missing from the list of councils"]
+    assert report.councils[world.council.id].operations == len(world.said)
+    assert repair_database(home).damage == []
+    trio.run(start_and_stop, home.home)
+
+
 @pytest.mark.parametrize(
     "change",
     [
