@@ -26,6 +26,7 @@ def command() -> None:
     \b
     1. Someone founds it, and sends its invitation to each commune:
          moot federation found Valley
+       With --delegate me, that includes step 2 for her own commune.
     2. In each commune, also in the founder's own, the future delegate
        (here Dan) proposes joining:
          moot federation join INVITATION --delegate me

@@ -8,7 +8,10 @@ import click
 
 from node.cli.terminal.confirmation import confirm, is_at_terminal
 from node.cli.terminal.context import CommandContext
+from node.cli.terminal.formatting import print_notes
+from node.cli.terminal.prompts import ask
 from node.cli.terminal.script_detection import is_run_by_script
+from node.errors import Refused
 
 if TYPE_CHECKING:
     from node.views.schemas.effects import EffectRow
@@ -57,6 +60,8 @@ class Consent:
     answered: the questions to which the person has said yes.
     closing_rows: rows to add to its first summary, such as who will read the answer.
     wishes: the change that the member named, by the id of each motion that stands for it.
+    may_skip: whether an empty answer skips the question, because others follow.
+    has_signed: whether it has submitted anything.
     """
 
     shown: list[Summary] = field(default_factory=list)
@@ -65,6 +70,8 @@ class Consent:
     answered: set[str] = field(default_factory=set)
     closing_rows: Mapping[str, str] = field(default_factory=dict)
     wishes: dict[str, Mapping[str, Any]] = field(default_factory=dict)
+    may_skip: bool = False
+    has_signed: bool = False
 
     def note_shown(self, summary: Summary) -> None:
         """Record a printed summary, which the person has to confirm before the next signature."""
@@ -92,3 +99,14 @@ def get_consent() -> Consent:
     """Return the running command's `Consent`."""
     consent: Consent = click.get_current_context().meta.setdefault(_CONSENT_KEY, Consent())
     return consent
+
+
+def ask_answer(question: str, advised: str | None = None) -> str:
+    """Ask for a vote. Enter gives the `advised` one. Where questions can be skipped, it raises `Refused` instead."""
+    if not get_consent().may_skip:
+        print_notes([f"Press Enter to vote as advised: {advised}"] if advised else [])
+        return str(ask(question, default=advised, show_default=False))
+    answer: str = ask(f"{question} (Enter skips)", default="", show_default=False)
+    if not answer.strip():
+        raise Refused("not-sure", "Nothing was done.")
+    return answer

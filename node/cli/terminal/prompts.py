@@ -14,6 +14,19 @@ def ask(question: str, default: str | int | None = None, *, show_default: bool =
     return click.prompt(fit_prompt(question, ending), default=default, show_default=show_default, err=True, **options)
 
 
+def ask_number(question: str, lowest: int, highest: int, default: int | None = None) -> int:
+    """Ask until the answer is a whole number within these limits, and return it."""
+
+    def parse(answer: str | int) -> int:
+        text = str(answer).strip()
+        if not text.isdecimal() or not lowest <= int(text) <= highest:
+            raise click.UsageError(f"Type a number from {lowest} to {highest}.")
+        return int(text)
+
+    number: int = ask(question, default, value_proc=parse)
+    return number
+
+
 def ask_yes_no(question: str, *, default: bool = False, abort: bool = False) -> bool:
     """Return whether the answer is yes. With `abort`, raise `click.Abort` instead of returning False."""
     return click.confirm(fit_prompt(question, " [y/N]: "), default=default, abort=abort, err=True)

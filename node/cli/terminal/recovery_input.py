@@ -6,7 +6,7 @@ import click
 
 from node.cli.terminal import passphrase
 from node.cli.terminal.formatting import print_notes, use_private_screen
-from node.cli.terminal.prompts import ask
+from node.cli.terminal.prompts import ask, ask_number
 from node.errors import Refused
 
 words_option = click.option(
@@ -83,7 +83,7 @@ def _ask_correction(phrase: str, language: str | None) -> str:
         number = unknown[0]
     else:
         print_notes(" ".join(f"{number}:{word}" for number, word in enumerate(words, 1)))
-        number = ask("Number of the word to correct, or 0 to type all again", type=click.IntRange(0, WORD_COUNT))
+        number = ask_number("Number of the word to correct, or 0 to type all again", 0, WORD_COUNT)
     if not number:
         return _ask_words()
     while len(typed := split_words(ask(f"Word {number}"))) not in (1, WORD_COUNT):

@@ -285,6 +285,20 @@ def count_typed_bytes() -> int:
     return int.from_bytes(waiting, sys.byteorder)
 
 
+def discard_typed_input() -> None:
+    """Discard what was typed at the terminal and not read yet. Do nothing if stdin is no terminal."""
+    if sys.platform == "win32":
+        import msvcrt
+
+        while msvcrt.kbhit():
+            msvcrt.getwch()
+    else:
+        import termios
+
+        with suppress(OSError, termios.error):
+            termios.tcflush(sys.stdin, termios.TCIFLUSH)
+
+
 def read_parent_command() -> list[str]:
     """Return the command line of the parent process, or an empty list if it is unreadable or belongs to another job.
 

@@ -1,9 +1,7 @@
 """Ask the founder of a common council how long its member councils get to answer."""
 
-import click
-
 from node.cli.terminal.formatting import one_line, print_notes
-from node.cli.terminal.prompts import ask
+from node.cli.terminal.prompts import ask_number
 from node.client import Client
 from node.client.federation_margins import fetch_federation_margins
 from node.formats.parsing.answer_days import suggest_answer_days
@@ -24,5 +22,5 @@ def ask_answer_time(client: Client) -> int | None:
             f"If {one_line(top.name, 80)} is to join, allow {suggested} days for answers. If only communes join, 7 are enough."
         ]
     )
-    days: int = ask("Days for the communes to answer", suggested, type=click.IntRange(1, 365))
+    days = ask_number("Days for the communes to answer", 1, 365, suggested)
     return days * DAY_SECONDS

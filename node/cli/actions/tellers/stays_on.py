@@ -23,8 +23,15 @@ def suggest_stays_on(client: Client) -> None:
     """Name the option once, to someone at a terminal who has never answered it."""
     is_read = sys.stderr.isatty() and not is_dry_run()
     is_open = is_read and client.get("/v1/node/stays-on", StaysOnAnswer).stays_on is None
-    if is_open and claim_hint(click.get_current_context().ensure_object(CommandContext).config(), "stays-on"):
+    ctx = click.get_current_context()
+    if not (is_open and claim_hint(ctx.ensure_object(CommandContext).config(), "stays-on")):
+        return
+    if ctx.parent is not None and isinstance(ctx.parent.command, click.Group):
         print_notes("If this computer runs day and night, add --stays-on to offer it for counting votes there.")
+    else:  # She typed another command, which has no such option.
+        print_notes(
+            "If this computer runs day and night, offer it for counting votes there afterwards: moot federation join FEDERATION --stays-on"
+        )
 
 
 def save_stays_on(client: Client, stays_on: bool) -> None:

@@ -17,7 +17,7 @@ from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tel
 from node.cli.terminal.advice import is_read_at_terminal, make_pasteable
 from node.cli.terminal.common_options import reason_option
 from node.cli.terminal.confirmation import is_at_terminal
-from node.cli.terminal.consent import ShownEffect, Summary, get_consent, is_typed_by_person
+from node.cli.terminal.consent import ShownEffect, Summary, ask_answer, get_consent, is_typed_by_person
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, signing_options
 from node.cli.terminal.dry_run import get_plan, skip_in_dry_run
 from node.cli.terminal.formatting import (
@@ -31,7 +31,6 @@ from node.cli.terminal.formatting import (
     short_id,
 )
 from node.cli.terminal.passphrase import is_passphrase_piped, read_line
-from node.cli.terminal.prompts import ask
 from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import (
     council_argument,
@@ -226,8 +225,7 @@ def cast(
             print_notes(f"{text}:")
             choice = read_line(0).decode("utf-8-sig", errors="replace")
         else:
-            print_notes([f"Press Enter to vote as advised: {offered}"] if offered else [])
-            choice = ask(text, default=offered, show_default=False)
+            choice = ask_answer(text, advised=offered)
         if answer.secret:
             erase_line(f"{_PROMPT}: {choice}")
     elif answer.secret:
