@@ -27,6 +27,7 @@ __all__ = [
     "format_did_key",
     "format_node_key",
     "format_operation_id",
+    "is_short_id",
     "parse_did_key",
     "parse_node_key",
     "parse_operation_id",
@@ -107,6 +108,11 @@ def _encode_operation_id(operation: bytes) -> str:
     return "b" + "".join([_LETTER_PAIRS[number >> shift & 1023] for shift in _SHIFTS])
 
 
+def is_short_id(text: str) -> bool:
+    """Return whether a text is the beginning of an id, at least as long as commands print it, but not all of it."""
+    return re.fullmatch("bafyrei[a-z2-7]{8,51}", text) is not None
+
+
 def parse_operation_id(text: str) -> OperationId:
     """Return the id that `format_operation_id` turned into this text. Raises `Malformed` if it is not one."""
     return _decode_operation_id(text)
@@ -118,6 +124,11 @@ def _decode_operation_id(text: str) -> OperationId:
     if re.fullmatch("b[a-z2-7]{58}", text):
         raw = base64.b32decode(text[1:] + "======", casefold=True)
     if raw[:4] != _CID_HEAD or format_operation_id(raw[4:]) != text:
+        if is_short_id(text):
+            raise Malformed(
+                "operation-text",
+                f"{quote(text)} is not an id, but only the beginning of one. To get the whole id, add --json to the command that printed it.",
+            )
         raise Malformed(
             "operation-text", f"{quote(text[:70])} is not an id. Ids have 59 characters and start with 'bafyrei'."
         )

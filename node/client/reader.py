@@ -17,6 +17,7 @@ from node.engine.home.config import load_config
 from node.errors import Refused
 from node.support.manual import locate_pages
 from node.views.schemas import CouncilLine, OperationAnswer
+from protocol.ids import is_short_id
 
 T = TypeVar("T")
 _Path = str | os.PathLike[str]
@@ -45,9 +46,12 @@ class Reader:
     def get(self, path: str, answer: Any = object, **query: str | int | None) -> Any:
         """Send `GET /v1/councils/{council}PATH` to the node's API, and return the decoded response.
 
-        path: such as `/proposals`.
+        path: such as `/proposals`. Ids in it can be the short ones that `moot` prints.
         answer: the type to decode the response into; by default plain lists and dicts.
+        query: the path's parameters. One that it does not have is ignored, and a warning is logged.
         """
+        if path and not path.startswith(("/", "?")):
+            path = f"/{path}"
         try:
             return self.client.get(f"/v1/councils/{self.council}{path}", answer, **query)
         except UnknownPath as error:
@@ -156,11 +160,12 @@ def _end_when_closed() -> Iterator[None]:
 
 
 def find_council(client: Client, council: str) -> CouncilLine:
-    """Return the council with this id or exact name. Raise `Refused` unless the node has exactly one."""
+    """Return the council with this id, short id or exact name. Raise `Refused` unless the node has exactly one."""
     known = client.get("/v1/councils", list[CouncilLine])
     lines = [one for one in known if one.council == council]
     if not lines:
-        lines = [one for one in known if one.name == council]
+        is_short = is_short_id(council)
+        lines = [one for one in known if one.name == council or (is_short and one.council.startswith(council))]
     if not lines:
         raise Refused("unknown-council", f"This node has no council with the id or exact name {council!r}.")
     if len(lines) > 1:

@@ -15,7 +15,9 @@ from typing import Any, Final, TypeVar
 from node.client.cancellation import InterruptibleConnection, check_cancelled, pace_attempts
 from node.client.connection import HOST, Client, Event
 from node.engine.home.config import Config
+from node.engine.home.run_files import IGNORED_HEADER
 from node.errors import Refused
+from node.support.manual import locate_pages
 
 log = logging.getLogger("folkmoot.program")
 
@@ -76,6 +78,7 @@ class ReconnectingClient(Client):
         self._wait = wait
         self._lifetime = _Lifetime(None)
         self._streams: list[int] = []  # For each open stream, the id of the process that reads it.
+        self._ignored: set[str] = set()  # A loop would repeat its warning.
         super().__init__(config)
 
     def branch(self) -> "ReconnectingClient":
@@ -159,7 +162,13 @@ class ReconnectingClient(Client):
     ) -> http.client.HTTPResponse:
         assert isinstance(connection, InterruptibleConnection)
         connection.watch(partial(self._lifetime.check_silence, method))
-        return super()._ask(connection, method, *args, **options)
+        response = super()._ask(connection, method, *args, **options)
+        names = response.getheader(IGNORED_HEADER)
+        if names is not None and names not in self._ignored:
+            self._ignored.add(names)
+            advice = locate_pages("The parameters of each path are listed in docs/reference/api.md.")
+            log.warning("The node ignored parameters that this path does not have: %s. %s", names, advice)
+        return response
 
     def _find_node(self) -> None:
         """Leave this to each new connection, since the node may not run yet."""

@@ -89,6 +89,7 @@ async function readAccess(home) {
 export class NodeClient {
   #home;
   #wait;
+  #ignored = new Set();  // A loop would repeat its warning.
   #openStreams = 0;
   #lifetime = new AbortController();
   #access;
@@ -116,6 +117,7 @@ export class NodeClient {
   }
 
   get(council, path, query = {}, signal) {
+    if (/^[^/?]/.test(path)) path = `/${path}`;
     const params = Object.entries(query).filter(([, value]) => value !== undefined && value !== null);
     return this.ask("GET", `/v1/councils/${council}${path}${params.length ? `?${new URLSearchParams(params)}` : ""}`, undefined, signal);
   }
@@ -209,6 +211,12 @@ export class NodeClient {
     }
   }
 
+  #warnOfIgnored(names) {
+    if (names === null || this.#ignored.has(names)) return;
+    this.#ignored.add(names);
+    process.emitWarning(`The node ignored parameters that this path does not have: ${names}.`);
+  }
+
   async #fetch(method, path, body, signal) {
     const { port, token, proof } = this.#access;
     const headers = { authorization: `Bearer ${token}` };
@@ -218,7 +226,10 @@ export class NodeClient {
       throw notRunning(this.#home);
     });
     const isAccepted = proof === null || response.headers.get("moot-proof") === proof;
-    if (response.ok && isAccepted) return response;
+    if (response.ok && isAccepted) {
+      this.#warnOfIgnored(response.headers.get("moot-ignored"));
+      return response;
+    }
     if (!isAccepted) await Promise.allSettled([response.body?.cancel()]);  // This closes the connection, which may be broken already.
     if (response.ok || response.status === 401) throw notRunning(this.#home);  // another program, or another home's node, has this port now
     const reply = isAccepted ? await response.json().catch(() => ({})) : {};

@@ -95,6 +95,11 @@ def test_invalid_operation_ids_are_refused(text: str) -> None:
     assert caught.value.rule == "operation-text"
 
 
+def test_a_short_id_is_refused_with_the_way_to_the_whole_one() -> None:
+    with pytest.raises(Malformed, match="add --json"):
+        parse_operation_id(format_operation_id(KEY)[:15])
+
+
 @for_each_row(
     "text",
     [

@@ -16,6 +16,8 @@ from node.engine.home.config import Config
 from node.errors import Refused
 from node.support import private_files
 
+IGNORED_HEADER: Final = "moot-ignored"
+"""The header of a response that names the query parameters that its route does not know."""
 PROOF_HEADER: Final = "moot-proof"
 
 

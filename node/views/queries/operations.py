@@ -178,7 +178,7 @@ def resolve_operation(
     kinds: the kinds of operations that "last" can mean.
     """
     matches = [] if is_copied_id(query) else _find_by_title(service, council, query, kind, kinds)
-    matches = matches or _find_by_id(council, query.strip())
+    matches = matches or find_by_id(council, query.strip())
     names = PeopleNames(service, council)
     results = []
     for id in matches[:MAX_MATCHES]:
@@ -206,7 +206,8 @@ def _is_open(service: CouncilSource, council: Council, id: bytes) -> bool:
     return proposal is not None and not council.withdrawn(proposal.id) and proposal.id not in council.head.adopted
 
 
-def _find_by_id(council: Council, query: str) -> list[bytes]:
+def find_by_id(council: Council, query: str) -> list[bytes]:
+    """Return the operations whose id begins with `query`, which may leave out the prefix that all ids share."""
     for prefix in (query, _ID_PREFIX + query):
         if (
             len(prefix) > len(_ID_PREFIX)
