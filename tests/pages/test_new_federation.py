@@ -87,7 +87,7 @@ def start_valley(communes: Sequence[Commune]) -> None:
         expect(lea.get_by_role("dialog")).to_contain_text(
             re.compile("Counting computersHill" + r", \w+" * len(communes[1:]))
         )
-        expect(lea.get_by_role("dialog")).not_to_contain_text(re.compile("Check code|not ours"))
+        expect(lea.get_by_role("dialog")).not_to_contain_text(re.compile("Check code|to confirm it"))
         press_button(lea, "I agree")  # A phone asks before it signs any change of tellers.
         expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
     put_phone_away(lea)

@@ -7,6 +7,7 @@ import sys
 from collections.abc import Callable
 from typing import TypeVar
 
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.cli.terminal.page_terms import use_page_terms
 from node.client import Client
@@ -177,6 +178,16 @@ def describe_endorsement_step(subject: str) -> str:
     )
 
 
+def suggest_endorsement_step(subject: str) -> str:
+    """Name the command to type after a decision that the member councils can still endorse.
+
+    A terminal is sent to `moot endorse`, which anyone may type, and which knows whether someone has to ask them.
+    """
+    if is_read_at_terminal():
+        return f"To follow the communes' answers: moot endorse {short_id(subject)}"
+    return f"If no one has asked them yet: moot endorse ask {short_id(subject)}"
+
+
 def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> str:
     """Return a message that tells a member who has just agreed to a motion whether it is decided.
 
@@ -196,7 +207,7 @@ def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> s
     if answer.kind == "charter":  # its motion lists the changes
         decided = proposed.replace("change our rules", "our rules were changed", 1)
     if answer.endorses is not None:
-        return f"Decided: {decided}. If no one has asked them yet: moot endorse ask {short_id(answer.endorses)}"
+        return f"Decided: {decided}. {suggest_endorsement_step(answer.endorses)}"
     if answer.state == "effective":
         return f"Decided: {decided}."
     if answer.state == "lapsed" and answer.epoch is None:

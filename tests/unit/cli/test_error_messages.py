@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from node.engine.home.keystore import Keystore
+from node.runtime.demo.village import Home as NodeProcess
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread, two_members
 
 WAIT = ("--wait", "--seconds", PATIENCE)
@@ -29,6 +30,23 @@ def mill(home: Home) -> Home:
     """The data folder of Ana, who is the only member of the council Mill."""
     home.sign(*FOUND, "--min", "1")
     return home
+
+
+@pytest.fixture
+def mill_for_phones(tmp_path: Path) -> Iterator[Home]:
+    """Like `mill`, but the node has a web address."""
+    home = Home(tmp_path / "home")
+    with home.config.settings_path.open("a") as settings:
+        settings.write('hall = "laptop.localhost"\n')
+    node = NodeProcess("Laptop", home.path)
+    node.start()
+    try:
+        node.wait_until_ready()
+        home.person("ana")
+        home.sign(*FOUND, "--min", "1")
+        yield home
+    finally:
+        node.stop()
 
 
 def run_refused(home: Home, *args: str) -> str:
@@ -75,8 +93,10 @@ def test_text_that_is_not_utf8_is_refused(mill: Home) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.slow
 @pytest.mark.parametrize(("columns", "drawn"), [("40", False), ("80", True)])
-def test_a_qr_code_is_drawn_only_in_a_wide_enough_terminal(mill: Home, columns: str, drawn: bool) -> None:
+def test_a_qr_code_is_drawn_only_in_a_wide_enough_terminal(mill_for_phones: Home, columns: str, drawn: bool) -> None:
+    mill = mill_for_phones
     screen, terminal = os.openpty()
     reader, writer = os.pipe()
     os.write(writer, f"{PASSPHRASE}\n".encode())
@@ -93,6 +113,7 @@ def test_a_qr_code_is_drawn_only_in_a_wide_enough_terminal(mill: Home, columns: 
     for descriptor in (screen, terminal, reader, writer):
         os.close(descriptor)
     assert ("█".encode() in output, b"too narrow" in output) == (drawn, not drawn)
+    assert "█".encode() not in output.partition(b"moot1")[2]
 
 
 def test_a_line_break_in_a_council_name_becomes_a_space(home: Home) -> None:

@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING, Any
 
 from node.cli.actions.federation.application_steps import describe_missing_delegate
 from node.cli.actions.federation.delegate_offers import parse_candidates, preview_delegate_offer
+from node.cli.actions.federation.delegate_options import format_delegate_options, suggest_delegate_options
 from node.cli.actions.federation.mandates import parse_mandate_end
 from node.cli.actions.federation.seats import describe_own_code, get_seats
 from node.cli.actions.federation.start_steps import list_start_steps
@@ -17,7 +18,6 @@ from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, pr
 from node.client.parent_motions import (
     build_joining,
     build_mandate,
-    fetch_eligible_names,
     fetch_mandate,
     limit_to_own_mandates,
     list_offered_delegates,
@@ -27,9 +27,9 @@ from node.errors import Refused
 from node.support.name_matching import find_by_name
 from node.support.system.shell import quote_argument
 from node.views.schemas import MotionAnswer
-from node.views.schemas.mandates import MandateAnswer, VoiceAnswer
+from node.views.schemas.mandates import MandateAnswer
 from protocol.council.operations.seats import Mandated
-from protocol.ids import format_did_key, format_operation_id
+from protocol.ids import format_operation_id
 
 if TYPE_CHECKING:
     from node.engine.serialization.key_offers import DelegateOffer
@@ -131,15 +131,10 @@ def _list_steps_to_seat(signer: Signer, parent: str, joining: str, delegates: Ma
     motion = signer.client.get(f"{signer.path}/motions/{joining}", MotionAnswer)
     if motion.state != "open" or motion.met:
         return ["To follow the application, and to get the code that a founder asks for: moot federation show"]
-    names = fetch_eligible_names(signer)
-    # Other communes' computers may know a delegate only by the commune that she represents.
-    voices = signer.client.get(f"{signer.path}/voices", list[VoiceAnswer])
-    names |= {voice.person: voice.council_name for voice in voices if voice.state == "speaks"}
-    words = [fetch_mandate(signer, parent).parent_name]
-    for delegate in delegates.delegates:
-        words += ["--delegate", names[format_did_key(delegate.person)]]
-    arguments = " ".join(quote_argument(clean_text(word)) for word in words)
-    return [name_council(f"The other members agree with: moot federation join {arguments}")]
+    name = quote_argument(clean_text(fetch_mandate(signer, parent).parent_name))
+    people = [delegate.person for delegate in delegates.delegates]
+    options = format_delegate_options(signer.client, signer.council.council, people)
+    return [name_council(f"The other members agree with: moot federation join {name} {options}")]
 
 
 def _support_unless_early(signer: Signer, delegates: Mandated) -> str | None:
@@ -169,5 +164,6 @@ def describe_next_step(signer: Signer, parent: str) -> str:
         return ""
     if offered := list_offered_delegates(signer, mandate):
         words = clean_text(offered[0][0].words)
-        return f"It is also proposed to {words}. To agree to that, add: --delegate NAME"
+        options = suggest_delegate_options(signer.client, mandate) if is_read_at_terminal() else "--delegate NAME"
+        return f"It is also proposed to {words}. To agree to that, add: {options}"
     return "The council also needs a delegate. To offer to be the delegate, add: --delegate me"

@@ -1,8 +1,9 @@
 """Tell a federation's founder who still has to apply, and which step works now. Pipes get none of this."""
 
+from node.cli.actions.federation.delegate_options import suggest_delegate_options
 from node.cli.terminal.advice import is_read_at_terminal
-from node.cli.terminal.formatting import clean_text, one_line, pluralize
-from node.cli.terminal.selection import format_council_argument
+from node.cli.terminal.formatting import clean_text, one_line, pluralize, short_id
+from node.cli.terminal.selection import ask_choice, format_council_argument
 from node.client.connection import Client, UnknownPath
 from node.errors import Refused
 from node.views.schemas import CouncilLine, MotionAnswer
@@ -23,6 +24,17 @@ def fetch_pending_start(client: Client, line: CouncilLine) -> StartPlan | None:
         if refused.rule != "start-over":
             raise
         return None
+
+
+def pick_unstarted_federation(client: Client) -> str | None:
+    """Return the id of the federation that this computer has yet to start. None if there is none, and in a pipe."""
+    councils = client.get("/v1/councils", list[CouncilLine])
+    unstarted = [line for line in councils if not line.put_away and fetch_pending_start(client, line)]
+    if len(unstarted) < 2:
+        return unstarted[0].council if unstarted else None
+    heading = "Several federations have not started:"
+    chosen = ask_choice(unstarted, lambda line: f"{line.name} ({short_id(line.council)})", heading)
+    return None if chosen is None else chosen.council
 
 
 def list_start_steps(client: Client, federation: str) -> list[str]:
@@ -68,5 +80,7 @@ def _describe_missing_application(client: Client, own: CouncilLine, federation: 
         for one in client.get(f"{path}/motions", list[MotionAnswer])
     )
     if mandate is not None or is_proposed:
-        return f"{name} applies once its members have agreed to join, and have chosen a delegate: {command}"
+        (planned,) = client.get(f"{path}/mandates", list[MandateAnswer], parent=federation)
+        options = suggest_delegate_options(client, planned)
+        return f"{name} applies once its members have agreed to join, and have chosen a delegate: {command} {options}"
     return f"To take part, your own council {name} has to apply too: {command} --delegate me"

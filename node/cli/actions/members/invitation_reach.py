@@ -95,6 +95,14 @@ def warn_if_unreachable(client: Client, nodes: Mapping[str, Sequence[str]]) -> N
         print_notes(" ".join(lines))
 
 
+def has_web_address(client: Client) -> bool:
+    """Return whether this node's pages have an address for phones."""
+    try:
+        return client.get("/v1/hall", HallAnswer).phone_url is not None
+    except Refused:
+        return False  # The node serves no pages.
+
+
 def warn_if_no_web_address(client: Client) -> None:
     """Print to stderr what phones need to open this node's pages: a web address, or a reverse proxy for it."""
     try:

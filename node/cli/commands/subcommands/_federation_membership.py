@@ -19,6 +19,7 @@ from node.cli.actions.motions.sole_decisions import moves_or_decides_alone
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.single_points import show_single_points
 from node.cli.actions.tellers.stays_on import save_stays_on, stays_on_option, suggest_stays_on
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.common_options import in_council, term_options
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, print_json, print_lines, print_notes
@@ -114,7 +115,8 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
     mandate = fetch_mandate(signer, parent)
     if invitation is not None:
         mandate = replace(mandate, parent_name=invitation.name)
-    joins = all(known.council != parent for known in get_seats(signer.client, signer.council.council).parents)
+    parents = get_seats(signer.client, signer.council.council).parents
+    joins = all(known.council != parent for known in parents)
     is_own = founded is not None and founded.council == parent
     if joins and not (caller.as_json or is_own):
         print_notes(["Texts already in force there will apply to your council. Ask whoever invited you for them."])
@@ -137,7 +139,9 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
     if delegates is not None:
         return show_motion_status(signer, sign_in_favour(signer, delegates, (), params["reason"]), params)
     addresses = "" if invitation is None else " Its nodes will use these addresses from now on."
-    print_lines(f"{clean_text(signer.council.name)} already belongs to {clean_text(mandate.parent_name)}.{addresses}")
+    has_seat = any(known.council == parent and known.seat is not None for known in parents)
+    state = "already belongs to" if has_seat or not is_read_at_terminal() else "has already decided to join"
+    print_lines(f"{clean_text(signer.council.name)} {state} {clean_text(mandate.parent_name)}.{addresses}")
     return print_lines(describe_next_step(signer, parent))
 
 

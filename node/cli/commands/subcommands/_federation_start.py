@@ -7,8 +7,8 @@ from typing import Final
 import click
 
 from node.cli.actions.federation.seat_applications import NO_ENDORSEMENT
-from node.cli.actions.federation.start_steps import list_start_steps
-from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.actions.federation.start_steps import list_start_steps, pick_unstarted_federation
+from node.cli.actions.signing import Signer, connect_to_node, unlock_signer
 from node.cli.actions.wait_for_effect import wait_for_effect, wait_until
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.common_options import signs_in_council
@@ -58,7 +58,7 @@ def start(
 
     JSON: the StartAnswer.
     """
-    signer = unlock_signer(caller)
+    signer = unlock_signer(caller, caller.council or pick_unstarted_federation(connect_to_node(caller)))
     try:
         councils = _pick_councils(signer, applicant, wait, seconds)
         plan = get_start_plan(signer, councils)
