@@ -162,14 +162,12 @@ def approach_deadline(terminal: Terminal, title: str, clock: Clock) -> None:
         clock.reach(min(deadlines) - 45_000)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("page", [pytest.param(page, marks=list_marks(page)) for page in SETUP])
-def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_moot: PreloadedMoot) -> None:
+def follow_steps(page: str, steps: list[Step], village: dict[str, Terminal], warm_moot: PreloadedMoot) -> None:
+    """Prepare the computers for a guide, type the steps, and compare what they print."""
     for who, command in SETUP[page]:
         village[who].run(Step(command))
     previous = None
-    pages = [page, *CONTINUED_IN.get(page, [])]
-    for step in (step for name in pages for step in parse_steps(ROOT / "docs" / "guides" / name)):
+    for step in steps:
         if previous is not None and page not in OFFLINE_GUIDES:
             wait_for_sync(village[step.who], previous, warm_moot.clock)
         previous = village[step.who]
@@ -179,3 +177,49 @@ def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_m
             approach_deadline(village[step.who], title, warm_moot.clock)
         shown = village[step.who].run(step)
         assert step.pattern.fullmatch(shown), f"{page}: {step.who}$ {step.command}\n{shown}"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("page", [pytest.param(page, marks=list_marks(page)) for page in SETUP])
+def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_moot: PreloadedMoot) -> None:
+    pages = [page, *CONTINUED_IN.get(page, [])]
+    steps = [step for name in pages for step in parse_steps(ROOT / "docs" / "guides" / name)]
+    follow_steps(page, steps, village, warm_moot)
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_the_title_of_a_text_that_a_vote_adopted_leads_to_its_approval(
+    village: dict[str, Terminal], warm_moot: PreloadedMoot
+) -> None:
+    guide = parse_steps(ROOT / "docs" / "guides" / "delegates.md")
+    guide[0].command += " --discussion 0"
+    agreement = next(index for index, step in enumerate(guide) if step.command.startswith("moot --as finn vote"))
+    in_force = next(index for index, step in enumerate(guide) if step.command.startswith("moot endorse"))
+    question = '"Shall we have a ferry?"'
+    vote = [
+        Step(
+            f'moot --as ben ballot open {question} --proposal "A ferry" --adopt --in 7d --wait -c Valley',
+            ["..."],
+            "mill",
+        ),
+        Step(f"moot --as ben vote {question} yes --wait -c Valley", ["..."], "mill"),
+        Step(f"moot --as finn vote {question} yes --wait -c Valley", ["..."], "quay"),
+        Step(
+            f"moot ballot show {question} --wait final -c Valley",
+            ["...", "  To follow the communes' answers: moot endorse bafyrei...", "..."],
+            "quay",
+        ),
+    ]
+    proofs = [
+        Step('moot --as dan trace "A ferry"', ["...", "...Do we endorse 'A ferry'?...", "..."], "barn"),
+        Step('moot --as dan trace "A ferry" -c Barn', ["...", "...Do we endorse 'A ferry'?...", "..."], "barn"),
+        Step('moot minutes "A ferry"', ["...", "...Do we endorse 'A ferry'?...", "..."], "barn"),
+        Step(
+            f"moot --as dan trace {question}",
+            ["...", "“Valley” decided “Shall we have a ferry?”: Adopted. 2-0...", "..."],
+            "barn",
+        ),
+    ]
+    steps = [*guide[:agreement], *vote, *guide[agreement + 1 : in_force + 1], *proofs]
+    follow_steps("delegates.md", steps, village, warm_moot)
