@@ -4,7 +4,6 @@ from collections.abc import Iterable
 
 from node.cli.terminal.formatting import clean_text
 from node.client.connection import Client
-from node.client.parent_motions import list_mandate_motions
 from node.support.system.shell import quote_argument
 from node.views.schemas import MemberAnswer
 from node.views.schemas.mandates import MandateAnswer, VoiceAnswer
@@ -24,6 +23,8 @@ def format_delegate_options(client: Client, council: str, people: Iterable[bytes
 
 def suggest_delegate_options(client: Client, mandate: MandateAnswer) -> str:
     """Return the options that agree to the delegates with the most support, or else that offer to be the delegate."""
+    from node.client.parent_motions import list_mandate_motions
+
     motions = list_mandate_motions(client, mandate)
     if not motions:
         return "--delegate me"
