@@ -1,5 +1,7 @@
 """Browser test of a review: one council asks about another's decision, and that council answers."""
 
+import re
+
 import pytest
 from playwright.sync_api import Page, expect
 
@@ -17,7 +19,7 @@ def agree_at_terminal(hall: RunningHall, council: str, who: Person, phone: Page)
     motion = phone.url.rpartition("/")[2]
     world = hall.others[council]
     hall.node.say(who, world.council.id, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion])
-    expect(phone.get_by_text("We decided this")).to_be_visible()
+    expect(phone.get_by_text(re.compile("(We|The delegates) decided this"))).to_be_visible()
 
 
 @pytest.mark.long

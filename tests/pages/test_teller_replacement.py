@@ -174,7 +174,7 @@ def test_teller_is_replaced_after_its_commune_leaves(
         kim = elder.open(KIM)
         open_pending_item(kim, "A mower for all")
         kim.get_by_role("button", name="Put it to the communes").click()
-        expect(kim.get_by_text("We decided this").or_(kim.get_by_text("is not in force yet")).first).to_be_visible()
+        expect(kim.get_by_text("Long Valley: The delegates decided this").first).to_be_visible()
         kim.close()
 
         # Hill's computer returns, and no longer has any effect.

@@ -1,9 +1,10 @@
 """English, the language of the texts in code and templates, and the base class of all other languages."""
 
 import unicodedata
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta, tzinfo
 from fractions import Fraction
+from types import MappingProxyType
 from typing import Any, Final, Literal
 
 from node.formats.i18n.currencies import CURRENCY_SIGNS, to_decimal
@@ -77,6 +78,8 @@ class Language:
     """Whether sentences also name details that pages show elsewhere, such as keys and each rule that changes."""
     has_numeric_times: bool = False
     """Whether `until`, `day`, `date` and `hour` write times as a terminal's tables do: `2027-03-01 20:00`."""
+    replacements: Mapping[str, str] = MappingProxyType({})
+    """An English text, or the singular of one -> the text to translate in its place, whatever the number."""
 
     def __init__(self, zone: tzinfo | None = None) -> None:
         self.zone = zone
@@ -85,6 +88,7 @@ class Language:
 
     def gettext(self, message: str, /, **values: object) -> str:
         """Translate a text. `values` replace its placeholders, such as `%(title)s`."""
+        message = self.replacements.get(message, message)
         return self.mark_direction(
             _interpolate(self.adapt_to_values(self._translate(message), values), self.isolate_values(values))
         )
@@ -94,6 +98,8 @@ class Language:
 
         The text need not contain the number. `values` replace its placeholders.
         """
+        if one in self.replacements:
+            return self.gettext(one, **values)
         return self.mark_direction(
             _interpolate(
                 self.adapt_to_values(self._translate_plural(one, many, number), values), self.isolate_values(values)

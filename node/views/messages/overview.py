@@ -6,6 +6,7 @@ from node.views.messages.ballots.ballot_outcomes import describe_result
 from node.views.messages.ballots.ballot_status import describe_unopened_ballot
 from node.views.messages.failure_reasons import VOTE_ABOVE_ENDED, describe_failure
 from node.views.messages.federation.binding_decisions import describe_binding_decision, describe_text_outcome
+from node.views.messages.federation.delegate_wording import adapt_reader
 from node.views.messages.reader_context import FINAL_NOTE, ONE_MORE_YES, Reader, StatusText, capitalize, join_names
 from node.views.schemas.news import DecidedAnswer, NewsAnswer
 from node.views.schemas.pending import TurnAnswer
@@ -52,9 +53,9 @@ def format_decision_title(answer: DecidedAnswer) -> str:
 def describe_decision(answer: DecidedAnswer, reader: Reader) -> StatusText:
     """Describe a decision's outcome without its title, such as a vote's result or `Decided today: 5 of us agreed.`
 
-    It names the council above or the committee that decided, and says if it is only a report.
+    It names the federation or the committee that decided, and says if it is only a report.
     """
-    status = _describe_outcome(answer, reader)
+    status = _describe_outcome(answer, adapt_reader(reader, _name_council(answer)))
     body = _name_deciding_body(answer, reader.language)
     # A council that only passed on an answer has decided nothing, and its sentence names it.
     words = status.words if body is None or status.name == "answered" else f"{body}: {status.words}"
@@ -63,8 +64,13 @@ def describe_decision(answer: DecidedAnswer, reader: Reader) -> StatusText:
     return status._replace(words=words)
 
 
+def _name_council(answer: DecidedAnswer) -> str | None:
+    """Return the name of the federation that decided. None for a decision of a council's own people."""
+    return answer.council_name or answer.by or answer.federation
+
+
 def _name_deciding_body(answer: DecidedAnswer, language: Language) -> str | None:
-    council = answer.council_name or answer.by
+    council = _name_council(answer)
     if council and answer.committee:
         return language.gettext("The committee “%(name)s” of %(council)s", name=answer.committee, council=council)
     if (

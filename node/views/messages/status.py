@@ -12,6 +12,7 @@ from node.views.messages.ballots.ballot_ends import describe_until
 from node.views.messages.ballots.ballot_outcomes import describe_result
 from node.views.messages.ballots.ballot_status import describe_ballot_status, describe_vote_status, is_running
 from node.views.messages.failure_reasons import describe_failure
+from node.views.messages.federation.delegate_wording import adapt_reader, lead_with_federation
 from node.views.messages.overview import (
     describe_decision,
     describe_minutes,
@@ -85,9 +86,11 @@ SHARES_NOTE: Final = gettext_noop("Those who agree also need more than half of a
 def describe_proposal_status(answer: ProposalAnswer | ProposalLine, reader: Reader) -> StatusText:
     """Tell the reader whether a proposal needs support, is in a vote, or is adopted or withdrawn, and what they can do.
 
-    If the proposal is a financial report whose adoption will not close the accounts, the text says so.
+    If the proposal is a financial report whose adoption will not close the accounts, the text says so. In a
+    federation, it begins with its name, and speaks of the delegates.
     """
-    status = _describe_proposal(answer, reader)
+    federation = None if answer.standing is None else answer.standing.federation
+    status = lead_with_federation(_describe_proposal(answer, adapt_reader(reader, federation)), federation)
     if not isinstance(answer, ProposalAnswer) or answer.closes is not False or answer.state == "withdrawn":
         return status
     note = reader.language.gettext(
@@ -260,6 +263,11 @@ def describe_motion_status(answer: MotionAnswer, reader: Reader) -> StatusText:
 
     This is for motions such as admitting a member. For the adoption of a text, see `describe_proposal_status`.
     """
+    status = _describe_motion(answer, adapt_reader(reader, answer.federation))
+    return lead_with_federation(status, answer.federation)
+
+
+def _describe_motion(answer: MotionAnswer, reader: Reader) -> StatusText:
     language = reader.language
     if answer.gone is not None:
         text = language.gettext("What was decided here no longer applies: %(why)s.", why=language.gettext(answer.gone))

@@ -528,6 +528,8 @@ class BallotHead(Answer, frozen=True):
 
     False if it closed the ballot over a minute late, since the log then does not show whether it was on.
     """
+    federation: str | None = None
+    """The name of the council, if it is a federation whose delegates vote in the ballot; otherwise null."""
 
     @property
     def is_final(self) -> bool:

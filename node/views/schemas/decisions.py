@@ -182,6 +182,8 @@ class MotionAnswer(Answer, frozen=True):
     """Warnings and consequences for those who are about to agree. Empty once the change is decided."""
     key_refusal: str | None = None
     """Why no one can agree on this node: a proposed teller has reported another key. Do not offer a yes then."""
+    federation: str | None = None
+    """The name of the council, if it is a federation whose delegates decide on the motion; otherwise null."""
 
 
 class AgreeingAnswer(Answer, frozen=True):
@@ -434,6 +436,8 @@ class StandingAnswer(Answer, frozen=True):
     """True if everyone has voted in `ballot`, so that it ends ten minutes after the last vote."""
     committee: str | None = None
     """The committee that alone is asked about the open proposal; null if there is none."""
+    federation: str | None = None
+    """The name of the council, if it is a federation whose delegates decide on the proposal; otherwise null."""
 
     @property
     def end(self) -> int | None:

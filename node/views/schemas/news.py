@@ -89,6 +89,8 @@ class DecidedAnswer(Answer, frozen=True):
     """The computer that reported `brief` or `outcome`, unchecked; null if it is from logs on this node."""
     outcome: TextOutcome | None = None
     """For a text of a council whose log is not here, what came of it. `above` only has what the logs here show."""
+    federation: str | None = None
+    """The name of the council, if it is a federation whose delegates decided. A council above is in `council_name`."""
 
     @property
     def is_from_above(self) -> bool:

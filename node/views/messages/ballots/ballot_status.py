@@ -19,6 +19,7 @@ from node.views.messages.failure_reasons import (
     BALLOT_WITHDRAWN,
     describe_failure,
 )
+from node.views.messages.federation.delegate_wording import adapt_reader
 from node.views.messages.federation.seat_status import describe_settled_seat, list_seat_notes, list_seat_results
 from node.views.messages.reader_context import FINAL_NOTE, Reader, StatusText, capitalize, join_names
 from node.views.schemas.ballots import BallotAnswer, BallotLine, ResultLine, VoterAnswer
@@ -47,6 +48,7 @@ def describe_ballot_status(
     off: whether too few tellers can be reached.
     held: whether this node's teller is paused until its administrator has checked the computer.
     """
+    reader = adapt_reader(reader, ballot.federation)
     if kept:
         return _describe_unsent_vote(ballot, reader)
     if ballot.phase == "waiting":

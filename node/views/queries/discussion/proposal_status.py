@@ -18,6 +18,7 @@ from node.views.queries.ballots.handovers import find_deciding_committee
 from node.views.queries.discussion.alternatives import ProposalVersions, Wording, arrange_versions
 from node.views.queries.discussion.amendments import Amendments, AmendmentTracer, Carried
 from node.views.queries.discussion.drafts import is_draft
+from node.views.queries.federation.deciding_delegates import name_deciding_federation
 from node.views.schemas import StandingAnswer
 from node.views.schemas.decisions import Reservation
 from protocol.council.assembly.assemblies import Assembly
@@ -311,6 +312,7 @@ class ProposalStatuses:
             assembly=self._find_reservation(proposal.id),
             draft=is_draft(council, proposal.id),
             committee=self._find_committee(proposal),
+            federation=name_deciding_federation(council, None if adopted is None else adopted.epoch),
         )
 
     def _find_committee(self, proposal: Proposal) -> str | None:

@@ -15,6 +15,7 @@ from node.views.queries import hooks
 from node.views.queries.ballots.ballot_results import build_result_line
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.cache import cached_by_results
+from node.views.queries.federation.deciding_delegates import name_voting_federation
 from node.views.queries.federation.helper_ballots import describe_vote_above
 from node.views.queries.federation.late_instructions import find_referral_failure
 from node.views.queries.motions.assignments import build_assignment_answer
@@ -72,6 +73,7 @@ def build_ballot_decision(
         on=format_operation_id(ballot.id),
         rule=is_rule(council, find_subject(council, ballot.id)),
         committee=ballot.body.committee,
+        federation=name_voting_federation(council, ballot),
         assessment=hooks.find_assessment.find(service.faults, service, council, names, ballot)
         if ballot.body.pins
         else None,

@@ -13,6 +13,7 @@ from node.views.messages.effects import describe_effect, find_unendorsed_subject
 from node.views.messages.motions.effect_wording import word_entry
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_epoch_effect
+from node.views.queries.federation.deciding_delegates import name_deciding_federation
 from node.views.queries.federation.departures import list_all_parents
 from node.views.queries.federation.helper_ballots import is_losing_answer, names_helper_ballot
 from node.views.queries.federation.outcomes_above import OutcomesAbove
@@ -194,4 +195,5 @@ def _build_assented_decision(
         on=None if proposal is None else format_operation_id(version),
         rule=None if proposal is None else is_rule(council, proposal.id),
         waits=find_unendorsed_subject(council, effect) is not None,
+        federation=name_deciding_federation(council, epoch),
     )

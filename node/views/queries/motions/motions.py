@@ -18,6 +18,7 @@ from node.views.messages.motions.motions import describe_motion
 from node.views.messages.people import PeopleNames
 from node.views.messages.tellers.key_checks import check_effect_keys
 from node.views.queries.discussion.comments import list_comments
+from node.views.queries.federation.deciding_delegates import name_deciding_federation
 from node.views.queries.federation.late_instructions import find_referral_failure
 from node.views.queries.federation.mandate_renewal import list_lost_mandates
 from node.views.queries.motions.decision_status import describe_not_in_force, find_end_reason
@@ -164,6 +165,7 @@ def build_motion_answer(
         lacks_shares=lacks_shares,
         lacking_classes=[] if pending is None else list(council.count(pending).lacking_classes),
         unaware=sorted(map(format_operation_id, unaware)),
+        federation=name_deciding_federation(council, None if settled is None else settled[0]),
     )
     if answer.state == "lapsed" and (change := find_overtaken_change(council, fact.id)) and change.merged:
         answer = replace(answer, carried_over=effect_data(change.merged.data()))
