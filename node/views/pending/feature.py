@@ -256,12 +256,14 @@ class Debt(NamedTuple):
 
 
 class AnswerNote(NamedTuple):
-    """A note on "Now" about a member's own answer. It asks nothing, so it causes no badge and no notification.
+    """A note on "Now" about a member's own answer, or a vote above. It asks nothing: no badge, no notification.
 
     id: that of the pending item.
     words: what became of the answer, in the reader's language.
     page: where to check or change it, relative to the council's address.
     link: the label of a link to that page, if she cannot change anything there.
+    is_vote_above: whether it tells of an open vote of the delegates, about which she is not asked.
+    how: the format in which she can type an answer to that vote; None if she cannot answer.
     """
 
     id: str
@@ -270,6 +272,8 @@ class AnswerNote(NamedTuple):
     page: str
     can_change: bool = True
     link: str = ""
+    is_vote_above: bool = False
+    how: str | None = None
 
 
 def _list_nothing(_: CouncilSnapshot) -> Iterator[object]:

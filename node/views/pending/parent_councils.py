@@ -14,6 +14,7 @@ from node.formats.parsing.ballot_question import describe_answer_format
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import signed_at
 from node.views.messages.people import PeopleNames
+from node.views.pending.delegates_votes import list_votes_above
 from node.views.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
@@ -29,13 +30,14 @@ from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.federation import answer_ballots
 from node.views.queries.federation.answer_prospect import describe_rival
 from node.views.queries.federation.answer_windows import AnswerWindow, find_answer_window, find_voting_seat
+from node.views.queries.federation.deciding_delegates import name_deciding_federation
 from node.views.queries.federation.endorsements import build_endorsements
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
 from node.views.queries.federation.lost_delegate_keys import is_delegate_key_lost
 from node.views.queries.federation.mandates import MANDATE_WARNING_MS, list_delegate_seats, list_mandates
-from node.views.queries.federation.matters import is_bound_by
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.seats import find_seat
+from node.views.queries.federation.unasked_votes import is_left_to_delegates
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.redundant_actions import list_absent_members
 from node.views.queries.motions.twins import group_twins
@@ -45,9 +47,7 @@ from node.views.schemas.ballots import SeatVote
 from node.views.schemas.endorsements import AskedAnswer, EndorsementAnswer
 from node.views.schemas.mandates import MandateAnswer
 from protocol.council.council import Council
-from protocol.council.federation.waiting_effects import has_to_wait
 from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.operations.kinds import Adopt, CharterChange
 from protocol.council.operations.seats import ElectDelegates, Mandated
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_did_key, parse_operation_id
@@ -75,6 +75,9 @@ _ASKED_AGAIN: Final = gettext_noop(
 _WORDING_MISSING: Final = gettext_noop(
     "%(words)s asks us about something, but its wording is missing. We can answer %(until)s."
 )
+_NOT_ASKED_YET: Final = gettext_noop(
+    "The delegates of %(words)s decided this, but no one has asked the councils that have to agree before it comes into force."
+)
 _ASK_TO_CONTINUE: Final = gettext_noop("You represent us in %(words)s %(until)s. Would you like to carry on?")
 _DELEGATE_PHONE_LOST: Final = gettext_noop(
     "The phone you lost can still represent us in %(words)s. Use a new key there."
@@ -94,6 +97,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         is_automatic = text.kind != "adopt" and council.charter.behaviour.delegates_only_propose
         if text.state == "waits" and not text.notice and text.councils and not is_automatic:
             request = ActionRequest("ask", snapshot.voters, text.since or 0)
+            if (federation := name_deciding_federation(council)) is not None:
+                request = request._replace(words=federation, says=_NOT_ASKED_YET)
             yield PendingItem(text.subject, (request,), text.title, can={"ballot.open": snapshot.voters})
     for asked in endorsements.asked:
         yield from _ask_for_endorsement(snapshot, asked)
@@ -245,8 +250,8 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
             continue
         if snapshot.has_vote_ended(standing.end) or standing.phase != "open":
             continue
-        if is_endorsed_later(council, parent, ballot) and not list_proposed_instructions(council, ballot.id):
-            continue
+        if is_left_to_delegates(service, council, parent, ballot, seat):
+            continue  # See `list_votes_above`.
         if ballot.body.hidden:
             vote = build_seat_vote(service, parent, ballot, seat)
             yield _build_hidden_vote_item(snapshot, parent, ballot, vote)._replace(until=standing.end)
@@ -285,19 +290,6 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
             how=describe_answer_format(build_shown_question(PeopleNames(service, parent), ballot), len(ballot.roll)),
             warning=describe_rival(service, council, ballot),
         )
-
-
-def is_endorsed_later(child: Council, parent: Council, ballot: Ballot) -> bool:
-    """Return whether a member council gets the same question if the delegates vote yes, so that it need not answer now.
-
-    A choice among options is another question, since an endorsement cannot pick a different winner.
-    """
-    effect = read_effect(ballot.body.effect)
-    if effect is None or ballot.body.question.options or not parent.head.refers:
-        return False
-    if isinstance(effect, Adopt):
-        return is_bound_by(child, parent.id, effect.matter)
-    return isinstance(effect, CharterChange) or has_to_wait(parent.head, effect, by_ballot=True)
 
 
 def _build_hidden_vote_item(snapshot: CouncilSnapshot, parent: Council, ballot: Ballot, vote: SeatVote) -> PendingItem:
@@ -380,6 +372,7 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
 
 FEATURE: Final = Feature(
     list_items=_list_items,
+    list_notes=list_votes_above,
     list_responsibilities=_list_responsibilities,
     item_kinds={
         "instruct": ItemKind(4, gettext_noop("%(words)s is voting on this %(until)s. What should we say there?"), ("answer",), "question/{id}", "moot mandate instruct {id} {how}"),

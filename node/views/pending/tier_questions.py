@@ -8,7 +8,6 @@ from node.formats.i18n.languages import gettext_noop
 from node.formats.parsing.ballot_question import describe_answer_format
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import signed_at
-from node.views.messages.federation.referrals import needs_endorsement
 from node.views.messages.people import PeopleNames
 from node.views.pending.ballots import list_allowed_openers
 from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, PendingItem
@@ -17,7 +16,7 @@ from node.views.queries.federation.answer_windows import find_tier_window
 from node.views.queries.federation.instructions import own_instruction
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion, list_supporters, list_tier_questions
-from protocol.council.operations.ballot_effects import read_effect
+from node.views.queries.federation.unasked_votes import is_left_to_tier
 from protocol.council.operations.seats import Instruct
 from protocol.ids import format_operation_id
 
@@ -95,12 +94,11 @@ def _ask_members(snapshot: CouncilSnapshot, question: TierQuestion, voters: froz
     if question.list_contrary(home):
         asked -= question.list_insisting(home)
         return ActionRequest("instruct", asked, says=_CONTRARY if question.is_contradicted(home) else _SILENT)
-    effect = read_effect(above.body.effect)
     if (
         snapshot.has_passed(question.communes_deadline)
         or (_is_settled(question) and not question.running)
         or own_instruction(home, middle.id, above.id) is not None
-        or (effect is not None and needs_endorsement(question.origin, effect))  # They are asked about its result.
+        or is_left_to_tier(home, question)
     ):
         asked = NO_MEMBERS
     return ActionRequest("instruct", asked - list_supporters(home, above.id), says=ASKS_US)

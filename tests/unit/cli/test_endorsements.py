@@ -71,6 +71,7 @@ def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(vall
         "was adopted, and holds once enough of the councils that belong to us agree. If no one has asked them yet: moot endorse ask"
         in output
     )
+    assert "“Heat the hall”: We decided this, but no one has asked" in valley.look(at=valley.above)
     shown = valley.look("show", "Heat the hall", "-c", "valley", at=valley.above)
     assert "  It waits for the member councils, which have not been asked yet.\n" in shown
     assert "This was adopted; it waits for" in valley.look("council", "show", "-c", "valley", at=valley.above)

@@ -73,6 +73,16 @@ def describe_seat_vote(
     return " ".join(sentences)
 
 
+def describe_vote_so_far(answer: SeatVote, language: Language) -> str:
+    """Say briefly how a council votes in an open ballot of its parent, if the votes are not hidden."""
+    if answer.told is not None or answer.later is not None or answer.delegate is None:
+        return describe_seat_vote(answer, language)
+    if answer.said is None:
+        return language.gettext("%(name)s has not voted yet.", name=answer.delegate)
+    what = translate_choice(answer.said, language)
+    return language.gettext("%(name)s voted: %(what)s.", name=answer.delegate, what=what)
+
+
 def _describe_hidden_vote(answer: SeatVote, language: Language) -> str:
     """Tell members who votes for their council in a parent council's hidden ballot, and whether that person has voted.
 

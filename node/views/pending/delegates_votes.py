@@ -1,0 +1,132 @@
+"""Tell members of the open votes above about which they are not asked, so that none passes unseen.
+
+They are not asked if they get the same question after the delegates' yes, or if they cannot answer.
+"""
+
+from collections.abc import Iterator
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.parsing.ballot_question import describe_answer_format
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.federation.parent_council import describe_vote_so_far
+from node.views.messages.federation.seat_status import translate_choice
+from node.views.messages.people import PeopleNames
+from node.views.pending.feature import AnswerNote, CouncilSnapshot
+from node.views.queries.ballots.ballot_states import list_running
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.federation.answer_windows import find_answer_window, find_voting_seat
+from node.views.queries.federation.councils_above import find_item_above, list_tiers_above
+from node.views.queries.federation.helper_ballots import is_helper_ballot
+from node.views.queries.federation.mandates import list_all_seats, list_delegate_seats
+from node.views.queries.federation.seat_votes import build_seat_vote
+from node.views.queries.federation.tier_ballots import find_tier_question
+from node.views.queries.federation.unasked_votes import is_left_to_delegates, is_left_to_tier
+from node.views.schemas.pending import TurnAnswer
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership, format_operation_id
+
+
+def list_votes_above(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
+    """Yield a note for each such vote that the snapshot's member may read, unless she votes in it as a delegate."""
+    service = snapshot.service
+    home = snapshot.council
+    assert snapshot.me is not None
+    if not home.head.parents or snapshot.me not in snapshot.members:
+        return
+    if home.head.members[snapshot.me].seat is not None:
+        return  # A delegate is told in her commune.
+    own_seats = {seat for _, seat in list_all_seats(service, home, snapshot.me)}
+    for origin, answering in list_tiers_above(service, home):
+        for ballot, standing in list_running(service, origin):
+            if ballot.drawn or ballot.endorsing or standing.phase != "open" or snapshot.has_vote_ended(standing.end):
+                continue
+            if own_seats & ballot.roll.keys() or is_helper_ballot(service, origin, ballot):
+                continue
+            if _is_unasked(snapshot, origin, ballot, answering) and find_item_above(service, home, ballot.id):
+                yield _build_note(snapshot, origin, ballot, answering, standing.end)
+
+
+def _is_unasked(snapshot: CouncilSnapshot, origin: Council, ballot: Ballot, answering: Council) -> bool:
+    """Return whether members get no pending item for a vote.
+
+    answering: the council that has a seat in `origin`, which is the members' own or its parent.
+    """
+    service = snapshot.service
+    home = snapshot.council
+    seat = find_voting_seat(answering, ballot)
+    if seat is None:
+        return True
+    if answering is home:
+        return is_left_to_delegates(service, home, origin, ballot, seat)
+    question = find_tier_question(service, home, ballot.id)
+    if question is None or question.communes_deadline <= origin.time_of(ballot.id):
+        return True  # Members never get a turn.
+    if question.is_open and any(one is answering for one, _ in list_delegate_seats(service, home, snapshot.me)):
+        return False  # She is asked as a delegate.
+    return is_left_to_tier(home, question) and not question.list_contrary(home)
+
+
+def _build_note(snapshot: CouncilSnapshot, origin: Council, ballot: Ballot, answering: Council, end: int) -> AnswerNote:
+    service = snapshot.service
+    home = snapshot.council
+    language = snapshot.names.language
+    sentences = [
+        language.gettext(
+            "The delegates of %(council)s are voting on this %(until)s.",
+            council=snapshot.names.council(origin.id),
+            until=language.until(end, snapshot.now),
+        )
+    ]
+    if (seat := find_voting_seat(answering, ballot)) is not None and not ballot.body.hidden:
+        vote = build_seat_vote(service, origin, ballot, seat)
+        if answering is home:
+            sentences.append(describe_vote_so_far(vote, language))
+        elif vote.vote is not None:
+            name = snapshot.names.council(answering.id)
+            what = translate_choice(vote.vote, language)
+            sentences.append(language.gettext("%(name)s voted: %(what)s.", name=name, what=what))
+    how = None
+    window = find_answer_window(service, home, ballot)
+    if window is not None and snapshot.me in window.members and not snapshot.has_vote_ended(window.end):
+        how = describe_answer_format(build_shown_question(PeopleNames(service, origin), ballot), len(ballot.roll))
+    id = format_operation_id(ballot.id)
+    return AnswerNote(
+        id,
+        find_ballot_title(service, origin, ballot),
+        " ".join(sentences),
+        f"question/{id}",
+        can_change=False,
+        link="" if how is None else language.gettext("Decide our answer"),
+        is_vote_above=True,
+        how=how,
+    )
+
+
+def list_vote_lines(service: CouncilSource, council: Council, me: bytes) -> list[TurnAnswer]:
+    """List a member's notes of `list_votes_above` in the form of inbox items, for terminals and programs."""
+    notes = list_votes_above(CouncilSnapshot(service, council, me=Membership(me)))
+    return [_build_line(council, note) for note in notes]
+
+
+def _build_line(council: Council, note: AnswerNote) -> TurnAnswer:
+    return TurnAnswer(
+        kind="vote-above",
+        urgency=7,
+        council=format_operation_id(council.id),
+        council_name=" ".join(council.charter.name.split()),
+        id=note.id,
+        title=note.title,
+        words=note.words,
+        who=None,
+        time=0,
+        until=None,
+        agree=None,
+        needed=None,
+        how=note.how,
+        says="%(words)s",
+        can=["look" if note.how is None else "answer"],
+        page=note.page,
+        command=f"moot show {note.id}" if note.how is None else f"moot mandate instruct {note.id} {note.how}",
+        section="news",
+    )

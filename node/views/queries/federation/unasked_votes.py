@@ -1,0 +1,69 @@
+"""Which open votes above a council its members are asked about, and which they leave to the delegates."""
+
+from node.engine.councils.representation import find_acting_person
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.federation.referrals import needs_endorsement
+from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
+from node.views.queries.federation.matters import is_bound_by
+from node.views.queries.federation.seat_votes import find_delegate_key
+from node.views.queries.federation.seats import find_seat
+from node.views.queries.federation.tier_ballots import TierQuestion
+from node.views.queries.motions.redundant_actions import list_absent_members
+from protocol.council.council import Council
+from protocol.council.federation.waiting_effects import has_to_wait
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import Adopt, CharterChange
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
+
+
+def is_endorsed_later(child: Council, parent: Council, ballot: Ballot) -> bool:
+    """Return whether a member council gets the same question if the delegates vote yes. After a no, it does not.
+
+    A choice among options is another question, since an endorsement cannot pick a different winner.
+    """
+    effect = read_effect(ballot.body.effect)
+    if effect is None or ballot.body.question.options or not parent.head.refers:
+        return False
+    if isinstance(effect, Adopt):
+        return is_bound_by(child, parent.id, effect.matter)
+    return isinstance(effect, CharterChange) or has_to_wait(parent.head, effect, by_ballot=True)
+
+
+def has_present_delegate(child: Council, parent: Council, now: int) -> bool:
+    """Return whether a council has a delegate in its parent who is not away. A recall counts at once."""
+    person = find_acting_person(parent, find_seat(parent, child.id), now)
+    mandate = child.head.mandates.get(parent.id)
+    if person is None or mandate is None or mandate.delegates[0][0] != person:
+        return False
+    present = child.head.members.keys() - list_absent_members(child)
+    return any(find_acting_person(child, who, now) == person for who in present)
+
+
+def is_left_to_delegates(
+    service: CouncilSource, child: Council, parent: Council, ballot: Ballot, seat: Membership
+) -> bool:
+    """Return whether a council's members are only told of a parent's vote, since they are asked after a yes.
+
+    They are asked now if one of them proposes an answer, or if they have neither an answer nor a delegate at hand.
+    """
+    if ballot.body.hidden or not is_endorsed_later(child, parent, ballot):
+        return False
+    if list_proposed_instructions(child, ballot.id):
+        return False
+    if own_instruction(child, parent.id, ballot.id) is not None:
+        return True
+    return find_delegate_key(parent, ballot, seat) is not None and has_present_delegate(child, parent, service.clock())
+
+
+def is_left_to_tier(home: Council, question: TierQuestion) -> bool:
+    """Return whether a commune's members are only told of a vote two tiers up, since they are asked after a yes.
+
+    They are asked now if a delegate on the way there is missing or away.
+    """
+    effect = read_effect(question.above.body.effect)
+    if effect is None or not needs_endorsement(question.origin, effect):
+        return False
+    now = question.service.clock()
+    middle = question.middle
+    return has_present_delegate(home, middle, now) and has_present_delegate(middle, question.origin, now)
