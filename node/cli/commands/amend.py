@@ -15,6 +15,7 @@ from node.cli.actions.discussion.proposals import (
     pick_version,
     sign_file_names,
 )
+from node.cli.actions.discussion.running_votes import describe_other_votes
 from node.cli.actions.discussion.taken_changes import merge_into, pick_changes
 from node.cli.actions.discussion.version_output import (
     describe_author,
@@ -41,6 +42,7 @@ from node.cli.terminal.formatting import (
     short_id,
 )
 from node.cli.terminal.photo_metadata import read_attachment
+from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
@@ -329,6 +331,13 @@ def _sign_version(signer: Signer, amendment: _Amendment, text: str) -> None:
         {"proposal": proposal.proposal, "version": version, "number": written.number, "current": is_text},
         [outcome, hint],
     )
+    if is_text:
+        _note_running_votes(after)
+
+
+def _note_running_votes(proposal: ProposalAnswer) -> None:
+    """Tell its author which votes go on. proposal: as it is after her change or withdrawal."""
+    print_notes(list(describe_other_votes(proposal, terminal_reader(), offers_cancel=True)))
 
 
 def _withdraw(signer: Signer, proposal: ProposalAnswer, yes: bool) -> None:
@@ -354,6 +363,8 @@ def _withdraw(signer: Signer, proposal: ProposalAnswer, yes: bool) -> None:
     signer.caller.print_answer(
         {"proposal": proposal.proposal, "operation": operation}, f"You have withdrawn '{title}'."
     )
+    if proposal.votes:
+        _note_running_votes(signer.client.get(f"{signer.path}/proposals/{proposal.proposal}", ProposalAnswer, newest=0))
 
 
 def _get_label(signer: Signer, proposal: ProposalAnswer) -> str:

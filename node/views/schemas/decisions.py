@@ -309,6 +309,20 @@ class AmendmentAnswer(Answer, frozen=True):
     """The alternative that equals the merge; null until someone has signed one."""
 
 
+class ProposalVote(Answer, frozen=True):
+    """A running ballot about a proposal. It goes on if the proposal is changed or withdrawn."""
+
+    ballot: str
+    title: str | None
+    """The ballot's title; null if it has none."""
+    version: str | None
+    """The version that it is about; null if it names none."""
+    end: int
+    """When answers stop counting at the latest, in ms."""
+    all_answered: bool
+    """True if it ends early, because everyone has voted."""
+
+
 class SuggestionAnswer(Answer, frozen=True):
     """A change that a member suggests to a proposal. It cannot be decided, unless someone makes a version from it."""
 
@@ -525,6 +539,8 @@ class ProposalAnswer(Answer, frozen=True):
     """The amendments that were open when another was decided."""
     voting: list[str] = msgspec.field(default_factory=list)
     """The versions that running ballots would adopt. Deciding another version first makes those ballots pointless."""
+    votes: list[ProposalVote] = msgspec.field(default_factory=list)
+    """The running ballots on any of its versions, the one that ends first at the start."""
     vote_warnings: dict[str, list[str]] = msgspec.field(default_factory=dict)
     """Each open version -> sentences about any votes, blocks or committee that agreeing to it would overrule."""
     handover: HandoverAnswer | None = None

@@ -38,6 +38,17 @@ def test_voiding_a_vote_needs_confirmation(hall: Hall) -> None:
     hall.sign("ben", "ballot", "cast", "A bench?", "yes", "-c", "Mill")
 
 
+def test_an_author_is_told_that_the_vote_on_her_text_goes_on(hall: Hall) -> None:
+    hall.sign("ana", "propose", "Dues", "--text", "Ten euros.", *MILL)
+    hall.open("ben", "Shall we?", "--proposal", "Dues", "--adopt", "--in", "1h", *MILL)
+    for change in (("--text", "Twenty euros."), ("--withdraw", "--yes")):
+        said = hall.sign("ana", "amend", "Dues", *change, *MILL).err
+        assert "The vote 'Shall we?' goes on until " in said
+        assert "It is about another version of this text." in said
+        assert "To ask to cancel it: moot ballot withdraw " in said
+    assert "this vote goes on, and can still approve the text" in hall.look("ballot", "show", "Shall we?", *MILL).out
+
+
 @pytest.mark.slow
 def test_removing_a_tellers_owner_explains_how_to_replace_the_teller(hall: Hall) -> None:
     (node,) = hall.look("device", "list", "--json", *MILL).json["nodes"]

@@ -5,12 +5,12 @@ from typing import Any, Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
-from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.motions.skipped_delegates import predict_skipped
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.acceptance_time import find_acceptance_time
 from node.views.queries.ballots.handovers import list_handover_warnings
 from node.views.queries.ballots.proxies import find_present_member
+from node.views.queries.ballots.withdrawn_subjects import find_withdrawn_subject
 from node.views.queries.federation.mandate_renewal import list_former_keys, list_lost_mandates
 from node.views.queries.federation.mandates import MANDATE_WARNING_MS, get_delegate_name
 from protocol.codec import decode
@@ -33,13 +33,9 @@ _RECENT_MS: Final = 300 * DAY_MS
 
 def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballot, language: Language) -> list[str]:
     """List the warnings about a running ballot. They can arise after members have voted."""
-    warnings = [describe_reversal(council, ballot, language)]
+    warnings = [describe_reversal(council, ballot, language), _describe_withdrawal(council, ballot, language)]
     effect = read_effect(ballot.body.effect)
     warnings += list_handover_warnings(service, council, ballot.body, language)
-    proposal = council.talk.proposal_of.get(ballot.adopts or b"")
-    if proposal is not None and council.withdrawn(proposal):
-        why = describe_failure(PROPOSAL_WITHDRAWN, language)
-        warnings.append(language.gettext("This vote has no effect: %(why)s.", why=why))
     if isinstance(effect, Elect):
         warnings.append(_describe_departed(service, council, effect, language))
     if isinstance(effect, Mandated | ElectDelegates):
@@ -64,6 +60,16 @@ def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballo
             if one.device in former
         ]
     return [*filter(None, warnings), *list_lost_mandates(service, council, effect, language)]
+
+
+def _describe_withdrawal(council: Council, ballot: Ballot, language: Language) -> str:
+    """Say that a ballot goes on although its subject was withdrawn. If that stops it, its standing says so."""
+    withdrawn = find_withdrawn_subject(council, ballot)
+    if withdrawn is None or withdrawn.stops:
+        return ""
+    if withdrawn.reason == PROPOSAL_WITHDRAWN:
+        return language.gettext("The proposal was withdrawn, but this vote goes on, and can still approve the text.")
+    return language.gettext("The invitation was withdrawn, but this vote goes on, and can still let this person in.")
 
 
 def _describe_departed(service: CouncilSource, council: Council, effect: Elect, language: Language) -> str:

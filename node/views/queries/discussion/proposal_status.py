@@ -13,7 +13,7 @@ from node.views.messages.discussion.current_text import list_latest_versions
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import has_lapsed, is_voted_down
 from node.views.queries.ballots.ballot_states import find_standing, is_cancelled, list_running
-from node.views.queries.ballots.ballot_texts import list_ballot_versions
+from node.views.queries.ballots.ballot_texts import compare_adopted_text, list_ballot_versions
 from node.views.queries.ballots.handovers import find_deciding_committee
 from node.views.queries.discussion.alternatives import ProposalVersions, Wording, arrange_versions
 from node.views.queries.discussion.amendments import Amendments, AmendmentTracer, Carried
@@ -261,6 +261,14 @@ class ProposalStatuses:
         """Return the running ballot about a wording of a proposal, the one that ends first if there are several."""
         ballots = [ballot for ballot, version in self.ballots.get(proposal.id, ()) if version in (None, *wording.ids)]
         return next(iter(ballots), None)
+
+    def list_votes(self, proposal: Proposal) -> list[VersionBallot]:
+        """List the running ballots on any version of a proposal, except endorsements and those on the adopted text."""
+        return [
+            one
+            for one in self.ballots.get(proposal.id, ())
+            if not one.ballot.endorsing and compare_adopted_text(self._service, self._council, one.ballot) != "same"
+        ]
 
     def get_needed(self, wording: Wording) -> int:
         """Return how many members have to agree to a wording."""

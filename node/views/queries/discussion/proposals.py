@@ -14,8 +14,10 @@ from node.views.messages.discussion.attachments import (
     version_number,
 )
 from node.views.messages.discussion.current_text import find_base_version, is_version_erased, list_latest_versions
+from node.views.messages.federation.waiting_effects import describe_ballot_title
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
+from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.handovers import build_handover_answer, find_deciding_committee
 from node.views.queries.ballots.strongly_affected import list_affected_by_proposal
 from node.views.queries.ballots.text_votes import format_vote_warnings, map_version_ballots
@@ -24,6 +26,7 @@ from node.views.queries.discussion.alternatives import carries_data, is_same_wor
 from node.views.queries.discussion.comments import list_comments
 from node.views.queries.discussion.proposal_status import (
     ProposalStatuses,
+    VersionBallot,
     get_adoption,
     list_comment_ids,
     map_proposed_matters,
@@ -38,7 +41,7 @@ from node.views.queries.motions.rules_and_tasks import is_rule
 from node.views.queries.motions.twins import group_twins
 from node.views.schemas import AdoptedAnswer, ProposalAnswer, ProposalLine, VersionAnswer
 from node.views.schemas.annotations import SummaryAnswer
-from node.views.schemas.decisions import AlternativeAnswer, AmendmentAnswer, CurrentAnswer
+from node.views.schemas.decisions import AlternativeAnswer, AmendmentAnswer, CurrentAnswer, ProposalVote
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.motions import MotionCount
@@ -251,12 +254,24 @@ def build_proposal_answer(
         voting=[
             format_operation_id(one.adopts) for one in statuses.list_endangered_ballots(proposal, None) if one.adopts
         ],
+        votes=[_build_vote(service, council, one) for one in statuses.list_votes(proposal)],
         handover=None if brief else build_handover_answer(service, council, proposal),
         vote_warnings={} if brief else _map_vote_warnings(service, council, statuses, proposal),
         suggestions=[
             build_suggestion_answer(service, council, names, *suggestion)
             for suggestion in (() if brief else list_suggestions(council, proposal))
         ],
+    )
+
+
+def _build_vote(service: CouncilSource, council: Council, vote: VersionBallot) -> ProposalVote:
+    standing = find_standing(service, council, vote.ballot)
+    return ProposalVote(
+        ballot=format_operation_id(vote.ballot.id),
+        title=describe_ballot_title(service, council, vote.ballot),
+        version=None if vote.version is None else format_operation_id(vote.version),
+        end=standing.end,
+        all_answered=standing.all_answered,
     )
 
 
