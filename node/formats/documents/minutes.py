@@ -83,6 +83,7 @@ class Minutes:
     voted: int | None
     """The number of votes, or None if nothing was counted, because the tellers were unavailable."""
     quorum: str
+    """The sentence about the turnout that was needed."""
     outcome: str
     """The result in one sentence."""
     figures: str
@@ -238,11 +239,7 @@ def format_minutes_text(minutes: Minutes) -> str:
     if minutes.secret:
         hidden = " The vote was secret: the records do not show who voted how."
     roll = f"{minutes.voters}{f', as of epoch {minutes.epoch}' if minutes.details else ''}."
-    voted = (
-        "No votes were counted."
-        if minutes.voted is None
-        else f"{minutes.voted} voted. The charter requires {minutes.quorum}."
-    )
+    voted = "No votes were counted." if minutes.voted is None else f"{minutes.voted} voted. {minutes.quorum}"
     if minutes.councils:
         lines.append(wrap_text(f"{roll} Each answer counts by the number of people in that council:"))
         lines += [wrap_text(line, "    ", "      ") for line in minutes.councils]

@@ -270,7 +270,7 @@ class ResultAnswer(Answer, frozen=True):
     people: int
     """The number of voters who could vote."""
     quorum: str
-    """The quorum that the charter requires, in words."""
+    """The quorum in words: the charter's, or the ballot's own if that is higher."""
     explanation: list[str]
     """All rounds of the count, in sentences."""
     ties: list[str]

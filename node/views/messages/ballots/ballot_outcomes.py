@@ -187,6 +187,8 @@ def describe_other_minimum(result: ResultLine, language: Language) -> str:
             all=language.number(result.shares.all),
             needed=language.number(result.shares.needed),
         )
+    if result.answers:  # They were counted, and only the question's own quorum was missed, by weight.
+        return language.gettext("The votes that were cast have too little weight. Nothing was decided.")
     return language.gettext(
         "Fewer than three people cast these votes, so they would not have stayed secret. Nothing was decided."
     )

@@ -15,6 +15,7 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Elect, Office
 from protocol.council.operations.seats import ElectDelegates
 from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.decision_record import count_needed_in_favour
 from protocol.counting.elections import ApprovalElection
 from protocol.ids import Membership
 from protocol.tellers.secret_votes import MIN_VOTES
@@ -48,7 +49,7 @@ def list_ballot_needs(council: Council, ballot: Ballot, language: Language) -> l
         return []
     return [
         *_describe_turnout(state, ballot, consent, language),
-        *_describe_signatures(state, effect, language),
+        *_describe_signatures(state, ballot, effect, language),
         *_describe_backing(state, ballot, effect, language),
     ]
 
@@ -106,8 +107,11 @@ def describe_effective_turnout(needed: int, language: Language) -> str:
     return language.gettext("This only takes effect if at least %(needed)s of us vote.", needed=needed)
 
 
-def _describe_signatures(state: EpochState, effect: object, language: Language) -> Iterator[str]:
-    if (needed := door.count_needed_signatures(state, effect)) > 1:
+def _describe_signatures(state: EpochState, ballot: Ballot, effect: object, language: Language) -> Iterator[str]:
+    needed = door.count_needed_signatures(state, effect)
+    if door.changes_who_decides(effect):  # The door asks for a majority at most, and the count for the charter's share.
+        needed = max(needed, count_needed_in_favour(ballot, effect, ()))
+    if needed > 1:
         yield language.gettext(
             "This only takes effect if at least %(needed)s of today’s %(people)s members vote for it.",
             needed=needed,

@@ -38,7 +38,12 @@ from node.views.messages.federation.referrals import find_entry_referral, find_r
 from node.views.messages.json_data import to_json_value
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import COUNTED, capitalize
-from node.views.queries.ballots.turnout import count_needed_voters, count_share_turnout, format_needed_turnout
+from node.views.queries.ballots.turnout import (
+    count_needed_voters,
+    count_share_turnout,
+    find_quorum,
+    format_needed_turnout,
+)
 from node.views.queries.ballots.unwanted_options import count_unwanted
 from node.views.queries.motions.decision_status import (
     NOT_IN_FORCE_YET,
@@ -88,6 +93,13 @@ def _decode_record(record: bytes) -> dict[str, Any]:
     return fields
 
 
+def read_outcome(fields: dict[str, Any]) -> Literal["decided", "no quorum", "lapsed"]:
+    """Return the outcome of a signed result. Its record says `decided` if only the question's own quorum was missed."""
+    rounds = fields.get("result", {}).get("rounds") or [{}]
+    outcome: Literal["decided", "no quorum", "lapsed"] = fields["outcome"]
+    return "no quorum" if rounds[0].get("outcome") == "no quorum" else outcome
+
+
 def _is_voided_by_weights(ballot: Ballot, fields: dict[str, Any]) -> bool:
     """Return whether a ballot without an effect fails its second count. Epochs check that for those with an effect."""
     return ballot.body.effect is None and wins_only_by_chosen_weights(ballot.body, fields)
@@ -131,12 +143,12 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
     names = PeopleNames(service, council)
     fields = _get_record_fields(certified)
     question = build_shown_question(names, ballot)
-    outcome: Literal["decided", "no quorum", "lapsed"] = fields["outcome"]
+    outcome = read_outcome(fields)
     voter = "council" if ballot.endorsing else "person"
     data: dict[str, Any] | None = fields.get("result")
     unweighted: dict[str, Any] | None = fields.get("equal")
     classes: list[Any] = fields.get("classes", [])
-    quorum = ballot.quorum
+    quorum = find_quorum(ballot, fields["people"])
     epoch_effect = find_epoch_effect(council, ballot)
     dropped = _list_dropped_options(council, ballot, fields)
     if outcome == "lapsed":
@@ -270,14 +282,16 @@ def _remove_winners(result: dict[str, Any], options: Sequence[int]) -> dict[str,
 
 def _explain_missed_turnout(ballot: Ballot, fields: dict[str, Any]) -> str:
     """Say which turnout a ballot without a quorum would have needed. fields: those of its signed result."""
-    needed = ballot.quorum.needed(fields["people"])
+    quorum = find_quorum(ballot, fields["people"])
+    needed = quorum.needed(fields["people"])
     if ballot.secret and (
         needed < MIN_VOTES if ballot.quorum_rules is None else ballot.quorate([*_list_voters(ballot)])
     ):
         return f"If there are fewer than {MIN_VOTES} secret votes, they are never opened: one voter would know how the other voted."
     if ballot.quorum_rules is not None:
         return f"At least {format_needed_turnout(ballot, fields['people'])} had to vote."
-    return f"The charter requires {ballot.quorum.words()}, so {needed} have to vote."
+    source = "The charter" if quorum == ballot.quorum else "This vote"
+    return f"{source} requires {quorum.words()}, so {needed} have to vote."
 
 
 def _list_voters(ballot: Ballot) -> Iterator[Membership]:
@@ -313,7 +327,7 @@ def is_voted_down(ballot: Ballot) -> bool:
     if certified is None:
         return False
     fields = _get_record_fields(certified)
-    return fields["outcome"] == "decided" and not _is_adopted(ballot, fields)
+    return read_outcome(fields) == "decided" and not _is_adopted(ballot, fields)
 
 
 def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> ResultLine | None:
@@ -338,7 +352,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
     totals = sum_pledges(question, data)
     heads = get_required_result_by_heads(fields)
     return ResultLine(
-        outcome=fields["outcome"],
+        outcome=read_outcome(fields),
         adopted=_is_adopted(ballot, fields),
         answers={str(answer): str(number) for answer, number in rounds[0].get("answers", ())},
         elected=elected,

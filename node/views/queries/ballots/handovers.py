@@ -13,6 +13,7 @@ from node.formats.parsing.opened_ballots import opens_election
 from node.support.unicode_forms import normalize
 from node.views.messages.discussion.attachments import load_title, proposal_title
 from node.views.messages.discussion.current_text import find_current_text
+from node.views.queries.ballots.ballot_results import read_outcome
 from node.views.queries.ballots.ballot_states import find_standing, is_undecided
 from node.views.queries.cache import cache_value, cached_by_proposals_and_ballots
 from node.views.schemas.decisions import HandoverAnswer
@@ -157,7 +158,7 @@ def _can_settle(service: CouncilSource, council: Council, ballot: Ballot) -> boo
         return False
     if ballot.final is None:
         return True
-    if read_decision(ballot.final.record)["outcome"] != "decided":
+    if read_outcome(read_decision(ballot.final.record)) != "decided":
         return False
     is_set_aside = ballot.id in council.head.decided and ballot.id not in council.head.resolved
     return not is_set_aside

@@ -1,12 +1,23 @@
-"""The turnout that a ballot needs. Apart from its quorum, secrecy and an earlier round can set a minimum."""
+"""The turnout that a ballot needs. The charter, its opener, secrecy and an earlier round can each set a minimum."""
 
 from collections.abc import Iterable
 
 from node.views.schemas.ballots import ShareTurnout
 from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.charter import Threshold
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
 from protocol.tellers.secret_votes import MIN_VOTES
+
+
+def find_quorum(ballot: Ballot, people: int) -> Threshold:
+    """Return the charter's quorum, or the one in the ballot's question if that takes more of `people` voters."""
+    setting = ballot.body.question.settings.get("quorum")
+    # The question's quorum counts weights. Those that an opener chose are checked by a second count without them.
+    if setting is None or (ballot.weights and not ballot.stated) or ballot.endorsing:
+        return ballot.quorum
+    own = Threshold(*setting)
+    return own if own.needed(people) > ballot.quorum.needed(people) else ballot.quorum
 
 
 def count_needed_voters(ballot: Ballot, people: int) -> int:
@@ -16,7 +27,7 @@ def count_needed_voters(ballot: Ballot, people: int) -> int:
     """
     rules = ballot.quorum_rules
     earlier = ballot.earlier if isinstance(ballot, ItemBallot) else None
-    quorum = 1 if rules is not None and rules.of == "shares" else ballot.quorum.needed(people)
+    quorum = 1 if rules is not None and rules.of == "shares" else find_quorum(ballot, people).needed(people)
     return max(quorum, MIN_VOTES if ballot.secret else 0, 0 if earlier is None else earlier.needed_votes)
 
 

@@ -12,6 +12,7 @@ from node.formats.documents.instruction_text import describe_instruction
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_certificate, is_decision_in_force
+from node.views.queries.ballots.turnout import count_needed_voters
 from node.views.queries.motions.twins import group_twins
 from node.views.schemas.mandates import WordAnswer
 from protocol.council.council import Council
@@ -112,7 +113,7 @@ def _list_from_ballots(
             id=format_operation_id(own_ballot.id),
             words=describe_instruct_effect(service, effect),
             yes=int(supporters),
-            needed=own_ballot.charter.ballots.quorum.needed(len(own_ballot.roll)),
+            needed=count_needed_voters(own_ballot, len(own_ballot.roll)),
             decided=is_decision_in_force(council, own_ballot),
             own=_get_own_answer(own_ballot, me),
         )
