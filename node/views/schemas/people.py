@@ -66,7 +66,8 @@ class ConsequenceAnswer(Answer, frozen=True):
 
     `few`: too few members would be left to decide. `class`: a class would have no members. `openers`: no one could open
     a ballot. `vote`: a running ballot would have no effect. `goes-on`: a running ballot would continue anyway.
-    `beside`: a ballot or a motion about the same thing is open. `quorum`: too few members can vote, or be drawn.
+    `beside`: a ballot or a motion about the same thing is open. `quorum`: too few members can vote, or be drawn,
+    or a vote needs fewer than a motion.
     `unheard`: running votes, or texts that the member agrees to, would lose their vote. `between`: what is unsettled
     between the member who leaves and the others.
     """

@@ -328,7 +328,10 @@ def test_the_charter_is_changed(hall: Hall) -> None:
     moved = hall.sign(
         "ana", "motion", "charter", "--purpose", "Bread", "--threshold", "adoption=at_least:2/3", "--json"
     ).json
-    assert moved["words"] == 'change our rules: Approving a proposal takes two thirds. Our purpose is "Bread"'
+    assert (
+        moved["words"]
+        == 'change our rules: Approving a proposal takes two thirds, or a majority in a vote. Our purpose is "Bread"'
+    )
     description = hall.sign("ana", "motion", "charter", "--openers", "Chair", "--notice", "2h", "--json").json["words"]
     assert 'While the role "Chair" is filled' in description
     assert "A vote lasts at least 2 hours" in description

@@ -103,7 +103,7 @@ def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
             "thresholds",
             multiple=True,
             metavar="KIND=SHARE",
-            help="Set how many members must agree to a given kind of decision. For example, with adoption=at_least:2/3, a text is adopted only if at least two thirds of the members agree. For more than half, write more_than:1/2. The kinds are 'admission' (admit a member), 'adoption' (adopt a text), 'charter' (change the rules), 'erasure' (delete someone's text), 'rekey' (replace a member's key), 'removal' (remove a member) and 'tellers' (replace the counting computers). You can use this option more than once.",
+            help="Set how many members must agree to a given kind of decision. For example, with adoption=at_least:2/3, a text is adopted if at least two thirds of the members agree, or by a majority in a vote. For more than half, write more_than:1/2. The kinds are 'admission' (admit a member), 'adoption' (adopt a text), 'charter' (change the rules), 'erasure' (delete someone's text), 'rekey' (replace a member's key), 'removal' (remove a member) and 'tellers' (replace the counting computers). You can use this option more than once.",
         ),
     )
     return lambda function: reduce(lambda decorated, option: option(decorated), reversed(options), function)

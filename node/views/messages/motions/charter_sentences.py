@@ -4,6 +4,7 @@ The sentences are in charter_sentences.json, which phones read too (static/words
 maps a value, as JSON, to its sentence: `null` if the field is absent, and `*` for any other value. A pair is a singular
 and a plural. The name of a placeholder says how to write the value. Nothing is rounded. `unsaid` has the values
 that need no sentence, and `with classes` the sentences that differ in a charter with classes of members.
+`with several tellers` has the sentence for a share that `is_admission_easier_by_vote`.
 """
 
 import json
@@ -16,7 +17,7 @@ from node.formats.documents.assembly_notice import add_clock_change
 from node.formats.i18n.english import Language, gettext_noop
 from node.formats.texts.direction_marks import reveal_marks
 from node.support.own_files import read_own_text
-from protocol.council.charter import VERSIONS, Charter
+from protocol.council.charter import TELLER_PROFILES, VERSIONS, Charter
 
 TABLE: Final = json.loads(read_own_text(Path(__file__).with_name("charter_sentences.json")))
 SECTIONS: Final = {
@@ -157,11 +158,13 @@ def word_rule(
     """Return the sentence for a rule with this value.
 
     mark: is applied to the words for each placeholder.
-    charter: the one that has the rule, since its classes limit some rules.
+    charter: the one that has the rule, since its classes and tellers limit some rules.
     """
     row = _ROWS[rule[0]][1]
     if charter is not None and charter.ballots.classes:
         row = row | TABLE["with classes"].get(rule[0], {})
+    if charter is not None and rule[0] == "thresholds.admission" and is_admission_easier_by_vote(charter, value):
+        row = TABLE["with several tellers"][rule[0]]
     text = row.get(json.dumps(value, separators=(",", ":"))) or row["*"]
     if isinstance(text, list):
         return language.ngettext(text[0], text[1], value, number=mark(str(value)))
@@ -178,6 +181,12 @@ def word_rule(
         "people": lambda: language.format_list([quote_words(name_of(one), language) for one in value]),
     }
     return language.gettext(text, **{kind: mark(formats[kind]()) for kind in _PLACEHOLDER.findall(text)})
+
+
+def is_admission_easier_by_vote(charter: Charter, share: list[Any]) -> bool:
+    """Return whether a vote needs fewer than this share for admissions. It holds wherever one teller could cheat."""
+    _, part, whole = share
+    return bool(2 * part > whole) and TELLER_PROFILES[charter.tellers].f > 0
 
 
 def quote_words(text: str, language: Language) -> str:

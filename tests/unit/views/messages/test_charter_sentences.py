@@ -141,7 +141,10 @@ def test_changing_any_field_changes_the_words(language):
 @pytest.mark.parametrize(
     ("changes", "sentence"),
     [
-        ({"thresholds": {"adoption": ["at_least", 2, 3]}}, "Approving a proposal takes two thirds."),
+        (
+            {"thresholds": {"adoption": ["at_least", 2, 3]}},
+            "Approving a proposal takes two thirds, or a majority in a vote.",
+        ),
         ({"ballots": {"quorum": ["more_than", 2, 5]}}, "A vote counts if more than 2 in 5 take part."),
         ({"durations": {"notice": 129_600}}, "A vote lasts at least 1 day and 12 hours."),
         ({"limits": {"devices": 1}}, "A member can use 1 device."),
@@ -197,6 +200,12 @@ def word_on_phone(folder, charters):
 @pytest.mark.slow
 def test_phones_say_the_same(tmp_path):
     charters = [changed for _, changed in list_pairs()]
+    admissions = [["more_than", 1, 2], ["at_least", 2, 3]]
+    charters += [
+        build_setup_charter(tellers=profile, thresholds={"admission": share})
+        for profile in TELLER_PROFILES
+        for share in admissions
+    ]
     for charter, said in zip(charters, word_on_phone(tmp_path, [one.data() for one in charters]), strict=True):
         expected = word_charter(charter, ENGLISH).values()
         assert [one.translate(NO_ISOLATES) for one in said] == [one.translate(NO_ISOLATES) for one in expected]
