@@ -14,6 +14,8 @@ SOON: Final = 300_000
 """The longest wait that still counts as "in a minute", and the time that tellers get to agree on a result."""
 _PROMISE: Final = re.compile(r"will (come into force|be in force|take effect)")
 _CONDITION: Final = re.compile(r"\b(if|once|unless|when)\b", re.I)
+_TURNOUT: Final = re.compile(r"at least (\d+) ha(?:ve|s|d) to")
+_SUPPORT: Final = re.compile(r"at least (\d+) of today.s \d+ members vote for it")
 
 
 class Fault(NamedTuple):
@@ -34,6 +36,44 @@ def _blame(clause: str, claims: Sequence[Claim]) -> Iterator[Fault]:
 def judge_offers(claims: list[Claim], *, counts: bool) -> Iterator[Fault]:
     """If anything offers a vote, a vote that is cast now counts, and the result does not lapse."""
     return _blame("offer", [one for one in claims if one.offers and not counts])
+
+
+def judge_void(claims: list[Claim], *, takes_effect: bool) -> Iterator[Fault]:
+    """If anything says, without a condition, that a vote has no effect, it changes nothing."""
+    sentences = [claim._replace(words=one) for claim in claims for one in claim.words.split(". ")]
+    void = [one for one in sentences if one.says("void") and not _CONDITION.search(one.words)]
+    return _blame("void", void if takes_effect else [])
+
+
+def judge_turnout(claims: list[Claim], voted: int, *, was_enough: bool) -> Iterator[Fault]:
+    """A stated number of voters is enough, and fewer are not. A vote that misses it is not called rejected."""
+    for claim in claims:
+        is_wrong = any((voted >= int(needed)) != was_enough for needed in _TURNOUT.findall(claim.words))
+        if is_wrong or (not was_enough and re.search("Not approved|vote did not approve|vote rejected", claim.words)):
+            yield Fault("turnout", claim.page, claim.words)
+
+
+def judge_support(claims: list[Claim], in_favour: int, *, takes_effect: bool) -> Iterator[Fault]:
+    """A stated number of yes votes is enough, and fewer are not."""
+    for claim in claims:
+        if any((in_favour >= int(needed)) != takes_effect for needed in _SUPPORT.findall(claim.words)):
+            yield Fault("support", claim.page, claim.words)
+
+
+def judge_mentions(claims: list[Claim], *pages: str) -> Iterator[Fault]:
+    """While a vote on any version of a proposal runs, each of these views of the proposal says so."""
+    for page in pages:
+        found = [one for one in claims if one.page == page]
+        if not any(one.says("running") for one in found):
+            yield Fault("mention", page, f"no vote is in {[one.words for one in found]}")
+
+
+def judge_lateness(claims: list[Claim], *pages: str, is_late: bool) -> Iterator[Fault]:
+    """Each of these views of a commune's vote calls it too late exactly if it ends after the vote that it answers."""
+    for page in pages:
+        words = " ".join(one.words for one in claims if one.page == page)
+        if not words or ("too late" in words) != is_late:
+            yield Fault("too late", page, words)
 
 
 def judge_over(claims: list[Claim], *, can_still_vote: bool) -> Iterator[Fault]:

@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Final
 from unittest.mock import patch
 
+from protocol.ids import format_operation_id
 from tests.life.predictions import law
 from tests.life.predictions.claims import Claim
 from tests.life.predictions.law import Fault
@@ -98,10 +99,29 @@ def _check_coverage(v: Village, claims: list[Claim]) -> Iterator[Fault]:
     yield from law.judge_coverage(claims, (*_OWN, "moot ballot list"), "end", "early")
     if len(v.voted) < len(v.asked):
         yield from law.judge_coverage(claims, ("poster",), "offer")
-        yield from law.judge_coverage(claims, ("poster", "chat"), "end")
+        yield from law.judge_coverage(claims, ("poster",), "end")
+        if not v.invitation:  # A chat is not told of votes about people.
+            yield from law.judge_coverage(claims, ("chat",), "end")
     # If his phone was only removed during an extension, his earlier vote stands.
     if v.reader.name not in v.voted and not (v.phones[v.reader.name] and v.ballot.current.number):
         yield from law.judge_coverage(claims, ("/now", "moot", "email", "calendar", "push"), "end")
+
+
+async def _check_proposal(laptop: PageClient, v: Village, claims: list[Claim]) -> list[Fault]:
+    if not v.text or not v.takes_vote(v.reader):
+        return []
+    shown = await read_commands(laptop, v.reader, TITLE, [("show", format_operation_id(v.text))], v.phones["Ben"])
+    return [*law.judge_mentions(claims, "/p"), *law.judge_mentions(shown, "moot show")]
+
+
+def _check_count(v: Village, claims: list[Claim]) -> Iterator[Fault]:
+    """Compare the claims about a vote's effect and turnout with what its count has done."""
+    if (turnout := v.read_turnout()) is not None:
+        voted, was_enough = turnout
+        yield from law.judge_turnout(claims, voted, was_enough=was_enough)
+        yield from law.judge_void(claims, takes_effect=v.is_approved())
+        if v.has_effect() and was_enough:  # Wherever a number of supporters is stated, all who vote say yes.
+            yield from law.judge_support(claims, voted, takes_effect=v.is_approved())
 
 
 def _may_refuse(v: Village) -> bool:
@@ -110,7 +130,7 @@ def _may_refuse(v: Village) -> bool:
     A question that was settled in another way needs no votes, although a count without a quorum would list them.
     """
     state = v[LAPTOP].council.coming()
-    if v.text in state.adopted or (v.body and not state.committees):
+    if v.text in state.adopted or (v.body and not state.committees) or "withdrawn" in v.setting:
         return True
     attempt, profile = v.ballot.current, v.profile
     closed = {one.teller for one in attempt.closes.values()}
@@ -129,6 +149,7 @@ def _check_vote(v: Village, claims: list[Claim]) -> Iterator[Fault]:
     ends_soon = v.ballot.current.deadline < v.now + law.TEN_MINUTES
     counted_at = future.finish()
     yield from law.judge_offers(claims, counts=is_taken and v.counts(vote))
+    yield from _check_count(v, claims)
     if is_last and not ends_soon:
         yield from law.judge_early_end(claims, future.start, future.start, future.find_early_end(counted_at))
     if v.counts(vote) and not (is_taken or may_refuse):
@@ -156,8 +177,9 @@ async def _check_waiting(laptop: PageClient, v: Village, claims: list[Claim]) ->
         faults += law.judge_over(said, can_still_vote=future.last_open >= at)
         faults += law.judge_soon(said, counted_at - at)
     if v.ballot.final is not None:
-        is_approved, after = v.outcome == "adopted" and v.has_effect(), await _read(laptop, v)
+        is_approved, after = v.is_approved(), await _read(laptop, v)
         faults += law.judge_outcome(after, "Approved" * is_approved, v.body)
+        faults += _check_count(v, claims + after)
         if is_approved:
             faults += law.judge_overview(after, "Approved")
     return faults, future.last_open > 0
@@ -170,7 +192,7 @@ async def check_village(folder: Path, profile: str, setting: str, steps: Sequenc
     async with _open_laptop(folder / "quiet", quiet) as laptop:
         claims = await _read(laptop, quiet)
         choices = await read_commands(laptop, quiet.reader, TITLE, _CHOICE_COMMANDS * is_sealed, quiet.phones["Ben"])
-        faults = [*_check_coverage(quiet, claims)]
+        faults = [*_check_coverage(quiet, claims), *await _check_proposal(laptop, quiet, claims)]
         found, can_still_vote = await _check_waiting(laptop, quiet, claims)
     if is_sealed and can_still_vote:
         async with _open_laptop(folder / "voting", voting) as laptop:
