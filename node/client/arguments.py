@@ -56,6 +56,16 @@ def read_threshold(value: object, name: str) -> list[str | int]:
 
 
 def parse_share(text: str) -> list[str | int] | None:
-    """Parse `at_least:2/3` into `["at_least", 2, 3]`. Return None if the text is not a share."""
+    """Parse `at_least:2/3` into `["at_least", 2, 3]`. Return None if the text is not a share.
+
+    Raises `Refused` for a fraction with a 0.
+    """
     match = re.fullmatch(r"(at_least|more_than):(\d{1,99})/(\d{1,99})", text)
-    return None if match is None else [match[1], int(match[2]), int(match[3])]
+    if match is None:
+        return None
+    if not int(match[2]) or not int(match[3]):
+        raise Refused(
+            "threshold",
+            f"{text!r} cannot be a threshold: both numbers have to be 1 or more. If one person is enough, write a very small share, such as at_least:1/1000000.",
+        )
+    return [match[1], int(match[2]), int(match[3])]

@@ -25,6 +25,8 @@ from protocol.tellers.ballot_question import check_choice
 from protocol.tellers.question_fields import BallotQuestion
 
 _BLANK_WORDS = ("", "none", "nobody", "nothing")
+_AGAINST = re.compile(r"[-!\u2010-\u2015\u2212] ?(?=[^\W\d])")
+"""A sign before a name, by which a voter may mean no."""
 _MAX_INEXACT_PARTS = 4
 """The most parts between separators that a name in a list can have, unless it is typed exactly."""
 
@@ -288,6 +290,12 @@ def _find_option(question: BallotQuestion, text: str) -> int:
     """
     matches = _list_matches(normalized_name(text), [normalized_name(option) for option in question.options])
     if len(matches) == 1:
+        option = question.options[matches[0]]
+        if _AGAINST.match(normalized_name(text)) and not _AGAINST.match(normalized_name(option)):
+            raise Refused(
+                "choice",
+                f"{text.strip()!r} may mean a vote against '{option}'. Leave out the options that you do not want, and write the others without a sign.",
+            )
         return matches[0]
     listing = ", ".join(f"{number}. {' '.join(option.split())}" for number, option in enumerate(question.options, 1))
     problem = "matches several options" if matches else "is not an option"

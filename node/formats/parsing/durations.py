@@ -17,6 +17,12 @@ _TIME_FORMATS: Final = ("%Y-%m-%d %H:%M", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M",
 
 DEFAULT_TERM_SECONDS = 365 * DAY_SECONDS
 """How long a mandate lasts if neither the members nor the charter say so."""
+_ZONE: Final = re.compile(
+    r"(?<=[\s\d])(\(?(?:(?:UTC|GMT)(?: ?[+\u2212-] ?\d\d?(?::?\d\d)?)?|\+\d\d?(?::?\d\d)?|AoE|[CEW]ES?T|MES?Z|MSK|TRT|[BIJK]ST"
+    r"|(?:[CEMP]|A[CEKW]|NZ)[SD]T|[EP]T|(?:Africa|America|Asia|Australia|Europe|Pacific)/\w+)\)?)$",
+    re.IGNORECASE,
+)
+"""The usual ways to name a time zone after a time."""
 ZONED_TIME_FORMAT: Final = "%Y-%m-%d %H:%M %Z"
 """The format of times that people rely on.
 
@@ -65,8 +71,24 @@ def _parse_end(until: str, now: int, hour: tuple[int, int]) -> int:
     except ValueError:
         zoned = None
     if zoned is None or zoned.tzinfo is None:
-        zoned = parse_time(until, datetime.fromtimestamp(now / 1000), hour=hour)  # noqa: DTZ006  # Local time is intended.
+        zoned = _parse_local_time(until, now, hour)
     return round(zoned.timestamp() * 1000)
+
+
+def _parse_local_time(text: str, now: int, hour: tuple[int, int]) -> datetime:
+    """Do what `parse_time` does, but name a time zone if that is what cannot be read."""
+    local_now = datetime.fromtimestamp(now / 1000)  # noqa: DTZ006  # Local time is intended.
+    try:
+        return parse_time(text, local_now, hour=hour)
+    except Refused as refusal:
+        zone = _ZONE.search(text.strip())
+        if zone is None or refusal.rule != "deadline":
+            raise
+        example = f"{local_now + timedelta(days=7):%Y-%m-%d} 20:00+01:00"
+        raise Refused(
+            "deadline",
+            f"The time zone in {text!r} cannot be read. Leave out {zone[1]!r} to use this computer's time, or write the difference from UTC like this: {example}",
+        ) from refusal
 
 
 def format_local_time(milliseconds: int, form: str = "%Y-%m-%d %H:%M") -> str:

@@ -251,6 +251,8 @@ def test_invalid_candidates_and_instructions_are_refused(valley: TwoComputers) -
         (("--share", "many", "yes"), "is not a share of a vote"),
     ):
         assert why in valley.no("ana", "mandate", "instruct", "A fence", *words)
+    split = valley.moot("ana", "mandate", "instruct", "A fence", "--share", "1", "yes", "--share", "1", "no")
+    assert "The other 98% of your council's vote counts for no answer" in split.err
     assert valley.moot("ana", "mandate", "instruct", "A fence").code == 2
     assert valley.moot("ana", "mandate", "instruct", "A fence", "yes", "--allow", "no").code == 2
 

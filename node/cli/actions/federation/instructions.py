@@ -69,8 +69,7 @@ def parse_instruction(
     parts = [("100", choice)] if choice is not None else list(shares)
     split = [(_parse_share(text), parse_typed_choice(question, answer)) for text, answer in parts]
     allowed_choices = [parse_typed_choice(question, answer) for answer in allowed]
-    if sum((share for share, _ in split), Fraction(0)) > 1:
-        raise Refused("instruction", "The shares add up to more than 100.")
+    _check_total([share for share, _ in split])
     effect = build_instruction(ballot, split, allowed_choices)
     return effect, describe_instruction(question, Instruction(0, tuple(split), tuple(allowed_choices)))
 
@@ -146,6 +145,18 @@ def _note_second_reason(signer: Signer, effect: "Instruct", same: Sequence[Motio
             [
                 f"This answer was already proposed, so your reason stays in {clean_text(signer.council.name)}, as a comment on it."
             ]
+        )
+
+
+def _check_total(shares: Sequence[Fraction]) -> None:
+    """Raise `Refused` if shares are more than the whole vote, and warn if they are less."""
+    total = sum(shares, Fraction(0))
+    if total > 1:
+        raise Refused("instruction", "The shares add up to more than 100.")
+    if 0 < total < 1:
+        print_notes(
+            f"The shares add up to {float(total * 100):g}%. The other {float(100 - total * 100):g}% of your council's vote "
+            "counts for no answer. A share is a percentage or a fraction: for half, write 50 or 1/2."
         )
 
 

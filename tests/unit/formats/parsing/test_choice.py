@@ -173,3 +173,18 @@ def test_a_printed_list_of_names_with_separators_reads_back(rule: str, choice: A
     for options in (DAYS, ["1,5 kg", "2 kg", "2,5 kg"], ["Rent = 2", "Roof", "Fee > 5"]):
         question = BallotQuestion(rule, options, settings={"best": 5} if rule == "score/1" else {})
         assert parse_choice(question, format_choice(question, choice)) == choice
+
+
+@pytest.mark.parametrize(
+    "typed", ["oil stove, -wood stove", "oil stove, - wood stove", "!wood stove", "\u2212Wood stove"]
+)
+def test_a_sign_against_an_option_is_not_a_vote_for_it(typed: str) -> None:
+    with pytest.raises(Refused):
+        parse_choice(ASKED["approval"], typed)
+
+
+def test_an_option_may_begin_with_a_minus() -> None:
+    question = BallotQuestion("approval/1", ["-Ana", "Ben"])
+    assert parse_choice(question, "-ana, ben") == [0, 1]
+    with pytest.raises(Refused, match="may mean a vote against 'Ben'"):
+        parse_choice(question, "-ana, -ben")

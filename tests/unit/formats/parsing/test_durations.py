@@ -120,3 +120,13 @@ def test_the_repeated_hour_in_autumn_is_distinguished() -> None:
 def test_an_invalid_deadline_is_refused(text: str) -> None:
     with pytest.raises(Refused, match="is not a date and time"):
         parse_deadline(None, text, 0)
+
+
+@pytest.mark.parametrize("zone", ["CET", "AoE", "UTC+1", "gmt-5", "(CEST)", "Europe/Berlin"])
+@pytest.mark.parametrize("typed", ["2027-03-01 20:00", "Friday 8pm"])
+def test_a_time_zone_that_cannot_be_read_is_named(typed: str, zone: str) -> None:
+    now = 1_800_000_000_000
+    with pytest.raises(Refused, match="The time zone in") as refusal:
+        parse_deadline(None, f"{typed} {zone}", now)
+    assert f"Leave out {zone!r}" in refusal.value.message
+    assert parse_deadline(None, refusal.value.message.rpartition("this: ")[2], now) > now
