@@ -45,12 +45,12 @@ def group_columns(headings: list[str]) -> list[ColumnGroup]:
     # "First" and "Last" beside each other are parts of the voter's name, not places.
     name_parts = {"first", "last"} if {"first", "last"} <= set(map(normalize_words, headings)) else set[str]()
     for column, heading in enumerate(headings):
-        if not heading or is_about_the_voter(heading) or normalize_words(heading) in name_parts:
-            continue
         question, label = split_label(split_code(heading)[1])
         if label and not question:
             sure.add(column)
             ungrouped.append((column, label))
+        elif not heading or is_about_the_voter(heading) or normalize_words(heading) in name_parts:
+            continue
         elif label:
             questions.setdefault(question, []).append((column, label))
         else:

@@ -18,12 +18,14 @@ from protocol.counting.elections import Weight
 from ..election_file import ElectionFile
 from .cell_marks import BallotKind, BallotRow, TableBallots
 from .column_groups import is_weight_heading
+from .date_polls import merge_date_headings
 from .questions import MAX_SHOWN, TableQuestion, add_named_column, choose_question, list_questions
 from .result_tables import check_not_report, check_not_tally
 from .row_per_candidate import group_by_voter
 from .scanner_exports import merge_scanner_columns
 from .summary_rows import remove_non_ballots, remove_totals
-from .two_row_headings import merge_headings
+from .two_row_headings import merge_headings, merge_survey_headings
+from .unread_columns import check_unread_columns
 from .vocabulary import CANDIDATE_HEADINGS, SHARE_HEADINGS
 from .yes_no_words import is_no_choice, is_no_opinion
 
@@ -40,15 +42,11 @@ def read_table(rows: list[Row], *, question: str | None = None, ballots: BallotK
     """
     check_not_report(rows)
     rows = group_by_voter(merge_scanner_columns(rows))
-    widths = [sum(map(bool, row)) for _, row in rows[:_MAX_HEADING_ROWS]]
-    # A title is narrower than the table below it. A row that is as wide as the one above is a ballot.
-    starts = [
-        start
-        for start, width in enumerate(widths)
-        if width * 2 > max(widths) and all(above < width for above in widths[:start])
-    ]
+    merged = merge_date_headings(rows) or merge_survey_headings(rows)
+    rows = merged or rows
+    starts = [0] if merged else _list_heading_rows(rows)
     for start in starts:
-        heading, below = merge_headings(rows[start:])
+        heading, below = (rows[0], rows[1:]) if merged else merge_headings(rows[start:])
         if start and _is_ballot_row(heading[1], below):
             break
         below, totals = remove_totals(below)
@@ -71,6 +69,17 @@ def read_table(rows: list[Row], *, question: str | None = None, ballots: BallotK
     )
 
 
+def _list_heading_rows(rows: list[Row]) -> list[int]:
+    """List the indexes of the rows that can be the headings."""
+    widths = [sum(map(bool, row)) for _, row in rows[:_MAX_HEADING_ROWS]]
+    # A title is narrower than the table below it. A row that is as wide as the one above is a ballot.
+    return [
+        start
+        for start, width in enumerate(widths)
+        if width * 2 > max(widths) and all(above < width for above in widths[:start])
+    ]
+
+
 def _is_ballot_row(headings: list[str], below: list[Row]) -> bool:
     """Return whether the first row is a ballot and not the headings, since its words occur again in the same column.
 
@@ -88,6 +97,8 @@ def _read_question(
 ) -> ElectionFile:
     columns = [column for column, _ in question.columns]
     rows, notes = remove_non_ballots(headings, below, columns)
+    if question.doubt and not question.title:
+        notes += check_unread_columns(headings, rows, columns)
     weight_column = next(
         (
             column

@@ -19,7 +19,7 @@ from .cell_marks import BallotKind, Mark, parse_mark
 from .metadata_columns import may_be_about_the_voter
 from .yes_no_words import Tick, is_blank
 
-_MAX_ROWS = 1000
+MAX_ROWS = 1000
 """The number of ballots that is enough to decide what a column contains."""
 _USUAL_MAXIMUMS = (5, 10, 20, 100)
 """The highest grades that people usually choose."""
@@ -39,7 +39,7 @@ def remove_other_columns(
     ballots: what the cells contain, such as `grades`, or None if that is unknown.
     """
     marks = {
-        column: [_parse_cell(row[column] if column < len(row) else "", label) for _, row in islice(rows, _MAX_ROWS)]
+        column: [_parse_cell(row[column] if column < len(row) else "", label) for _, row in islice(rows, MAX_ROWS)]
         for column, label in columns
     }
     # A column of numbers has no meaning among ticks, nor one of ticks among numbers. A single cell is a mistake, which
@@ -54,7 +54,7 @@ def remove_other_columns(
     if _is_ordered([column for column, _ in columns], marks):
         return tuple(columns)
     if not known:
-        _raise_unclear_column(columns[0], rows, "may be about the voter, or a vote")
+        raise_unclear_column(columns[0], rows, "may be about the voter, or a vote")
     is_ranking = _is_ordered([column for column, _ in known], marks)
     kept: list[_Column] = []
     for entry in columns:
@@ -70,7 +70,7 @@ def remove_other_columns(
             if (breaks_order and too_high and ballots != "grades") or _is_off_scale(
                 values, [marks[column] for column in others]
             ):
-                _raise_unclear_column(
+                raise_unclear_column(
                     entry,
                     rows,
                     "is not a place, unlike the other columns" if breaks_order else "is higher than all other grades",
@@ -83,7 +83,7 @@ def remove_other_columns(
         ):
             kept.append(entry)
         else:
-            _raise_unclear_column(entry, rows, "may be about the voter, or a vote")
+            raise_unclear_column(entry, rows, "may be about the voter, or a vote")
     return tuple(kept)
 
 
@@ -146,7 +146,7 @@ def _breaks_order(column: int, others: Sequence[int], marks: _Marks) -> bool:
     return ordered * 4 < total and _is_ordered(others, marks)
 
 
-def _find_scale(others: list[list[Mark | None]]) -> Weight | None:
+def find_scale(others: list[list[Mark | None]]) -> Weight | None:
     """Guess the top grade of a ballot table's scale: the first of 5, 10, 20 and 100 that no number exceeds.
 
     Above 100, return the highest number itself. Return None if the columns contain no numbers.
@@ -165,7 +165,7 @@ def _exceeds_scale(marks: list[Mark | None], others: list[list[Mark | None]]) ->
     marks: the marks in the column.
     others: those in each of the other columns.
     """
-    scale = _find_scale(others)
+    scale = find_scale(others)
     return scale is not None and any(number > scale for number in map(_get_number, marks) if number is not None)
 
 
@@ -178,7 +178,7 @@ def _is_off_scale(marks: list[Mark | None], others: list[list[Mark | None]]) -> 
     marks: the marks in that column.
     others: those in each of the other columns.
     """
-    scale = _find_scale(others)
+    scale = find_scale(others)
     numbers = [number for number in map(_get_number, marks) if isinstance(number, int) and number > 0]
     if scale is None or len(numbers) < max(2, len(marks)):
         return False
@@ -191,7 +191,8 @@ def _is_off_scale(marks: list[Mark | None], others: list[list[Mark | None]]) -> 
     return (len(numbers) > 3 and distinct == len(numbers)) or distinct == 1 or max(numbers) > 2 * scale
 
 
-def _raise_unclear_column(column: _Column, rows: Sequence[Row], reason: str) -> NoReturn:
+def raise_unclear_column(column: _Column, rows: Sequence[Row], reason: str) -> NoReturn:
+    """Raise `Malformed` with the first filled cell of a column, and with how to say whether it is a candidate."""
     index, label = column
     line, cell = next((line, row[index]) for line, row in rows if index < len(row) and not is_blank(row[index]))
     raise_file_error(

@@ -24,7 +24,7 @@ from .metadata_columns import may_be_about_the_voter
 from .named_candidates import find_separator, normalize_arrows, read_name_lists, read_place_columns, split_names
 from .other_columns import remove_other_columns
 from .ranks import find_contest, is_last_choice, list_places, parse_place
-from .vocabulary import CANDIDATE_HEADINGS, OTHER_HEADINGS
+from .vocabulary import CANDIDATE_HEADINGS, OTHER_HEADINGS, PLACE_WORDS
 from .worded_grades import read_worded_grades
 from .yes_no_words import Tick, is_blank, is_no_choice, parse_tick
 
@@ -40,10 +40,6 @@ _POINT_WORDS = parse_phrases(
     "points | point | punkte | stars | star | sterne | étoiles | puntos | estrellas | puan | yıldız | نقاط | نجوم | punti | stelle | punten | sterren"
 )
 """Words for what voters give, more being better. They are not places."""
-_PLACE_WORDS = parse_phrases(
-    "rank | ranking | round | rang | runde | tour | rango | ronda | sıra | tur | الترتيب | الجولة"
-)
-"""Words above a column with the places of the candidates in a result."""
 _QUESTION_HEADING = re.compile(r"[?؟？]$|^q\d+(?![^\W_])", re.IGNORECASE)
 _REMARKS_HEADING = re.compile(
     r"(?:(?:do you have|is there|any|other|further|additional|your|weitere|sonstige|autres|des|otros|algun) )*"
@@ -296,10 +292,11 @@ def _find_candidate_columns(
     """
     marked: list[_Column] = []
     for column, label in group.columns:
-        if not group.question and (
+        is_named = bool(group.question) or column in group.sure
+        if not is_named and (
             is_weight_heading(label)
-            or normalize_words(label) in CANDIDATE_HEADINGS | _PLACE_WORDS
-            or (column == group.columns[0][0] and _is_row_counter(cells[column], len(group.columns)))
+            or normalize_words(label) in CANDIDATE_HEADINGS | PLACE_WORDS
+            or (column == group.columns[0][0] and _is_row_counter(cells[column], len(group.columns), len(rows)))
         ):
             continue
         if cells[column] and _is_true_for_most(cells[column], partial(_is_mark, label)):
@@ -346,9 +343,12 @@ def _find_candidate_columns(
             "table.again",
             f"two columns have the heading '{shorten_text(duplicate)}'. Delete the one that does not count, or give them different headings.",
         )
-    read_votes = partial(
-        read_marks, names, title=group.question, wanted=ballots or _find_stated_kind([group.question, *names])
+    # "Star" or "point" in a heading does not turn ticks into grades.
+    has_numbers = any(
+        not isinstance(parse_mark(cell, label), Tick) for column, label in columns for cell in cells[column]
     )
+    stated = _find_stated_kind([group.question, *names]) if has_numbers else None
+    read_votes = partial(read_marks, names, title=group.question, wanted=ballots or stated)
     return [TableQuestion(group.question, columns, 0 if group.question else 1, read_votes)]
 
 
@@ -372,7 +372,7 @@ def _find_stated_kind(headings: Sequence[str]) -> BallotKind | None:
     if best:
         return "rankings" if best == {"1"} else "grades"
     words = {word for heading in headings for word in normalize_words(heading).split()}
-    if words & _POINT_WORDS and not words & _PLACE_WORDS:
+    if words & _POINT_WORDS and not words & PLACE_WORDS:
         return "grades"
     return None
 
@@ -425,16 +425,18 @@ def _is_mark(label: str, cell: str) -> bool:
     return parse_mark(cell, label) is not None
 
 
-def _is_row_counter(cells: list[str], columns: int) -> bool:
+def _is_row_counter(cells: list[str], columns: int, rows: int) -> bool:
     """Return whether a column only counts the rows: 1, 2, 3 and so on.
 
     That is uncertain for a few rows, since places or grades can be in this order by chance. So there have to be more
-    rows than ``columns``, the number of columns.
+    rows than ``columns``, the number of columns, and most of all ``rows`` have to be numbered.
     """
     numbers = [parse_number(cell) for cell in cells]
     first = numbers[0] if numbers else None
     return (
-        first is not None and len(cells) > max(columns, 4) and numbers == [first + step for step in range(len(cells))]
+        first is not None
+        and len(cells) > max(columns, 4, rows // 2)
+        and numbers == [first + step for step in range(len(cells))]
     )
 
 
@@ -486,7 +488,7 @@ def _read_worded_answers(line: int, headings: list[str], group: ColumnGroup, cel
         names = tuple(label for _, label in related)
         return [TableQuestion(group.question, related, 2, partial(read_marks, names, title="", wanted=None))]
     listed = ", ".join(f"'{shorten_text(headings[column])}'" for column, _ in related[:MAX_SHOWN])
-    first = shorten_text(cells[related[0][0]][0])
+    first = shorten_text(next(cell for column, _ in related for cell in cells[column]))
     message = (
         f"the columns {listed} have the same answers, such as '{first}'. If these are names in order of preference, write 'First "
         "choice', 'Second choice' and so on above them. If they are grades, replace them with numbers. If each column is a "

@@ -6,20 +6,93 @@ with merged cells have a question above the first of its columns only, and the c
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 from node.formats.file_formats.spreadsheets.text_tables import Row
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
 
 from .cell_marks import parse_mark
+from .vocabulary import OTHER_HEADINGS
 from .yes_no_words import is_blank
 
 _ANSWER_HEADINGS = parse_phrases(
     "response | open-ended response | antwort | réponse | respuesta | risposta | resposta | yanıt | cevap | الرد"
 )
 """The second heading of a question with only one column."""
+_RESPONDENT_HEADINGS = parse_phrases("respondent id | respondentid")
 _QUALTRICS_MARK = '{"ImportId"'
 _UNTIL_WORDS = parse_phrases(
     "to | until | bis | à | jusqu'à | a | hasta | bitiş | kadar | إلى | حتى | al | tot | até | do | till | til"
 )
+
+
+def merge_survey_headings(rows: list[Row]) -> list[Row] | None:
+    """Return a SurveyMonkey export with one row of headings, or None if the table is not clearly one.
+
+    Its first row can be as narrow as a title. A ticked box repeats its label, which may be ``No`` or ``2``, so it is
+    replaced by ``x``.
+    """
+    if len(rows) < 3:
+        return None
+    line, first = rows[0]
+    second = rows[1][1]
+    below = rows[2:]
+    questions = _list_question_columns(first, second)
+    boxes = [columns for columns in questions if _are_tick_boxes(columns, second, below)]
+    if not (boxes or _has_survey_words(first, second, below) or _are_grids(questions, first, second, below)):
+        return None
+    ticked = {column for columns in boxes for column in columns}
+    marked = [
+        (number, ["x" if column in ticked and cell == second[column] else cell for column, cell in enumerate(row)])
+        for number, row in below
+    ]
+    return [(line, _join_headings(first, second)), *marked]
+
+
+def _list_question_columns(first: list[str], second: list[str]) -> list[list[int]]:
+    """List the columns of each question that has several, all with a label. A field for other answers is left out."""
+    starts = [column for column, cell in enumerate(first[: len(second)]) if cell]
+    spans = [
+        [column for column in range(start, end) if normalize_words(second[column]) not in OTHER_HEADINGS]
+        for start, end in pairwise([*starts, len(second)])
+    ]
+    return [columns for columns in spans if len(columns) > 1 and all(second[column] for column in columns)]
+
+
+def _are_tick_boxes(columns: list[int], labels: list[str], below: list[Row]) -> bool:
+    """Return whether every cell is empty or repeats its label. Unlike a list of names, some row has to have a gap."""
+    has_gap = False
+    for _, row in below:
+        filled = [column for column in columns if column < len(row) and row[column]]
+        if any(row[column] != labels[column] for column in filled):
+            return False
+        has_gap = has_gap or filled != columns[: len(filled)]
+    return has_gap
+
+
+def _has_survey_words(first: list[str], second: list[str], below: list[Row]) -> bool:
+    """Return whether the second row lacks the respondent's id that all others have, or says ``Response``."""
+    if normalize_words(first[0]) in _RESPONDENT_HEADINGS and not second[0] and all(row[0] for _, row in below):
+        return True
+    # Below a title, "Response" is an ordinary heading.
+    is_below_questions = sum(map(bool, first)) > 1 and all(
+        above for above, label in zip(first, second, strict=False) if normalize_words(label) in _ANSWER_HEADINGS
+    )
+    return is_below_questions and any(
+        above.endswith("?") and normalize_words(label) in _ANSWER_HEADINGS
+        for above, label in zip(first, second, strict=False)
+    )
+
+
+def _are_grids(questions: list[list[int]], first: list[str], second: list[str], below: list[Row]) -> bool:
+    """Return whether several questions each have candidates as labels, and only places, grades or ticks below them."""
+    columns = [column for question in questions for column in question]
+    labels = [second[column] for column in columns]
+    are_asked = len(set(labels)) < len(labels) or all(first[question[0]].endswith("?") for question in questions)
+    if len(questions) < 2 or not are_asked or any(parse_mark(label) is not None for label in labels):
+        return False
+    cells = {row[column] for _, row in below for column in columns if column < len(row)}
+    return all(is_blank(cell) or parse_mark(cell) is not None for cell in cells)
 
 
 def merge_headings(rows: list[Row]) -> tuple[Row, list[Row]]:

@@ -23,6 +23,11 @@ CANDIDATE_HEADINGS = parse_phrases("""
 """)
 """Headings of a first column that has candidates below it, and not voters."""
 
+PLACE_WORDS = parse_phrases(
+    "rank | ranking | round | rang | runde | tour | rango | ronda | sıra | tur | الترتيب | الجولة"
+)
+"""Words above a column with the places of the candidates in a result."""
+
 TOTAL_WORDS = parse_phrases("""
     total | totals | sum | Σ | sums | average | mean | median | grand total | result | results | winner | count | summe |
     gesamt | gesamtsumme | mittelwert | durchschnitt | ergebnis | anzahl | somme | moyenne | résultat | suma | promedio |
