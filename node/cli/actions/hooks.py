@@ -1,4 +1,4 @@
-"""The hook through which features add to `moot minutes`."""
+"""The hooks through which features add to `moot minutes` and `moot ballot votes`."""
 
 # mypy: disable-error-code="empty-body"
 # The declaration of a hook has types and a docstring, but no code.
@@ -12,8 +12,21 @@ from node.support.hook_registry import function_hook
 if TYPE_CHECKING:
     from node.client import Client
     from node.views.schemas.nodes import CouncilLine
+    from protocol.tellers.question_fields import BallotQuestion
 
 
 @function_hook("sheet_command")
 def build_sheet(client: Client, line: CouncilLine, query: str, /) -> tuple[str, str, dict[str, Any]] | None:
     """Return what `moot minutes` prints of something that is not a decision: as HTML, as text, and for `--json`."""
+
+
+@function_hook("recount_command")
+def describe_recount(
+    file: str, question: BallotQuestion, result: dict[str, Any], voted: int, by_classes: bool, /
+) -> str:
+    """Return how to count a file of `moot ballot votes` to the vote's result, or what the file lacks for that.
+
+    result: the count, as the tellers signed it.
+    voted: how many voted.
+    by_classes: whether each class of voters had to agree.
+    """

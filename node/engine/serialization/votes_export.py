@@ -11,6 +11,29 @@ from protocol.codec import encode
 from protocol.tellers.ballot_question import BallotQuestion
 from protocol.tellers.secret_votes import get_choice_format
 
+_SETTING_NAMES: Final = {
+    "status_quo": "the option that changes nothing",
+    "threshold": "the majority needed",
+    "costs": "the costs",
+    "budget": "the budget",
+}
+"""The settings that can change which option wins, and that no format has a place for."""
+_BLANK: Final = "n/a"
+"""Fills the row of a vote that marks no option, since programs skip empty rows."""
+
+
+def list_unsaved_terms(question: BallotQuestion) -> list[str]:
+    """List in words what a count of `question` needs, and a file of its votes does not have."""
+    if get_choice_format(question)[0] == "question":
+        return ["how many could vote", "the majority needed"]
+    return [words for name, words in _SETTING_NAMES.items() if name in question.settings]
+
+
+def _format_unsaved_terms(question: BallotQuestion) -> list[str]:
+    """Return the comment that `moot count` repeats to whoever gets the file, or no line if nothing is missing."""
+    terms = list_unsaved_terms(question)
+    return [f"# This file lacks: {', '.join(terms)}"] if terms else []
+
 
 def format_votes(
     suffix: str, title: str, question: BallotQuestion, choices: Sequence[Any], *, for_script: bool = False
@@ -69,7 +92,7 @@ def _format_blt(title: str, question: BallotQuestion, choices: Sequence[Any]) ->
     for count, tiers in _group_choices(choices):
         lines.append(" ".join([str(count), *("=".join(str(option + 1) for option in tier) for tier in tiers), "0"]))
     quoted = ['"' + " ".join(text.split()).replace('"', "'") + '"' for text in (*question.options, title)]
-    return "\n".join([*lines, "0", *quoted, ""])
+    return "\n".join([*lines, "0", *quoted, *_format_unsaved_terms(question), ""])
 
 
 def _format_abif(title: str, question: BallotQuestion, choices: Sequence[Any]) -> str:
@@ -92,7 +115,7 @@ def _format_abif(title: str, question: BallotQuestion, choices: Sequence[Any]) -
             ratings = _list_marks(kind, choice).items()
             vote = ",".join(f"o{option + 1}/{rating}" for option, rating in ratings)
         lines.append(f"{count}:{vote}")
-    return "\n".join([*lines, ""])
+    return "\n".join([*lines, *_format_unsaved_terms(question), ""])
 
 
 def _format_csv(title: str, question: BallotQuestion, choices: Sequence[Any]) -> str:
@@ -108,7 +131,7 @@ def _format_csv(title: str, question: BallotQuestion, choices: Sequence[Any]) ->
         cells = _list_marks(kind, choice)
         if kind == "approvals":
             cells = dict.fromkeys(cells, "yes")
-        rows.append([cells.get(option, "") for option in range(option_count)])
+        rows.append([cells.get(option, "" if cells else _BLANK) for option in range(option_count)])
     return write_csv(rows).decode()
 
 

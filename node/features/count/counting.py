@@ -145,6 +145,16 @@ def _sort_ids(ids: list[int | str]) -> list[PlainData]:
     return [*numbers, *sorted(id for id in ids if isinstance(id, str))]
 
 
+def check_countable(rule: CountingRule) -> None:
+    """Raise `Refused` for a rule for yes or no, which needs more than any file of votes has."""
+    if rule.answers:
+        raise Refused(
+            "count.form",
+            f"{rule.name} needs answers to one question and the number of people who could vote, which a file of votes "
+            "lacks. To check such a vote in Folkmoot, save its certificate: moot certificate get BALLOT",
+        )
+
+
 def count_file(
     file: ElectionFile, rule: CountingRule, *, name: str = "", seats: int | None = None, all_ties: bool = False
 ) -> CountedElection:
@@ -156,6 +166,7 @@ def count_file(
     seats: the number of winners, which overrides the number in the file.
     all_ties: whether to compute every possible outcome of ties.
     """
+    check_countable(rule)
     election = next((election for election in file.elections if isinstance(election, rule.takes)), None)
     as_committee = False
     if election is None and rule.takes is BudgetElection:
@@ -171,7 +182,8 @@ def count_file(
     if election is None:
         raise Refused(
             "count.form",
-            f"{rule.name} needs {_describe_needed_votes(rule)}; this file has {join_names(_list_forms(file), 'and')}.",
+            f"{rule.name} needs {_describe_needed_votes(rule)}; this file has {join_names(_list_forms(file), 'and')}."
+            f"{_suggest_reading(file, rule)}",
         )
     if file.in_words and rule.name.startswith("score/"):
         raise Refused(
@@ -281,7 +293,12 @@ def _set_seats(election: Election, file: ElectionFile, rule: CountingRule, seats
     assert isinstance(election, RankedElection | ApprovalElection | ScoreElection)
     wanted = seats if seats is not None else file.seats
     if wanted is None:
-        if rule.name.startswith(("stv-", "equal-shares-")):
+        if rule.takes is BudgetElection:
+            raise Refused(
+                "count.seats",
+                "The file has no costs and no budget. To share out money, use a Pabulib file (.pb). To elect a committee, add --seats N.",
+            )
+        if rule.name.startswith("stv-"):
             raise Refused("count.seats", "The file does not specify the number of seats, so add --seats N.")
         wanted = 1
     standing = len(election.standing) if isinstance(election, RankedElection) else len(election.candidates)
@@ -294,7 +311,14 @@ def _describe_needed_votes(rule: CountingRule) -> str:
     if rule.takes in _FORM_NAMES:
         form = _FORM_NAMES[rule.takes]
         return f"{form} (or approvals)" if rule.takes is BudgetElection else form
-    return "answers to one question" if rule.answers else "a list of people to draw from"
+    return "a list of people to draw from"
+
+
+def _suggest_reading(file: ElectionFile, rule: CountingRule) -> str:
+    """Return a sentence for a table whose numbers 1, 2, 3 were taken for places, but may be grades. Otherwise none."""
+    if file.format == "table" and rule.takes is ScoreElection:
+        return " If it has numbers of which the highest is the best, add --ballots grades."
+    return ""
 
 
 def _list_forms(file: ElectionFile) -> list[str]:

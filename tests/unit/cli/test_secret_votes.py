@@ -85,7 +85,9 @@ def test_a_secret_vote_is_enabled_cast_verified_and_exported(hall: Hall, tmp_pat
 
     for suffix, expected in ((".blt", "2 1 2 0"), (".abif", "2:o1>o2"), (".csv", "Oak,Elm")):
         file = tmp_path / f"tree{suffix}"
-        assert "Saved 3 votes in" in hall.look("ballot", "votes", "Which tree?", str(file)).out
+        saved = hall.look("ballot", "votes", "Which tree?", str(file))
+        assert "Saved 3 votes in" in saved.out
+        assert "To count them again: moot count" in saved.err
         assert expected in file.read_text().splitlines()
     recount = hall.look("count", str(tmp_path / "tree.blt"), "--rule", "schulze-winning", "--json").json
     assert recount["elected"] == [0]

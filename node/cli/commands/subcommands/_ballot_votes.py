@@ -5,12 +5,13 @@ from pathlib import Path
 
 import click
 
+from node.cli.actions import hooks
 from node.cli.actions.ballots.ballots import format_status, pick_ballot, quoted_title
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import pluralize
+from node.cli.terminal.formatting import pluralize, print_notes
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
 from node.cli.terminal.selection import pick_council
 from node.errors import Refused
@@ -26,7 +27,8 @@ from protocol.tellers.question_fields import BallotQuestion
 def votes(caller: CommandContext, ballot: str, file: str) -> None:
     """After a vote has ended, save its answers in a file. The voters' names are left out.
 
-    You can count the saved answers again with `moot count`.
+    The command then tells you how to count them again with `moot count`, or what the file lacks for that. Yes-or-no
+    votes, budgets and votes with further settings can only be checked with their certificate.
 
     At a terminal, a .csv file begins with the byte order mark that Excel needs for letters such as ü. In a pipe or with
     --json, it has none.
@@ -68,7 +70,11 @@ def votes(caller: CommandContext, ballot: str, file: str) -> None:
     check_new_file(file)
     is_script = not (is_at_terminal(caller) and sys.stdout.isatty())
     write_file(file, format_votes(suffix, answer.title or "", question, choices, for_script=is_script).encode())
-    return caller.print_answer(
+    caller.print_answer(
         {"ballot": answer.ballot, "file": file, "votes": len(choices)},
         f"Saved {pluralize(len(choices), 'vote')} in {file}, without names.",
     )
+    result = answer.result
+    assert result.result is not None, "a decided vote has a count"
+    for describe_recount in hooks.describe_recount.functions:
+        print_notes(describe_recount(file, question, result.result, result.voted, bool(result.classes)))

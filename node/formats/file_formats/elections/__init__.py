@@ -48,6 +48,7 @@ SUFFIXES = (
 )
 """The file extensions that can be read."""
 
+_UNSAVED_TERMS = re.compile(r"# This file lacks: ([a-z, ]{1,200})")
 _TABLE_OPTIONS_ERROR = "--question and --ballots are only for spreadsheets. Leave them out."
 
 
@@ -80,7 +81,18 @@ def read_election(path: Path, *, question: str | None = None, ballots: BallotKin
         raise Malformed("file.options", _TABLE_OPTIONS_ERROR)
     else:
         file = _read_text_format(suffix, lines)
-    return replace(file, notes=(*notes, *file.notes))
+    return replace(file, notes=(*notes, *file.notes, *_note_unsaved_terms(lines)))
+
+
+def _note_unsaved_terms(lines: list[str]) -> list[str]:
+    """Repeat the comment at the end of a file in which `moot ballot votes` says what it could not save."""
+    last = next((line.strip() for line in reversed(lines) if line.strip()), "")
+    if (match := _UNSAVED_TERMS.fullmatch(last)) is None:
+        return []
+    return [
+        f"This file lacks settings of its vote: {match[1]}. So this count can have another result than the vote. To "
+        "check the vote, ask for its certificate."
+    ]
 
 
 def _read_text_format(suffix: str, lines: list[str]) -> ElectionFile:
