@@ -19,6 +19,7 @@ from ..election_file import ElectionFile
 from .cell_marks import BallotKind, BallotRow, TableBallots
 from .column_groups import is_weight_heading
 from .date_polls import merge_date_headings
+from .metadata_columns import is_about_the_voter
 from .questions import MAX_SHOWN, TableQuestion, add_named_column, choose_question, list_questions
 from .result_tables import check_not_report, check_not_tally
 from .row_per_candidate import group_by_voter
@@ -249,11 +250,12 @@ def _describe_columns(headings: list[str], columns: list[int], weight_column: in
     weights = (
         f", as many ballots as '{shorten_text(headings[weight_column])}' says" if weight_column is not None else ""
     )
-    ignored = [
-        shorten_text(text)
-        for column, text in enumerate(headings)
-        if text and column not in columns and column != weight_column
+    unread = [
+        text for column, text in enumerate(headings) if text and column not in columns and column != weight_column
     ]
+    if len(unread) > MAX_SHOWN:
+        unread.sort(key=is_about_the_voter)  # A survey's own columns must not hide another question.
+    ignored = [*map(shorten_text, unread)]
     more = f" and {len(ignored) - MAX_SHOWN} more" if len(ignored) > MAX_SHOWN else ""
     rest = f" Not read: {', '.join(ignored[:MAX_SHOWN])}{more}." if ignored else ""
     return f"Read as {ballots.read_as} from {where}{weights}.{rest}"

@@ -72,3 +72,9 @@ def test_ticks_under_a_usual_heading_stop_the_count_among_candidates_and_get_a_n
 def test_a_few_ascending_grades_do_not_number_the_rows() -> None:
     text = "\n".join(["Yew,Oak,Ash", *(f"{grade},5,0" for grade in range(6)), *[",0,4"] * 7])
     assert read_text_table(text).elections[0].candidates == ("Yew", "Oak", "Ash")
+
+
+def test_a_question_that_was_not_counted_is_named_before_the_columns_about_the_voter() -> None:
+    about = "Respondent ID,Collector ID,Start Date,End Date,IP Address,First Name,Last Name"
+    text = f"{about},Buy?,,Urgent?\n,,,,,,,Oven,Ramp,Response\n71,,,,,,,Oven,,Oven\n72,,,,,,,,Ramp,Ramp"
+    assert "Not read: Urgent?, Respondent ID" in read_text_table(text).notes[0]
