@@ -140,7 +140,7 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
         return show_motion_status(signer, sign_in_favour(signer, delegates, (), params["reason"]), params)
     addresses = "" if invitation is None else " Its nodes will use these addresses from now on."
     has_seat = any(known.council == parent and known.seat is not None for known in parents)
-    state = "already belongs to" if has_seat or not is_read_at_terminal() else "has already decided to join"
+    state = "already belongs to" if has_seat else "has already decided to join"
     print_lines(f"{clean_text(signer.council.name)} {state} {clean_text(mandate.parent_name)}.{addresses}")
     return print_lines(describe_next_step(signer, parent))
 
