@@ -29,7 +29,9 @@ from node.views.queries.ballots.strongly_affected import map_unseen_annotations
 from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer, find_vote_fate
 from node.views.queries.ballots.vote_obstacles import find_vote_obstacle
 from node.views.queries.ballots.votes import map_own_votes
+from node.views.queries.federation.advice_at_risk import compute_last_day, find_advice_risk
 from node.views.queries.federation.answer_ballots import is_part_of_question
+from node.views.queries.federation.home_votes import describe_overrun, find_end_above
 from node.views.queries.federation.tier_ballots import find_original_question
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
@@ -49,6 +51,7 @@ _DELEGATE_CHANGED: Final = gettext_noop(
     "You have taken over from %(words)s, so their vote no longer counts. You can vote %(until)s."
 )
 _BARRED: Final = gettext_noop("You may not vote on this. Choose “Abstain” to count as present.")
+_TOO_LATE: Final = gettext_noop("You can vote %(until)s. %(words)s")
 
 
 def list_allowed_openers(council: Council) -> MemberSet:
@@ -70,7 +73,8 @@ def build_vote_requests(
     """Map the voters from whom an open ballot still needs something to the request that they see.
 
     They are asked to vote, to vote again because their last answer may not count, or to check their vote because they
-    cast it before they could read that the question strongly affects someone.
+    cast it before they could read that the question strongly affects someone. On the last day, a delegate is also asked
+    to vote again if her members' advice has changed since, and differs from her vote.
     """
     return {
         who: status.ask
@@ -100,6 +104,16 @@ def _ask_again(facts: BallotFacts, who: Membership, casts: list[CastVote]) -> Ac
     if last is None or needs_note(last):
         return None
     return ActionRequest("vote-again", [who], words=describe_last_answer(facts, last))
+
+
+def _ask_after_new_advice(facts: BallotFacts, who: Membership) -> ActionRequest | None:
+    """Return the request for a delegate whose vote her members' later answers have overtaken, if their log is here."""
+    home = facts.service.councils.get(facts.roll[who].person)
+    risk = None if home is None else find_advice_risk(facts.service, home, facts.ballot)
+    if risk is None or risk.state != "overtaken":
+        return None
+    page = f"b/{format_operation_id(facts.ballot.id)}/again"  # She can also send the same vote there.
+    return ActionRequest("vote-again", [who], words=risk.totals.summary, page=page)
 
 
 def _list_proxy_requests(facts: BallotFacts) -> Iterator[ActionRequest]:
@@ -142,6 +156,8 @@ def _get_voter_statuses(facts: BallotFacts, *voters: bytes) -> dict[bytes, _Vote
                 statuses[who] = _VoterStatus(again)
             elif position.is_asked:
                 statuses[who] = _VoterStatus(ActionRequest("vote", [who]))
+            elif again := _ask_after_new_advice(facts, who):
+                statuses[who] = _VoterStatus(again)
             else:
                 statuses[who] = _VoterStatus(None, bool(casts) and position.can_choose)
             continue
@@ -190,6 +206,8 @@ def _build_open_item(snapshot: CouncilSnapshot, ballot: Ballot, title: str | Non
     time = signed_at(service, council, ballot.id)
     asked = ballot.roll.keys() & snapshot.members
     facts = BallotFacts(service, council, ballot)
+    if council.head.seats:
+        snapshot.has_passed(compute_last_day(until))  # Delegates may be asked again from then on.
     voters = _get_voter_statuses(facts, *asked)
     proxies = list(_list_proxy_requests(facts))
     reminders = list(_list_proxy_reminders(snapshot, ballot))
@@ -198,7 +216,7 @@ def _build_open_item(snapshot: CouncilSnapshot, ballot: Ballot, title: str | Non
     others = [request for who, request in requests.items() if request != ActionRequest("vote", [who])]
     dated_requests = tuple(
         request._replace(time=time, by=ballot.opener if request.by is None else request.by)
-        for request in (*proxies, ActionRequest("vote", first_time_voters), *others, *reminders)
+        for request in (*proxies, _ask_to_vote(snapshot, ballot, first_time_voters, until), *others, *reminders)
     )
     answer_format: str | None = None
     if not ballot.secret:
@@ -217,6 +235,16 @@ def _build_open_item(snapshot: CouncilSnapshot, ballot: Ballot, title: str | Non
         warning=describe_reversal(council, ballot, snapshot.names.language),
         how=answer_format,
     )
+
+
+def _ask_to_vote(snapshot: CouncilSnapshot, ballot: Ballot, voters: list[bytes], until: int) -> ActionRequest:
+    """Return the usual request, which also says so if the ballot ends too late for the vote above that it answers."""
+    end_above = find_end_above(snapshot.service, ballot.body, until)
+    if end_above is None:
+        return ActionRequest("vote", voters)
+    snapshot.has_vote_ended(end_above)
+    words = describe_overrun(snapshot.service, snapshot.names, ballot.body, until)
+    return ActionRequest("vote", voters, words=words, says=_TOO_LATE)
 
 
 def _is_unused_by_others(ballot: Ballot) -> bool:

@@ -12,9 +12,9 @@ from node.views.messages.discussion.current_text import find_current_text
 from node.views.messages.motions.motions import describe_motion
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import capitalize
-from node.views.pending.answer_warnings import list_answer_warnings
 from node.views.pending.feature import ActionRequest, AnswerNote, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.views.pending.notice_expiry import NoticeExpiry
+from node.views.pending.unfollowed_advice import list_advice_notes
 from node.views.pending.vote_notes import list_vote_notes
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import find_ballot_title
@@ -94,7 +94,7 @@ def list_assent_notes(service: CouncilSource, council: Council, me: bytes) -> li
             command=f"moot show {note.id}",
             section="news",
         )
-        for note in (*_list_notes(snapshot), *ended, *list_answer_warnings(snapshot))
+        for note in (*_list_notes(snapshot), *ended, *list_advice_notes(snapshot))
     ]
 
 

@@ -114,3 +114,5 @@ class AskedItem(_Heading, frozen=True):
     """What keeps this commune's answer from counting two tiers up, and what helps; null if nothing is known to."""
     other_votes: list[_Id] = field(default_factory=list)
     """The middle tier's ballots that `obstacle` is about."""
+    deciding_votes: list[_Id] = field(default_factory=list)
+    """This council's running ballots that could decide its answer, and in which members' answers do not count."""

@@ -74,6 +74,13 @@ class Surveyed:
         return on_a_node(folder, [self.above, self.mill], ask)
 
 
+def test_an_answer_still_counts_after_the_survey_has_ended(tmp_path):
+    survey = Surveyed()
+    survey.mill.clock = survey.above.clock = survey.above.clock + 15 * DAY_MS
+    survey.send(survey.answer())
+    assert survey.read(tmp_path)[0] == ALL_SAY_NO
+
+
 def test_a_communes_former_teller_cannot_answer_for_it(tmp_path):
     survey = Surveyed(has_handed_over=True)
     true = survey.answer()

@@ -1,10 +1,11 @@
 """Find and print a question or proposal of a council above, and the arguments that communes passed on."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
 from node.cli.actions.answer_hints import is_action_offered, is_answer_offered, suggest_answer
 from node.cli.actions.discussion.comment_output import show_comment
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
+from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.endorsement_output import list_relay_notes
 from node.cli.actions.federation.question_progress import fetch_progress, show_answers, show_stages
@@ -21,7 +22,6 @@ from node.views.schemas import Resolved
 from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.news import DecidedAnswer
-from node.views.schemas.pending import TurnAnswer
 
 
 def find_asked(client: Client, council: str, query: str) -> AskedItem | None:
@@ -98,6 +98,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     if client and not endorsement:
         print_lines(format_totals(fetch_totals(client, council, answer.id)))
     _show_obstacle(answer, council)
+    print_lines(describe_deciding_votes(answer, council))
     if client and answer.instruction:
         show_instruction_reason(client, council, answer.id)
     if client and answer.asks:
@@ -123,17 +124,6 @@ def _show_obstacle(answer: AskedItem, council: str) -> None:
         print_lines(["", one_line(answer.obstacle, 2000)])
     for id in answer.other_votes:
         print_lines(f"To see that vote: moot show {short_id(id)} -c {short_id(council)}")
-
-
-def show_answer_warnings(client: Client, council: str, members: Iterable[str]) -> None:
-    """Warn on standard error where the answers of these memberships to a question from above may not count."""
-    warnings = {
-        f"'{one_line(turn.title or short_id(turn.id), 200)}': {one_line(turn.words or '', 2000)}"
-        for member in members
-        for turn in client.get(f"/v1/councils/{council}/turns", list[TurnAnswer], membership=member, notes="true")
-        if turn.kind == "assent-note" and turn.page == f"question/{turn.id}"
-    }
-    print_notes(sorted(warnings))
 
 
 def name_decision_command(decision: DecidedAnswer) -> str:

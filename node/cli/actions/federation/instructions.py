@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from msgspec.structs import replace
 
 from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
+from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.endorsement_output import format_answer_time
 from node.cli.actions.motions.motions import confirm_and_sign, fetch_motion_status, show_motion_status
 from node.cli.actions.motions.sole_decisions import explain_missing_say
@@ -187,3 +188,4 @@ def show_parent_question(signer: Signer, mandate: MandateAnswer, ballot: BallotA
     show_ballot_texts(ballot)
     for number, option in enumerate(format_options(ballot), 1):
         print_lines(f"  {number:>3}. {option}")
+    print_notes(describe_deciding_votes(item, signer.council.council))

@@ -11,6 +11,7 @@ from node.views.queries.ballots.acceptance_time import find_acceptance_time
 from node.views.queries.ballots.handovers import list_handover_warnings
 from node.views.queries.ballots.proxies import find_present_member
 from node.views.queries.ballots.withdrawn_subjects import find_withdrawn_subject
+from node.views.queries.federation.home_votes import describe_late_vote
 from node.views.queries.federation.mandate_renewal import list_former_keys, list_lost_mandates
 from node.views.queries.federation.mandates import MANDATE_WARNING_MS, get_delegate_name
 from protocol.codec import decode
@@ -36,6 +37,8 @@ def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballo
     warnings = [describe_reversal(council, ballot, language), _describe_withdrawal(council, ballot, language)]
     effect = read_effect(ballot.body.effect)
     warnings += list_handover_warnings(service, council, ballot.body, language)
+    if isinstance(effect, Instruct):
+        warnings.append(describe_late_vote(service, council, ballot))
     if isinstance(effect, Elect):
         warnings.append(_describe_departed(service, council, effect, language))
     if isinstance(effect, Mandated | ElectDelegates):

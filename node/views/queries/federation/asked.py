@@ -39,6 +39,7 @@ from node.views.queries.federation.endorsements import get_endorsement
 from node.views.queries.federation.federation_questions import list_open_texts
 from node.views.queries.federation.foreign_debates import SubjectReader
 from node.views.queries.federation.helper_ballots import is_helper_ballot
+from node.views.queries.federation.home_votes import list_deciding_votes
 from node.views.queries.federation.instructions import own_instruction
 from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.seats import find_seat
@@ -89,8 +90,10 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
     force = None if window is None else build_answer_force(service, home, window)
     tier = find_tier_question(service, home, parse_operation_id(answer.id))
     obstacle, other_votes = ("", []) if tier is None else describe_obstacle(tier, home)
+    deciding = [] if window is None else list_deciding_votes(service, home, window)
     return replace(
         answer,
+        deciding_votes=[format_operation_id(one.id) for one in deciding],
         obstacle=obstacle or None,
         other_votes=[one.id for one in other_votes],
         binds=None if force is None else describe_answer_force(force, names.language),
