@@ -19,7 +19,6 @@ from node.cli.actions.motions.sole_decisions import moves_or_decides_alone
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.single_points import show_single_points
 from node.cli.actions.tellers.stays_on import save_stays_on, stays_on_option, suggest_stays_on
-from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.common_options import in_council, term_options
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, print_json, print_lines, print_notes
