@@ -60,7 +60,7 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
             expect(page.locator("#our-answer", has_text="You said")).to_have_count(0)
             no.click()
             expect(page.locator("#our-answer")).to_contain_text("You said no")
-            expect(page.locator("#signed > span")).to_contain_text("You agreed: Answer “No” to “")
+            expect(page.locator("#signed details > span")).to_contain_text("You agreed: Answer “No” to “")
         neighbour = phones.of(mill.people[2], council="Mill")
         neighbour.goto(place)
         card = neighbour.locator(f"#i{format_operation_id(other)[-16:]}")

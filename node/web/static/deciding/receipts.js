@@ -16,6 +16,8 @@ const receipt = create("section", { id: "signed", className: "screen", ariaLive:
 let headers = [];
 // The ids of the elements around the form that was pressed, from the inside out. None if the page was at its top.
 let surroundings = [];
+// The id of the item on the home page whose button was pressed.
+let card = null;
 
 // The title leads to the page on which a vote can be changed or an agreement withdrawn.
 function createEntry(council, { verb, title, details, page, text }) {
@@ -23,6 +25,13 @@ function createEntry(council, { verb, title, details, page, text }) {
   const unfold = ({ currentTarget }) => currentTarget.replaceWith(createLine(text, "said"));
   const button = text ? create("button", { className: "plain", onclick: unfold }, gettext("Read the text")) : "";
   return create("span", {}, create("b", {}, verb), " ", link, details, " ", button);
+}
+
+// Whether this is the page of the item, or the item's card was pressed. A faulty page that signs for another item is
+// then still given away by an open receipt.
+function isConfirmedHere({ answers }) {
+  const id = answers && operationText(answers);
+  return Boolean(id) && (location.pathname.split("/").includes(id) || card === id);
 }
 
 // One press can sign in several councils, as an absence does.
@@ -33,9 +42,11 @@ async function createEntries(signed) {
     byCouncil.set(council, [...byCouncil.get(council) ?? [], { id: hex(await hash(unhex(header))), author, kind, body }]);
   }
   for (const [council, operations] of byCouncil) {
-    for (const line of await describePress(recordsOf(council), operations)) entries.set(line.title ? line : line.verb, createEntry(council, line));
+    for (const line of await describePress(recordsOf(council), operations)) entries.set(line.title ? line : line.verb, { council, line });
   }
-  return entries.values();
+  const list = (isFolded) => [...entries.values()].filter(({ line }) => isConfirmedHere(line) === isFolded).map(({ council, line }) => createEntry(council, line));
+  const folded = list(true), summary = create("summary", {}, gettext("Signed on this phone"));
+  return [...list(false), folded.length ? create("details", { className: "fold" }, summary, ...folded) : ""];
 }
 
 // Put the receipt above the page. If the reader has scrolled away from there, put it below the part that was pressed.
@@ -71,11 +82,12 @@ addEventListener("accepted", ({ detail }) => {
   if (!headers.length && receipt.isConnected) change(() => receipt.remove());
   if (!headers.length) receipt.replaceChildren();
   headers = [...headers, ...signed.map(hex)];
-  store(() => ({ member, headers, time: Date.now() }));
+  store(() => ({ member, headers, card, time: Date.now() }));
   draw();
 });
 addEventListener("submit", ({ target }) => {
   [headers, surroundings] = [[], []];
+  card = target.closest("[data-item]")?.dataset.item;
   if (scrollY < 16) return;  // px
   for (let part = target; (part = part.parentElement.closest("#main [id]")); ) surroundings.push(part.id);
 }, true);
@@ -93,7 +105,7 @@ document.addEventListener("renewed", () => {
 store((stored) => {
   const isReload = performance.getEntriesByType("navigation")[0]?.type === "reload";
   if (!stored || stored.member !== member || Date.now() - stored.time > MAX_AGE_MS || (stored.hasArrived && !isReload)) return null;
-  ({ headers } = stored);
+  ({ headers, card } = stored);
   return { ...stored, hasArrived: true };
 });
 if (headers.length) draw();

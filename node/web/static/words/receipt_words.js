@@ -8,23 +8,30 @@ import { isSame, readText } from "../proofs/proof_signatures.js";
 import { nameMember } from "./signed_names.js";
 
 // Each of these returns an entry: its `verb`, and optionally a `title`, further `sentences`, the `page` on which it can
-// be undone, and a `text` to unfold. Of the entries with one `key`, the last is shown.
+// be undone, and a `text` to unfold. Of the entries with one `key`, the last is shown. `answers` is the id of a text or
+// question whose own page confirms all that the entry says. An entry with other effects, or with a warning, has none.
+const isPlainText = (effect, { isReadable }) => effect.kind === "adopt" && !effect.matter && isReadable;
+
 async function describeMotion(verb, records, operation) {
-  const effect = await findEffect(records, operation), { title, rows } = await records.describeEffect(effect), sentences = listRowSentences(rows);
+  const effect = await findEffect(records, operation), wording = await records.describeEffect(effect);
+  const { title, rows } = wording, sentences = listRowSentences(rows);
   if (effect.kind !== "adopt") {
     const key = [verb, title, sentences, effect.request, effect.membership, effect.application].join();  // namesakes read alike
-    return { verb, title, sentences, effect, key, page: `m/${operationText(operation.body.motion ?? unhex(operation.id))}` };
+    const answers = effect.kind === "instruct" && wording.isReadable ? effect.ballot : null;
+    return { verb, title, sentences, effect, key, answers, page: `m/${operationText(operation.body.motion ?? unhex(operation.id))}` };
   }
   // The versions of a text usually share their title. One press agrees to all that also have the same words.
   const version = await records.find(effect.version), text = readText(version, version.body.text);
   const key = JSON.stringify([verb, title, effect.matter || "", text ?? version.id]);
-  return { verb, title, sentences, text, key, page: `p/${operationText(effect.proposal)}?text=${operationText(effect.version)}` };
+  const answers = isPlainText(effect, wording) ? effect.proposal : null;
+  return { verb, title, sentences, text, key, answers, page: `p/${operationText(effect.proposal)}?text=${operationText(effect.version)}` };
 }
 
 async function describeBallot(verb, records, id) {
   const { effect, question } = (await records.find(id)).body, wording = effect && (await records.describeEffect(effect, question));
   const sentences = wording ? listRowSentences([{ label: gettext("This vote decides"), after: wording.title }, ...wording.rows]) : [];
-  return { verb, title: await readTitle(records, id), sentences, page: `b/${operationText(id)}` };
+  const answers = !effect || isPlainText(effect, wording) ? id : null;
+  return { verb, title: await readTitle(records, id), sentences, answers, page: `b/${operationText(id)}` };
 }
 
 // Return the instruction of a middle tier's ballot on one answer (tier_answers.js), or null for other ballots.
@@ -40,7 +47,7 @@ async function describeCast(records, { author, body }) {
   if (effect) return { verb: gettext("You agreed:"), title: (await records.describeEffect(effect)).title, effect, page: `question/${operationText(effect.ballot)}` };
   const entry = await describeBallot(answer ? gettext("You voted “%(answer)s”:", { answer }) : gettext("You voted:"), records, ballot);
   if (body.for) entry.sentences.unshift(gettext("By proxy, for %(name)s.", { name: await nameMember(body.for, records) }));
-  return { ...entry, key: hex(ballot) + hex(body.for ?? author) };
+  return { ...entry, answers: body.for ? null : entry.answers, key: hex(ballot) + hex(body.for ?? author) };
 }
 
 // Return the instruction that a parent's ballot asks us to confirm.
@@ -60,7 +67,8 @@ async function describeAgreement(records, operation) {
   return wording ? { ...entry, verb: choice === "yes" ? entry.verb : gettext("You rejected:"), title: wording.title } : entry;
 }
 
-const describeOpening = (records, { id }) => describeBallot(gettext("You started a vote:"), records, unhex(id));
+const describeOpening = async (records, { id }) => ({ ...(await describeBallot(gettext("You started a vote:"), records, unhex(id))), answers: null });
+const describeWithdrawal = async (records, { body }) => ({ ...(await describeMotion(gettext("You withdrew your agreement:"), records, await records.find(body.assent))), answers: null });
 const describeSeatRecords = async (records, { id, body }) => ({ verb: gettext("You passed on a commune’s records:"), title: await nameMember(body.seat ?? unhex(id), records) });
 const saying = (verb) => () => ({ verb });
 const naming = (verb, field) => async (records, { body }) => ({ verb, title: await readTitle(records, body[field]) });
@@ -70,7 +78,7 @@ export const RECEIPTS = new Map(Object.entries({
   "proxy.cast": describeCast,
   "motion.move": describeAgreement,
   "motion.assent": describeAgreement,
-  "motion.withdraw": async (records, { body }) => describeMotion(gettext("You withdrew your agreement:"), records, await records.find(body.assent)),
+  "motion.withdraw": describeWithdrawal,
   "ballot.open": describeOpening,
   "assembly.open": describeOpening,
   "assembly.call": saying(gettext("You called an assembly.")),
@@ -139,7 +147,7 @@ async function mergeAdmissions(records, entries) {
   for (const entry of admissions.slice(1)) entries.delete(entry);
 }
 
-// Return the lines of a receipt, as {verb, title, details, page, text}. `details` follows the title without a space.
+// Return the lines of a receipt, as {verb, title, details, page, text, answers}. `details` follows the title without a space.
 // operations: {id, author, kind, body} for each, in the order in which they were signed.
 export async function describePress(records, operations) {
   const all = await Promise.all(operations.map((operation) => describeOperation(records, operation)));
@@ -150,5 +158,5 @@ export async function describePress(records, operations) {
     if (main && entries.delete(entry) && !main.sentences.includes(sentence)) main.sentences.push(sentence);
   }
   await mergeAdmissions(records, entries).catch(() => null);  // each then keeps its own line
-  return [...entries].map(({ verb, title = "", sentences, page, text }) => ({ verb, title, details: joinSentences(title, sentences).slice(title.length), page, text }));
+  return [...entries].map(({ verb, title = "", sentences, page, text, answers }) => ({ verb, title, details: joinSentences(title, sentences).slice(title.length), page, text, answers }));
 }
