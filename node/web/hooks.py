@@ -74,6 +74,7 @@ class Beginning(NamedTuple):
     page: the path that it opens, relative to the council's address.
     act, data: for an entry that acts on a single press, the name of the script function to call and its data, as in a
         form's `data-act`.
+    icon: the name of one of the drawings in `macros.html`.
     """
 
     place: int
@@ -82,6 +83,7 @@ class Beginning(NamedTuple):
     hint: str = ""
     act: str = ""
     data: Mapping[str, object] = {}
+    icon: str = "tools"
 
 
 class AnswerForm(NamedTuple):

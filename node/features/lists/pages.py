@@ -75,7 +75,9 @@ def list_beginnings(visit: Visit) -> Iterator[Beginning]:
     """Yield what lists add to the menu behind the button "New": adding to the shopping list, once it is in use."""
     gettext = get_reader(visit).language.gettext
     if any(item.added.to == "shopping" for item in visit.council.lists.all()):
-        yield Beginning(6, "list/shopping", gettext("We need something"), gettext("For the shopping list"))
+        yield Beginning(
+            6, "list/shopping", gettext("We need something"), gettext("For the shopping list"), icon="basket"
+        )
 
 
 ROUTES = hooks.page_routes.provide([show_list_templates, show_list])

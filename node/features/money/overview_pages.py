@@ -62,7 +62,7 @@ def list_beginnings(visit: Visit) -> Iterator[Beginning]:
     debts = group_debts_by_currency(visit.council)
     if len(visit.council.head.members) == 1 or not _is_used(visit):
         return
-    yield Beginning(5, "money#several", language.gettext("I paid for something"))
+    yield Beginning(5, "money#several", language.gettext("I paid for something"), icon="money")
     owed = build_money(visit.service, visit.council, visit.names, visit.me, 0, debts).owed if debts else []
     own = [item for item in owed if item.who.membership == reader.me and not item.given]
     if own:
@@ -79,4 +79,4 @@ def list_beginnings(visit: Visit) -> Iterator[Beginning]:
             debt["even"] = largest.even
         amount = language.money(largest.amount, largest.unit)
         label = language.gettext("I paid %(name)s back, %(amount)s", name=largest.whom.name, amount=amount)
-        yield Beginning(8, "money", label, act="payBack", data=debt)
+        yield Beginning(8, "money", label, act="payBack", data=debt, icon="money")

@@ -79,7 +79,7 @@ def list_beginnings(visit: Visit) -> Iterator[Beginning]:
         day = reader.language.format_weekday_date(own[0].day.isoformat(), reader.now)
         label = reader.language.gettext("I can’t do this: %(task)s, %(day)s", task=own[0].task, day=day)
         shift = {"of": format_operation_id(own[0].of), "number": own[0].number}
-        yield Beginning(9, "rota", label, act="askForCover", data=shift)
+        yield Beginning(9, "rota", label, act="askForCover", data=shift, icon="us")
 
 
 @hooks.find_effect_link.implement

@@ -30,9 +30,11 @@ def _list_core_beginnings(visit: Visit) -> Iterator[Beginning]:
     hint = gettext("A rule, or something to do")
     if needed > 1 and not council.head.forming:
         hint = gettext("Decided once %(needed)s of us agree", needed=language.number(needed))
-    yield Beginning(1, "t/new", gettext("Talk about something"), gettext("No deadline, nothing to decide"))
-    yield Beginning(2, "new?what=proposal", gettext("Propose a text"), hint)
-    yield Beginning(3, "new?what=vote", gettext("Vote or elect"), gettext("Decided by a deadline"))
+    yield Beginning(
+        1, "t/new", gettext("Talk about something"), gettext("No deadline, nothing to decide"), icon="proposals"
+    )
+    yield Beginning(2, "new?what=proposal", gettext("Propose a text"), hint, icon="text")
+    yield Beginning(3, "new?what=vote", gettext("Vote or elect"), gettext("Decided by a deadline"), icon="decided")
 
 
 ROUTES = [show_beginnings]
