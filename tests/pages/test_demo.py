@@ -36,6 +36,7 @@ def try_what_the_terminal_suggests(phone: Page) -> None:
     find_topic(phone, "A swing in the yard").click()
     phone.get_by_role("button", name="Yes, I agree").click()
     expect(phone.get_by_text("You agreed, and now it is decided.")).to_be_visible()
+    expect(phone.locator("#deed, #upward")).to_contain_text(["I’ll do it", "Propose to Valley"])
 
     open_tab(phone, "Now")
     phone.locator("#turns summary", has_text="Our stove").click()
@@ -49,6 +50,9 @@ def try_what_the_terminal_suggests(phone: Page) -> None:
     open_tab(phone, "Now")
     phone.locator("#turns .turn[open]").get_by_role("button", name="Yes", exact=True).click()
     answer = "Answer “Yes” to “A ferry for the valley”"
+    expect(phone.locator("#turns [data-answered]")).to_contain_text("We answered: Yes.")
+    assert phone.inner_text("body").count("A ferry for the valley") == 1
+    phone.reload()
     expect(phone.locator("#news")).to_contain_text(answer)
     open_tab(phone, "Decided")
     expect(phone.get_by_role("heading", level=1)).to_have_text("Decided")

@@ -160,7 +160,7 @@ async def test_one_card_asks_until_the_answer_is_also_a_vote(tmp_path):
         )
         asked.run_until(1)
         cards = await read_cards(hall, people[0])
-        assert "Please give it again. Votes so far: 2. It takes 3 to count." in cards
+        assert "Please give it again. Yes No Abstain Votes so far: 2. It takes 3 to count." in cards
         assert cards.count("Valley asks us") == 1
         await press(hall, asked, people[:1], "no")
         for who in people[:3]:

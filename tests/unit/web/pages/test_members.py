@@ -161,8 +161,14 @@ async def test_a_founder_is_asked_to_invite_and_newcomers_are_welcomed_once(tmp_
         assert "Nothing has been decided" not in first  # A federation may have decided something.
         assert "Welcome" not in await hall.page(BEN, **hall.given)  # With the cookies from the first visit.
         await adopt_proposal(hall, world, world.proposal(BEN, "A bench"))
-        assert "<summary>Our latest decisions</summary>" in (page := await hall.page(CLEO))
-        assert 0 < page.find("Welcome, Cleo.") < page.find("A bench") < page.find("<h1>")
+        assert "Our latest decisions" in (page := await hall.page(CLEO))
+        assert (
+            0
+            < page.find("Welcome, Cleo.")
+            < page.find("<h1>")
+            < page.find("Our latest decisions")
+            < page.find("A bench")
+        )
         world.clock += 8 * 86_400_000
         assert "Welcome" not in await hall.page(CLEO)  # Not even on a new phone, eight days later.
 

@@ -106,7 +106,7 @@ async def test_card_has_buttons_only_if_it_shows_the_whole_text(tmp_path, is_lon
     valley.ask(proposal, deadline=valley.world.clock + DAY)
     async with open_hall(tmp_path, valley.below[0], valley) as hall:
         card = read_part(await hall.page(valley.below[0].people[1]), "turns")
-    assert re.search("A toll The valley asks us.*Needs a yes from enough communes.*If 2 of us give the same", card)
+    assert re.search("A toll The valley asks us.*If 2 of us give the same.*Needs a yes from enough communes", card)
     assert ["Carts pay" in card, "Abstain" in card, "Read and answer" not in card] == [not is_long] * 3
 
 
