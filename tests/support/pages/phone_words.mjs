@@ -2,7 +2,7 @@
 import { readSync, writeSync } from "node:fs";
 import { decode } from "./codec.js";
 import { listRowLines } from "./effect_layout.js";
-import { describeEffect } from "./effect_words.js";
+import { describeEffect, findTierEntry } from "./effect_words.js";
 import { hex, unhex } from "./ids.js";
 import { hash } from "./operation.js";
 import { describePress } from "./receipt_words.js";
@@ -32,8 +32,12 @@ async function readHeader(header) {
 }
 
 const [council, presses] = exchange({});
-// A page would load this function as a part.
-const records = { ...recordsOf(council), describeEffect: (effect, question) => describeEffect(effect, records, question) };
+// A page would load these functions as a part.
+const records = {
+  ...recordsOf(council),
+  describeEffect: (effect, question) => describeEffect(effect, records, question),
+  findTierEntry: (entry, entries) => findTierEntry(records, entry, entries),
+};
 for (const headers of presses) {
   const operations = await Promise.all(headers.map(unhex).map(readHeader)), { effect, question } = operations[0].body;
   const wording = effect ? await records.describeEffect(effect, question) : { title: "", rows: [] };

@@ -35,6 +35,9 @@ export const recordsOf = (council) => ({
     const { describeEffect } = await importPart("effect_words").catch(() => Promise.reject(new Away()));
     return describeEffect(effect, this, question);
   },
+  async findTierEntry(entry, entries) {
+    return (await importPart("effect_words")).findTierEntry(this, entry, entries);
+  },
 });
 
 // Return the wording of what a ballot decides, or null. Pages show texts and candidates themselves.

@@ -3,7 +3,7 @@
 import { hex, operationText } from "../base/ids.js";
 import { formatList, gettext, language } from "../base/phone_words.js";
 import { isTickedElection, isTicks } from "../proofs/ticked_elections.js";
-import { insist, readText } from "../proofs/proof_signatures.js";
+import { insist, isSame, readText } from "../proofs/proof_signatures.js";
 import { findMembership, nameMember, shortenKey } from "./signed_names.js";
 
 const recordsOf = (copy) => ({ find: async (id) => (await copy.findOperations([hex(id)]))[0] });
@@ -57,3 +57,9 @@ export function formatChoice({ body }, choice) {
 
 export const readTitle = async (copy, id) => (await findTitle(copy, hex(id)).catch(() => null)) ?? gettext("(the title is missing)");
 export const findEffect = async (copy, { body }) => body.effect ?? (await copy.find(body.motion ?? body.ballot)).body.effect;
+
+// Return the instruction of a middle tier's ballot on one answer (tier_answers.js), or null for other ballots.
+export function readTierEffect({ body: { effect, question } }) {
+  const isWhole = effect?.kind === "instruct" && effect.split?.length === 1 && isSame(effect.split[0].slice(0, 2), [1, 1]);
+  return isWhole && !effect.why && question.rule === "majority-absolute/1" ? effect : null;
+}

@@ -1,8 +1,8 @@
 // Word the receipt for all that one press has signed. Nothing here needs a page.
-// records: as in effect_formats.js, with `findOperations` and `describeEffect(effect, question)`.
+// records: as in effect_formats.js, with `findOperations`, `describeEffect(effect, question)` and `findTierEntry`.
 import { joinSentences, listRowSentences } from "./effect_layout.js";
 import { hex, operationText, unhex } from "../base/ids.js";
-import { findEffect, formatChoice, labelAnswer, readTitle, withShownOptions } from "./operation_words.js";
+import { findEffect, formatChoice, labelAnswer, readTierEffect, readTitle, withShownOptions } from "./operation_words.js";
 import { formatList, gettext } from "../base/phone_words.js";
 import { isSame, readText } from "../proofs/proof_signatures.js";
 import { nameMember } from "./signed_names.js";
@@ -32,12 +32,6 @@ async function describeBallot(verb, records, id) {
   const sentences = wording ? listRowSentences([{ label: gettext("This vote decides"), after: wording.title }, ...wording.rows]) : [];
   const answers = !effect || isPlainText(effect, wording) ? id : null;
   return { verb, title: await readTitle(records, id), sentences, answers, page: `b/${operationText(id)}` };
-}
-
-// Return the instruction of a middle tier's ballot on one answer (tier_answers.js), or null for other ballots.
-function readTierEffect({ body: { effect, question } }) {
-  const isWhole = effect?.kind === "instruct" && effect.split?.length === 1 && isSame(effect.split[0].slice(0, 2), [1, 1]);
-  return isWhole && !effect.why && question.rule === "majority-absolute/1" ? effect : null;
 }
 
 // The header of a sealed vote does not have its answer.
@@ -113,20 +107,6 @@ async function findAnswer(records, ballot, entries) {
   return entries.find(({ operation, effect: own }) => operation.kind !== "motion.withdraw" && own?.kind === "instruct" && isSame([own.parent, own.ballot], [effect.parent, effect.ballot]));
 }
 
-// Do as `findMainEntry` for a step in a middle tier's ballot, or return null. A vote or an instruction there is only a
-// step if it stands for the answer that this press gave to the original question.
-async function findTierEntry(records, { operation: { id, kind, body }, effect: own }, entries) {
-  const isTold = kind.startsWith("motion.") && own?.kind === "instruct" && entries.length > 1;
-  const ballot = isTold ? await records.findForeign(own.ballot) : ["ballot.open", "ballot.cast"].includes(kind) && (await records.find(body.ballot ?? unhex(id)));
-  const effect = ballot && readTierEffect(ballot);
-  if (!effect) return null;
-  const main = entries.find((one) => one.operation.id !== id && one.operation.kind !== "motion.withdraw" && one.effect?.kind === "instruct" && isSame(one.effect.ballot, effect.ballot));
-  const vote = main && isSame(main.effect.split, effect.split) ? "yes" : "no";
-  if (isTold) return isSame(own.split, [[1, 1, vote]]) === (kind === "motion.withdraw") ? [] : [main, gettext("If enough of us agree, this binds our delegate.")];
-  if (kind === "ballot.open") return [main, gettext("You also started the delegates’ vote.")];
-  return body.choice === vote ? [main, gettext("This counts against the other answers.")] : [];
-}
-
 // Return [the entry of which an operation is only a step, the sentence that says so there]. Without such an entry, the
 // operation keeps its own.
 async function findMainEntry(records, { id, kind, body }, entries) {
@@ -153,8 +133,10 @@ export async function describePress(records, operations) {
   const all = await Promise.all(operations.map((operation) => describeOperation(records, operation)));
   const entries = new Set(new Map(all.map((entry) => [entry.key ?? [entry.verb, entry.title, entry.page].join(), entry])).values());
   const readable = () => [...entries].filter(({ isUnread }) => !isUnread);
+  const hasInstruction = all.some(({ effect }) => effect?.kind === "instruct");
   for (const entry of readable()) {
-    const [main, sentence] = (await findTierEntry(records, entry, readable()).catch(() => null)) ?? (await findMainEntry(records, entry.operation, readable()).catch(() => []));  // it then keeps its own line
+    const tierEntry = hasInstruction ? await records.findTierEntry(entry, readable()).catch(() => null) : null;
+    const [main, sentence] = tierEntry ?? (await findMainEntry(records, entry.operation, readable()).catch(() => []));  // it then keeps its own line
     if (main && entries.delete(entry) && !main.sentences.includes(sentence)) main.sentences.push(sentence);
   }
   await mergeAdmissions(records, entries).catch(() => null);  // each then keeps its own line
