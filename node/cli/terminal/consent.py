@@ -8,10 +8,11 @@ import click
 
 from node.cli.terminal.confirmation import confirm, is_at_terminal
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import print_notes
+from node.cli.terminal.formatting import erase_line, print_notes
 from node.cli.terminal.prompts import ask
 from node.cli.terminal.script_detection import is_run_by_script
 from node.errors import Refused
+from node.support.system import discard_typed_input
 
 if TYPE_CHECKING:
     from node.views.schemas.effects import EffectRow
@@ -83,6 +84,11 @@ class Consent:
         if question not in self.answered:
             self.question = question
 
+    def discard_early_answers(self) -> None:
+        """Where one question follows another, drop what was typed before the next one is on the screen."""
+        if self.may_skip:
+            discard_typed_input()
+
     def ask(self) -> None:
         """Ask the pending question, if any. Raise `Refused` if the answer is no.
 
@@ -90,6 +96,7 @@ class Consent:
         """
         if self.question is not None:
             if self.question != _QUESTION or not is_in_script():
+                self.discard_early_answers()
                 confirm([], self.question, refusal="This was not signed." if self.answered else "Nothing was done.")
             self.answered.add(self.question)
             self.question = None
@@ -101,12 +108,20 @@ def get_consent() -> Consent:
     return consent
 
 
-def ask_answer(question: str, advised: str | None = None) -> str:
-    """Ask for a vote. Enter gives the `advised` one. Where questions can be skipped, it raises `Refused` instead."""
-    if not get_consent().may_skip:
-        print_notes([f"Press Enter to vote as advised: {advised}"] if advised else [])
-        return str(ask(question, default=advised, show_default=False))
-    answer: str = ask(f"{question} (Enter skips)", default="", show_default=False)
-    if not answer.strip():
+def ask_answer(question: str, advised: str | None = None, *, is_secret: bool = False) -> str:
+    """Ask for a vote. Enter gives the `advised` one. Where questions can be skipped, it raises `Refused` instead.
+
+    is_secret: whether to erase the answer from the screen, together with the question's last line.
+    """
+    consent = get_consent()
+    consent.discard_early_answers()
+    if consent.may_skip:
+        question += " (Enter skips)"
+    elif advised:
+        print_notes([f"Press Enter to vote as advised: {advised}"])
+    answer: str = ask(question, default="" if consent.may_skip else advised, show_default=False)
+    if is_secret:
+        erase_line(f"{question.splitlines()[-1]}: {answer}")
+    if consent.may_skip and not answer.strip():
         raise Refused("not-sure", "Nothing was done.")
     return answer

@@ -224,10 +224,10 @@ def cast(
         if is_passphrase_piped(caller.passphrase_fd):
             print_notes(f"{text}:")
             choice = read_line(0).decode("utf-8-sig", errors="replace")
+            if answer.secret:
+                erase_line(f"{_PROMPT}: {choice}")
         else:
-            choice = ask_answer(text, advised=offered)
-        if answer.secret:
-            erase_line(f"{_PROMPT}: {choice}")
+            choice = ask_answer(text, advised=offered, is_secret=answer.secret)
     elif answer.secret:
         print_notes(
             "Your shell may have stored your vote. Next time, leave out the choice, and enter it when you are asked."
