@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final, Literal
 from node.cli.actions.federation.start_steps import fetch_pending_start
 from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.terminal.advice import is_read_at_terminal
+from node.cli.terminal.context import CommandContext
 from node.client import Client
 from node.support.system.shell import quote_argument
 from node.views.schemas import CouncilLine, MotionAnswer
@@ -129,6 +130,11 @@ def _pair_joining(client: Client, line: CouncilLine, turns: Sequence[TurnAnswer]
 def fetch_motion(client: Client, turn: TurnAnswer) -> MotionAnswer:
     """Return the motion that a pending item is about."""
     return client.get(f"/v1/councils/{turn.council}/motions/{turn.id}", MotionAnswer)
+
+
+def format_person_option(caller: CommandContext) -> str:
+    """Return the option that names the person in a suggested command. Empty if she is the only one here."""
+    return f" --as {quote_argument(caller.person())}" if len(caller.keystore().names()) > 1 else ""
 
 
 def suggest_walk(client: Client, person: "Person", *, is_shared: bool) -> list[str]:

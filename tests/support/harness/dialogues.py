@@ -27,12 +27,14 @@ class Dialogue(NamedTuple):
     passphrases: int
 
 
-def converse(moot: PreloadedMoot, home: Home, line: str, *replies: Reply, typos: int = 0) -> Dialogue:
+def converse(
+    moot: PreloadedMoot, home: Home, line: str, *replies: Reply, typos: int = 0, columns: int = 2000
+) -> Dialogue:
     """Type the words after `moot`, and give these replies. The command has to ask for exactly as many.
 
-    Passphrases need no reply. typos: how many of them are mistyped at first.
+    Passphrases need no reply. typos: how many of them are mistyped at first. columns: the terminal's width.
     """
-    environment = {**os.environ, "COLUMNS": "2000", "MOOT_HOME": str(home.path), "TERM": "dumb", "NO_COLOR": "1"}
+    environment = {**os.environ, "COLUMNS": str(columns), "MOOT_HOME": str(home.path), "TERM": "dumb", "NO_COLOR": "1"}
     terminal, child = pty.openpty()
     command = moot.begin(shlex.split(line), child, home.path.parent, environment)
     os.close(child)

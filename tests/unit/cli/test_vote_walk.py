@@ -1,13 +1,18 @@
 """Tests of a bare `moot vote`, and of the dialogues that found a council, in a real pseudo-terminal."""
 
+import os
+import pty
 import re
+import subprocess
+import sys
 from functools import partial
 
 import pytest
 
+from node.engine.home import kernel_keyring
 from node.engine.home.keystore import Keystore
 from tests.support.harness.dialogues import CTRL_C, CTRL_D, converse
-from tests.support.nodes.homes import run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.support.nodes.two_computers import SPANS, WAIT, wait_until
 
 pytestmark = pytest.mark.long
@@ -220,3 +225,66 @@ def test_from_the_founding_to_an_approval(home, talk, real_time_moot, tmp_path):
         granted = talk("vote --as ana -c Valley", "y", "")
         assert "You agreed to this: give a seat to Quay." in granted.screen
         assert "You signed for 1 of 2 items." in granted.screen
+
+
+@pytest.mark.skipif(not kernel_keyring.is_supported(), reason="This system cannot keep a key unlocked.")
+def test_locking_a_key_also_locks_it_in_a_running_walk(home, mill, talk):
+    open_votes(mill, "Tea?", "Coffee?", "Milk?")
+    home.sign("--as", "ana", "key", "unlock")
+
+    def lock(screen):
+        assert home.moot("--as", "ana", "key", "lock").code == 0
+        return "yes"
+
+    done = talk("vote --as ana", "yes", "y", lock, "y", "yes", "y")
+    assert (done.code, done.passphrases) == (0, 1)
+
+
+def test_a_secret_answer_is_erased_from_every_row(home, mill, talk):
+    motion = mill("motion", "charter", "--secret-votes", "--json").json["motion"]
+    home.sign("--as", "ana", "assent", motion)
+    home.sign("--as", "cleo", "assent", motion, *WAIT)
+    mill("ballot", "open", "Tea?", "--secret", "--in", "10d", *WAIT)
+    # The row is full only with the words about Enter.
+    done = talk("vote --as ana", "yes".ljust(60), "y", columns=80)
+    assert "You signed for 1 of 1 item." in done.screen
+    assert "\x1b[2A\r\x1b[J" in done.screen
+
+
+def test_an_early_yes_does_not_sign_a_summary_that_came_later(home, mill, talk):
+    (tea,) = open_votes(mill, "Tea?")
+    done = talk("vote --as ana", "yes\ny", "n")
+    assert done.passphrases == 0
+    assert list_choices(home, tea) == []
+
+
+def test_an_early_yes_does_not_let_the_next_applicant_in(home, talk):
+    found_commune(talk, home, "Mill", "ana", "ben", "eve")
+    talk("vote --as ana --wait", "y\ny", "n", "y")
+    assert len(home.moot("admit", "--json").json["requests"]) == 1
+
+
+def test_the_hints_after_a_founding_work_on_a_shared_computer(home, talk):
+    home.person("ana")
+    home.person("ben")
+    assert "let them in: moot vote --as ana" in talk("council found --name Mill --people 3 --as ana", "y").screen
+    home.sign("--as", "ben", "council", "found", "--name", "Barn", "--people", "1")
+    assert "let them in: moot vote --as ben" in talk("federation found Valley --delegate me --as ben", "y").screen
+
+
+def test_a_founding_whose_output_is_piped_offers_nothing(home):
+    home.person("ana")
+    environment = {**os.environ, "MOOT_HOME": str(home.path)}
+    command = [sys.executable, "-m", "cli", "council", "found", "--name", "Mill", "--people", "3"]
+    terminal, child = pty.openpty()
+    with subprocess.Popen(command, stdin=child, stdout=subprocess.PIPE, stderr=child, env=environment) as running:
+        os.close(child)
+        screen = b""
+        while not screen.endswith(b"passphrase: "):
+            screen += os.read(terminal, 4096)
+        os.write(terminal, f"{PASSPHRASE}\n".encode())
+        assert running.stdout.readline() == b"You founded Mill.\n"
+        os.write(terminal, b"y\n")
+        assert b"moot1" not in running.stdout.read()
+    os.close(terminal)
+    assert running.returncode == 0

@@ -8,6 +8,7 @@ import click
 
 from node.cli.actions.motions.charter import size_and_threshold_options
 from node.cli.actions.signing import connect_to_node, unlock_signer
+from node.cli.actions.waiting_items import format_person_option
 from node.cli.commands.subcommands._council_found import found_and_report, founding_options
 from node.cli.commands.subcommands._federation_membership import join
 from node.cli.terminal.consent import is_typed_by_person
@@ -86,7 +87,8 @@ def _propose_joining(caller: CommandContext, home: CouncilLine, name: str, feder
         reason = "" if refused.rule == "not-sure" else f"{refused.message} "
         way = council_argument(client, federation) if is_typed_by_person() else "INVITATION"
         command = f"moot federation join {way} --delegate me -c {council_argument(client, home.council)}"
+        command += format_person_option(caller)
         message = f"{reason}{one_line(name)} is founded, but {one_line(home.name)} still has to apply: {command}"
         raise Refused(refused.rule, message) from refused
     start = "moot vote" if is_typed_by_person() else f"moot federation start -c {council_argument(client, federation)}"
-    print_notes(f"Once the communes have applied, let them in: {start}")
+    print_notes(f"Once the communes have applied, let them in: {start}{format_person_option(caller)}")

@@ -14,7 +14,7 @@ from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.members.request_output import show_requests
 from node.cli.actions.open_questions import OpenQuestion, QuestionFinder
 from node.cli.actions.signing import check_can_sign, connect_to_node, separate_command
-from node.cli.actions.waiting_items import Waiting, WaitingItem, fetch_motion, fetch_waiting
+from node.cli.actions.waiting_items import Waiting, WaitingItem, fetch_motion, fetch_waiting, format_person_option
 from node.cli.terminal.advice import name_council
 from node.cli.terminal.consent import ask_answer, get_consent
 from node.cli.terminal.context import CommandContext
@@ -34,7 +34,6 @@ from node.cli.terminal.selection import is_council_typed, pick_council
 from node.client import Client
 from node.errors import Refused
 from node.support.system import discard_typed_input
-from node.support.system.shell import quote_argument
 from node.views.messages import status
 from node.views.schemas import RequestAnswer
 from node.views.schemas.ballots import BallotAnswer
@@ -87,7 +86,7 @@ class _Walk:
     @property
     def person_option(self) -> str:
         """The option that names the person in a suggested command. Empty if she is the only one here."""
-        return f" --as {quote_argument(self.caller.person())}" if len(self.caller.keystore().names()) > 1 else ""
+        return format_person_option(self.caller)
 
     def offer_items(self) -> Waiting:
         """Offer the items, and return what still waits then."""
@@ -229,7 +228,7 @@ def _admit(client: Client, item: WaitingItem, options: Mapping[str, Any]) -> Non
     if is_founder:
         print_lines("If someone has yet to ask, skip this, and let them in together later.")
     if len(requests) > 1:
-        requests = [one for one in requests if ask_yes_no(f"Let {one_line(one.name)} ({short_id(one.request)}) in?")]
+        requests = [one for one in requests if _ask_to_admit(one)]
     if not requests:
         raise Refused("not-sure", "Nothing was done.")
     click.get_current_context().invoke(admit, who=tuple(one.request for one in requests), **options)
@@ -241,6 +240,11 @@ def _admit(client: Client, item: WaitingItem, options: Mapping[str, Any]) -> Non
                 "Or join one: moot federation join INVITATION --delegate me",
             ]
         )
+
+
+def _ask_to_admit(request: RequestAnswer) -> bool:
+    discard_typed_input()
+    return ask_yes_no(f"Let {one_line(request.name)} ({short_id(request.request)}) in?")
 
 
 def _join(client: Client, item: WaitingItem, options: Mapping[str, Any]) -> None:
