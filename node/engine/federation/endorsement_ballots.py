@@ -227,6 +227,14 @@ def compute_notice(council: Council, subject: bytes, rules: Endorsement) -> int:
     return max(rules.notice, check.stay if check is not None and subject in council.head.stayed else 0)
 
 
+def asks_automatically(council: Council) -> bool:
+    """Return whether a council's tellers open the ballots that ask its member councils."""
+    rules = council.charter.endorsement
+    if rules is None or not council.head.refers:
+        return False
+    return council.charter.behaviour.delegates_only_propose or (rules.notice > 0 and not council.head.forming)
+
+
 class EndorsementBallots(TellerTask[_Question]):
     """Opens the ballots that ask member councils to endorse texts, in the councils in which this node is a teller."""
 
@@ -256,11 +264,7 @@ class EndorsementBallots(TellerTask[_Question]):
 
         The member councils were not asked yet, their votes could not be counted, or they have to be asked again.
         """
-        rules = council.charter.endorsement
-        head = council.head
-        if rules is None or not head.refers:
-            return
-        if (head.forming or not rules.notice) and not council.charter.behaviour.delegates_only_propose:
+        if not asks_automatically(council):
             return
         for question in (*_list_own_questions(council), *self._list_parents_questions(council)):
             effect = None if question.parent_ballot is None else Instruct(*question.parent_ballot)

@@ -171,6 +171,8 @@ class AskedAnswer(Answer, frozen=True):
     """The text that the parent council asks about, and its status."""
     answer_time: AnswerTime | None = None
     """The deadline of this council's members; null if they cannot answer now."""
+    automatic: bool = False
+    """True if the council's tellers ask its member councils, so that no delegate has to."""
 
 
 class PassedAnswer(Answer, frozen=True):

@@ -5,13 +5,13 @@ from typing import TYPE_CHECKING, Any
 
 from node.cli.actions.federation.application_steps import describe_missing_delegate
 from node.cli.actions.federation.delegate_offers import parse_candidates, preview_delegate_offer
-from node.cli.actions.federation.delegate_options import format_delegate_options, suggest_delegate_options
+from node.cli.actions.federation.delegate_options import suggest_delegate_options
 from node.cli.actions.federation.mandates import parse_mandate_end
 from node.cli.actions.federation.seats import describe_own_code, get_seats
 from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.motions.motions import propose_or_assent, show_motion_status, sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer
-from node.cli.terminal.advice import is_read_at_terminal, name_council
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.dry_run import skip_in_dry_run
 from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, print_lines, print_notes
@@ -25,7 +25,6 @@ from node.client.parent_motions import (
 )
 from node.errors import Refused
 from node.support.name_matching import find_by_name
-from node.support.system.shell import quote_argument
 from node.views.schemas import MotionAnswer
 from node.views.schemas.mandates import MandateAnswer
 from protocol.council.operations.seats import Mandated
@@ -118,11 +117,11 @@ def join_parent(signer: Signer, parent: str, delegates: Mandated | None, params:
             "You have not agreed to the delegate yet, because the council has to decide to join first. Type this command again once it has."
         )
     if not signer.caller.as_json:
-        print_notes(_list_steps_to_seat(signer, parent, joining, delegates))
+        print_notes(_list_steps_to_seat(signer, parent, joining))
     return None
 
 
-def _list_steps_to_seat(signer: Signer, parent: str, joining: str, delegates: Mandated) -> list[str]:
+def _list_steps_to_seat(signer: Signer, parent: str, joining: str) -> list[str]:
     """Say what follows a member's agreement to the motion `joining`: the others' agreement, or the council's code."""
     parents = get_seats(signer.client, signer.council.council).parents
     codes = [describe_own_code(one) for one in parents if one.council == parent and one.code]
@@ -131,10 +130,7 @@ def _list_steps_to_seat(signer: Signer, parent: str, joining: str, delegates: Ma
     motion = signer.client.get(f"{signer.path}/motions/{joining}", MotionAnswer)
     if motion.state != "open" or motion.met:
         return ["To follow the application, and to get the code that a founder asks for: moot federation show"]
-    name = quote_argument(clean_text(fetch_mandate(signer, parent).parent_name))
-    people = [delegate.person for delegate in delegates.delegates]
-    options = format_delegate_options(signer.client, signer.council.council, people)
-    return [name_council(f"The other members agree with: moot federation join {name} {options}")]
+    return ["The other members agree with: moot vote"]
 
 
 def _support_unless_early(signer: Signer, delegates: Mandated) -> str | None:

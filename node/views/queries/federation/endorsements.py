@@ -11,6 +11,7 @@ import msgspec
 from node.engine.councils.relayed_words import read_relayed_words
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.endorsement_ballots import (
+    asks_automatically,
     compute_notice,
     find_lapse_reason,
     list_answer_chain,
@@ -195,6 +196,7 @@ def _list_parent_questions(service: CouncilSource, council: Council) -> list[Ask
                         answer=next(one for one in endorsement.councils if one.council == id),
                         endorsement=endorsement,
                         answer_time=None if window is None else window.time,
+                        automatic=asks_automatically(council),
                     )
                 )
     return sorted(questions, key=lambda question: (question.endorsement.deadline or 0, question.endorsement.subject))
