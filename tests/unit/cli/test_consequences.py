@@ -1,6 +1,7 @@
 """Tests of warnings before commands that affect others: tellers that keep counting, and votes that become void."""
 
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -47,6 +48,22 @@ def test_an_author_is_told_that_the_vote_on_her_text_goes_on(hall: Hall) -> None
         assert "It is about another version of this text." in said
         assert "To ask to cancel it: moot ballot withdraw " in said
     assert "this vote goes on, and can still approve the text" in hall.look("ballot", "show", "Shall we?", *MILL).out
+
+
+def test_a_vote_that_outlasts_the_protection_of_its_text_says_what_its_count_does(tmp_path: Path) -> None:
+    with found_mill(tmp_path) as hall:
+        runs = {"Hens": "80d", "Goats": "100d"}
+        for title, duration in runs.items():
+            hall.sign("ana", "propose", title, "--text", "Five of them.", *MILL)
+            hall.open("ben", f"Keep {title}?", "--proposal", title, "--adopt", "--in", duration, *MILL)
+            for name in ("ana", "ben"):
+                hall.sign(name, "ballot", "cast", f"Keep {title}?", "yes", *WAIT, *MILL)
+            hall.sign("ana", "erase", title, "--yes", *MILL)
+        for title, is_void in (("Keep Hens?", False), ("Keep Goats?", True)):
+            assert ("the text was deleted" in hall.look("ballot", "show", title, *MILL).out) == is_void
+        for title, is_void in (("Keep Hens?", False), ("Keep Goats?", True)):
+            counted = hall.ballot(title, "final")
+            assert bool(counted["result"]["lapsed"]) == is_void
 
 
 @pytest.mark.slow

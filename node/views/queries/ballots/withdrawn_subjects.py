@@ -1,6 +1,7 @@
 """Say what the withdrawal of a proposal or an invitation does to a ballot about it.
 
 From `folkmoot/3` on, it only stops a ballot whose opening builds on it, or whose assembly's call does (`Retractions`).
+A text that its author deletes stops a ballot that runs too long to protect it.
 """
 
 from typing import NamedTuple
@@ -11,12 +12,13 @@ from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Admit, Adopt, Uninvite
 from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.consequences import MAX_TEXT_PINNING
 
 
 class WithdrawnSubject(NamedTuple):
     """The withdrawal of what a ballot is about.
 
-    reason: `PROPOSAL_WITHDRAWN` or `INVITATION_WITHDRAWN`.
+    reason: `PROPOSAL_WITHDRAWN`, `TEXT_ERASED` or `INVITATION_WITHDRAWN`.
     stops: whether the ballot's result lapses for that reason.
     """
 
@@ -27,6 +29,8 @@ class WithdrawnSubject(NamedTuple):
 def find_withdrawn_subject(council: Council, ballot: Ballot) -> WithdrawnSubject | None:
     """Return the withdrawal of the proposal that a ballot would adopt, or of its applicant's invitation, if any."""
     effect = read_effect(ballot.body.effect)
+    if isinstance(effect, Adopt) and ballot.lasts > MAX_TEXT_PINNING and _is_erased_by_author(council, effect.version):
+        return WithdrawnSubject(lapse_reasons.TEXT_ERASED, stops=True)
     if isinstance(effect, Adopt) and effect.proposal in council.talk.proposals and council.withdrawn(effect.proposal):
         withdrawals = list(council.talk.proposals[effect.proposal].withdrawn)
         return WithdrawnSubject(lapse_reasons.PROPOSAL_WITHDRAWN, _is_stopped(council, ballot, withdrawals))
@@ -34,6 +38,10 @@ def find_withdrawn_subject(council: Council, ballot: Ballot) -> WithdrawnSubject
         withdrawals = _list_invitation_withdrawals(council, ballot, invitation)
         return WithdrawnSubject(lapse_reasons.INVITATION_WITHDRAWN, _is_stopped(council, ballot, withdrawals))
     return None
+
+
+def _is_erased_by_author(council: Council, version: bytes) -> bool:
+    return any(operation == version for operation, _ in council.pending().own_erased)
 
 
 def _find_withdrawn_invitation(council: Council, request: bytes) -> bytes | None:
