@@ -45,6 +45,7 @@ from node.client.signer import cast_vote
 from node.errors import Refused
 from node.formats.parsing.elections import read_ticks
 from node.formats.parsing.pledges import restore_question
+from node.support.name_matching import LATEST_WORDS, normalized_name
 from node.views.messages import status
 from node.views.schemas import CouncilLine, MotionAnswer, Resolved
 from node.views.schemas.ballots import BallotAnswer
@@ -78,7 +79,28 @@ def _prepare_vote(caller: CommandContext, query: str) -> tuple[Signer, BallotAns
         reason = "This is a question of a federation."
         message = reason if refused.rule in (*_MISSING_RULES, "cast-endorsement") else refused.message
         raise Refused(refused.rule, f"{message} {make_pasteable(hint)}") from None
+    if answer.effect is not None and not is_typed_by_person():
+        _refuse_reversed_answer(signer.client, answer, query)
     return signer, answer, draft
+
+
+def _refuse_reversed_answer(client: Client, ballot: BallotAnswer, query: str) -> None:
+    """Raise `Refused` if `query` also names the question that this vote answers, where yes means something else."""
+    from node.cli.actions.open_questions import find_reversed_question
+
+    id = find_reversed_question(ballot)
+    if id is None or normalized_name(query) in LATEST_WORDS:
+        return
+    for match in client.get("/v1/resolve", list[Resolved], what=query, kind="ballot"):
+        if match.id != id:
+            continue
+        above = client.get(f"/v1/councils/{match.council}/ballots/{id}", BallotAnswer)
+        if above.question.how.startswith("yes |"):
+            command = "moot mandate instruct" if above.endorsement is None else "moot endorse"
+            raise Refused(
+                "ambiguous",
+                f"{query!r} matches your federation's question, and the vote {quoted_title(ballot.title)}, where yes and no mean something else. Nothing was signed. To vote there: moot ballot cast {short_id(ballot.ballot)} CHOICE. To answer the question itself: {command} {short_id(id)} CHOICE",
+            )
 
 
 def _suggest_agreement(caller: CommandContext, query: str) -> str | None:
