@@ -1,9 +1,12 @@
 """List what a bare `moot vote` goes through: the pending items that one answer settles, and a federation's start."""
 
 import re
+import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, Literal
+
+from msgspec.structs import replace
 
 from node.cli.actions.federation.start_steps import fetch_pending_start
 from node.cli.actions.pending_items import list_relevant_councils
@@ -130,6 +133,14 @@ def _pair_joining(client: Client, line: CouncilLine, turns: Sequence[TurnAnswer]
 def fetch_motion(client: Client, turn: TurnAnswer) -> MotionAnswer:
     """Return the motion that a pending item is about."""
     return client.get(f"/v1/councils/{turn.council}/motions/{turn.id}", MotionAnswer)
+
+
+def unquote_title(turn: TurnAnswer) -> TurnAnswer:
+    """Return a pending item without the quotation marks around an endorsement's title, so that it can get others."""
+    is_quoted = turn.kind == "ask" or (turn.kind == "endorse" and sys.stdout.isatty())
+    if is_quoted and turn.title and turn.title[0] == turn.title[-1] == "'":
+        return replace(turn, title=turn.title[1:-1])
+    return turn
 
 
 def format_person_option(caller: CommandContext) -> str:

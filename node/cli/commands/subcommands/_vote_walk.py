@@ -14,7 +14,14 @@ from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.members.request_output import show_requests
 from node.cli.actions.open_questions import OpenQuestion, QuestionFinder
 from node.cli.actions.signing import check_can_sign, connect_to_node, separate_command
-from node.cli.actions.waiting_items import Waiting, WaitingItem, fetch_motion, fetch_waiting, format_person_option
+from node.cli.actions.waiting_items import (
+    Waiting,
+    WaitingItem,
+    fetch_motion,
+    fetch_waiting,
+    format_person_option,
+    unquote_title,
+)
 from node.cli.terminal.advice import name_council
 from node.cli.terminal.consent import ask_answer, get_consent
 from node.cli.terminal.context import CommandContext
@@ -112,7 +119,7 @@ class _Walk:
             return
         # The id tells apart titles that look alike.
         print_lines(f"{heading} ({short_id(item.turns[-1].id)})", bold=True)
-        for turn in item.turns:
+        for turn in map(unquote_title, item.turns):
             title = "" if turn.title is None else f"“{one_line(turn.title, 200)}”: "
             print_lines(f"  {title}{clean_text(status.describe_pending_item(turn, terminal_reader()).words)}")
 
