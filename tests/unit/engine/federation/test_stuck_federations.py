@@ -133,4 +133,4 @@ async def test_question_whether_to_join_shows_each_motion_that_its_yes_signs(tmp
     assert len(motions.split()) == (2 if has_joined else 3)
     assert "with no end date" in form
     assert "Lost decisions stop counting" in form
-    assert has_joined or "compare it with another of its members" in form
+    assert has_joined or "ask a second person there to confirm it" in form

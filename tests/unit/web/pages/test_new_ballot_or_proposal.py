@@ -16,7 +16,11 @@ async def test_new_group_is_offered_five_ways_to_begin(tmp_path: Path) -> None:
     async with open_pages(tmp_path, build_street()) as hall:
         page = await hall.page(BEN, "/begin")
         assert "Ask a quick question" in page
-        links = re.findall(r'<li><a href="/c/\w+([^"]*)"><span dir="auto">([^<]*)', page)
+        links = re.findall(
+            r'<li[^>]*>\s*<a [^>]*href="/c/\w+([^"]*)".*?<strong[^>]*>([^<]*)',
+            page[page.index('id="begin"') : page.index("</main>")],
+            re.DOTALL,
+        )
         assert [words for _, words in links] == [
             "Talk about something",
             "Propose a text",
