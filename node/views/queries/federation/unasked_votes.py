@@ -13,6 +13,7 @@ from protocol.council.council import Council
 from protocol.council.federation.waiting_effects import has_to_wait
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Adopt, CharterChange
+from protocol.council.operations.seats import Believe
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
 
@@ -27,6 +28,8 @@ def is_endorsed_later(child: Council, parent: Council, ballot: Ballot) -> bool:
         return False
     if isinstance(effect, Adopt):
         return is_bound_by(child, parent.id, effect.matter)
+    if isinstance(effect, Believe) and parent.charter.behaviour.ballots_accept_rescues:
+        return False  # The epoch that makes it a rescue can arrive at the last moment.
     return isinstance(effect, CharterChange) or has_to_wait(parent.head, effect, by_ballot=True)
 
 
