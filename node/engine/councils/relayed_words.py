@@ -80,15 +80,15 @@ def read_original(service: CouncilSource, council: Council, subject: bytes) -> R
     if proposal is None:
         return RelayedWords(name)
     titled = proposal.titled(subject) or proposal.versions[subject]
-    title, lacks_title = _load(service, council.id, titled.id, titled.body.title)
-    text, lacks_text = _load(service, council.id, subject, proposal.versions[subject].body.text)
+    title, lacks_title = load_text(service, council.id, titled.id, titled.body.title)
+    text, lacks_text = load_text(service, council.id, subject, proposal.versions[subject].body.text)
     return RelayedWords(name, " ".join((title or "").split()) or None, text, is_arriving=lacks_title or lacks_text)
 
 
 def read_copy(service: CouncilSource, relay: Ballot) -> RelayedWords:
     """Return what a relay itself claims about the question."""
-    heading, lacks_title = _load(service, relay.council, relay.id, relay.body.title)
-    text, lacks_text = _load(service, relay.council, relay.id, relay.body.text)
+    heading, lacks_title = load_text(service, relay.council, relay.id, relay.body.title)
+    text, lacks_text = load_text(service, relay.council, relay.id, relay.body.text)
     heading = " ".join((heading or "").split())
     sheet = read_sheet(text or "", relay.body.endorses)
     if relay.body.text is None or (sheet is None and has_sheet(text or "")):
@@ -119,7 +119,7 @@ def _get_name(service: CouncilSource, ballot: Ballot) -> str:
     return " ".join(service.councils[ballot.council].charter.name.split())
 
 
-def _load(service: CouncilSource, council: bytes, operation: bytes, index: int | None) -> tuple[str | None, bool]:
+def load_text(service: CouncilSource, council: bytes, operation: bytes, index: int | None) -> tuple[str | None, bool]:
     """Return an attachment as text, and whether it has yet to arrive."""
     content = None if index is None else service.find_attachment(council, operation, index)
     if content is not None:

@@ -11,7 +11,6 @@ import logging
 import math
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property
-from secrets import token_bytes
 from typing import Final, NamedTuple
 
 import trio
@@ -43,7 +42,6 @@ from protocol.council.teller_tasks.accepting_endorsements import is_opened_by_te
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.endorsement import build_endorsement_question, judge_endorsement
 from protocol.errors import Refusal
-from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
 from protocol.time_units import DAY_SECONDS
 
 log = logging.getLogger("folkmoot.asking")
@@ -336,7 +334,6 @@ class EndorsementBallots(TellerTask[_Question]):
                 return  # It is too late to ask the member councils. People still see the parent's question.
         words = self._word_question(council, question.subject, relayed)
         title = f"Do we endorse {quote_title(words)}?" if relayed is None else format_relay_title(words)
-        text = None if words.text is None else words.text.encode()
         pins = () if question.subject not in council.talk.proposal_of else (question.subject,)
         heads = self._service.get_heads(council.id, pins)
         body = OpenBallot(
@@ -344,7 +341,7 @@ class EndorsementBallots(TellerTask[_Question]):
             question=build_endorsement_question(rules),
             title=0,
             deadline=deadline,
-            text=None if text is None else 1,
+            text=None if words.text is None else 1,
             pins=list(pins),
             effect=None if question.parent_ballot is None else Instruct(*question.parent_ballot).data(),
             endorses=question.subject,
@@ -354,26 +351,11 @@ class EndorsementBallots(TellerTask[_Question]):
             judge_endorsement(body, council.id, link, council.charter), Refusal
         ):
             return  # The ballot would be invalid, so no member council could answer it.
-        contents = tuple(Content(token_bytes(16), data) for data in (title.encode(), text) if data is not None)
-        draft = Draft(
-            council=council.id,
-            author=self._key,
-            depth=heads.depth,
-            deps=heads.deps,
-            time=start,
-            kind="ballot.open",
-            body=body.data(),
-            contents=contents,
-        )
-        operation = draft.signed(self._seed).operation
-        inline = select_inline_contents(contents)
-        (outcome,) = await self._service.submit([Envelope(operation, inline).encode()])
+        texts = [title] if words.text is None else [title, words.text]
+        outcome = await self._sign_opening(council, heads, body, texts)
         if not isinstance(outcome, Accepted):
             log.error("The member councils of %s could not be asked: %s", council.charter.name, outcome)
             return
-        for index, content in enumerate(contents):
-            if inline[index] is None:
-                await self._service.add_attachment(council.id, operation.id, index, content)
         log.info("Asked the member councils of %s: %s", council.charter.name, title)
 
     def _word_question(self, council: Council, subject: bytes, relayed_ballot: Ballot | None) -> RelayedWords:

@@ -1,26 +1,28 @@
 """Schedule and write the operations that a council needs from just one of its tellers.
 
-Such an operation opens an endorsement ballot, or proves a parent council's decision. An *errand* is one that still has
-to be written. Each teller waits for a different time, so that usually one writes it, and the others find it in the log.
+Such an operation opens a ballot, or proves a parent council's decision. An *errand* is one that still has to be
+written. Each teller waits for a different time, so that usually one writes it, and the others find it in the log.
 """
 
 import math
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from hashlib import sha256
+from secrets import token_bytes
 from typing import ClassVar, Final, Generic, Protocol, TypeVar
 
 import trio
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.event_feed import EventSubject
-from node.engine.councils.submission_result import Outcome
+from node.engine.councils.submission_result import Accepted, Outcome
 from node.support.isolated_tasks import FaultCounter
-from protocol.council.council import Council
+from protocol.council.council import Council, Heads
+from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.seats import Bring
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
-from protocol.log.operation import Content, Draft
+from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
 
 _RETRY_DELAY: Final = 20.0
 """The time, in seconds, before checking again whether a log is complete, so that messages can be written into it."""
@@ -125,6 +127,27 @@ class TellerTask(ABC, Generic[E]):
             contents=(Content(b"", data),),
         )
         (outcome,) = await self._service.submit([draft.signed(self._seed).encode()])
+        return outcome
+
+    async def _sign_opening(self, council: Council, heads: Heads, body: OpenBallot, texts: Sequence[str]) -> Outcome:
+        """Sign and submit a `ballot.open`, and then those of its attachments (`texts`) that do not fit into it."""
+        contents = tuple(Content(token_bytes(16), text.encode()) for text in texts)
+        draft = Draft(
+            council=council.id,
+            author=self._key,
+            depth=heads.depth,
+            deps=heads.deps,
+            time=self._service.clock(),
+            kind="ballot.open",
+            body=body.data(),
+            contents=contents,
+        )
+        operation = draft.signed(self._seed).operation
+        inline = select_inline_contents(contents)
+        (outcome,) = await self._service.submit([Envelope(operation, inline).encode()])
+        for index, content in enumerate(contents):
+            if isinstance(outcome, Accepted) and inline[index] is None:
+                await self._service.add_attachment(council.id, operation.id, index, content)
         return outcome
 
     def _compute_due_time(self, council: Council, errand: E) -> float:

@@ -9,11 +9,17 @@ from node.engine.councils.relayed_words import (
     read_relayed_words,
 )
 from node.engine.councils.visitor_view import VisitorView
+from node.engine.tellers.answer_checks import check_answer_ballot
 from node.formats.parsing.effect_sheet import read_sheet
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
+
+
+def check_with_parent(service: CouncilService, ballot: Ballot) -> bool | None:
+    """Return whether a teller may accept a ballot that answers a parent council, or None until that is known."""
+    return check_relay(service, ballot) if ballot.endorsing else check_answer_ballot(service, ballot)
 
 
 def check_relay(service: CouncilService, relay: Ballot) -> bool | None:

@@ -46,17 +46,23 @@ def has_sheet(text: str) -> bool:
     return text.rstrip().rpartition("\n")[2].startswith(_PREFIX)
 
 
-def read_sheet(text: str, subject: bytes | None) -> EffectSheet | None:
-    """Return the sheet at the end of a text. None if there is none, or if its effect does not have the
-    digest `subject`.
-    """
-    line = text.rstrip().rpartition("\n")[2]
+def parse_sheet(line: str) -> EffectSheet | None:
+    """Return the sheet that a line is, or None. Nothing shows that its effect is the one that it is said to be."""
     if not line.startswith(_PREFIX):
         return None
     try:
         data = urlsafe_b64decode(line.removeprefix(_PREFIX))
-        sheet = msgspec.convert(decode(data, len(data)), EffectSheet, strict=True, builtin_types=(bytes,))
+        return msgspec.convert(decode(data, len(data)), EffectSheet, strict=True, builtin_types=(bytes,))
     except (ValueError, Malformed, msgspec.ValidationError):
+        return None
+
+
+def read_sheet(text: str, subject: bytes | None) -> EffectSheet | None:
+    """Return the sheet at the end of a text. None if there is none, or if its effect does not have the
+    digest `subject`.
+    """
+    sheet = parse_sheet(text.rstrip().rpartition("\n")[2])
+    if sheet is None:
         return None
     signed = sheet.effect.charter if isinstance(sheet.effect, CharterChange) else sheet.effect.data()
     # Otherwise any effect could be passed off as a charter that has its fields.

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from msgspec.structs import replace
 
 from node.engine.councils.history_index import fold_epochs
+from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.discussion.attachments import attachment_text, signed_at
 from node.views.messages.members.leaving_comments import find_goodbye
@@ -16,7 +17,7 @@ from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.discussion.comments import get_comment_subject
 from node.views.queries.discussion.discussion_news import list_discussion_events, summarize_events
 from node.views.queries.discussion.discussions import get_writer
-from node.views.queries.federation.councils_above import list_readable_paths, shares_debate
+from node.views.queries.federation.councils_above import list_readable_paths
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.motions.decisions import list_decisions
 from node.views.queries.news_times import NewsTimes

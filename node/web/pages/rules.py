@@ -7,12 +7,13 @@ from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 from litestar.response import Redirect
 
+from node.engine.councils.passed_questions import shares_debate
 from node.views.messages.federation.majorities import count_majorities, list_voting_communes
 from node.views.messages.motions.charter_history import Revision, list_revisions
 from node.views.messages.motions.charter_notes import get_name
 from node.views.messages.motions.charter_sentences import SECTIONS, word_changes
 from node.views.messages.people import PeopleNames
-from node.views.queries.federation.councils_above import list_paths, shares_debate
+from node.views.queries.federation.councils_above import list_paths
 from node.web.components.motions.rule_rows import build_sections, view_changes
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.effect_views import EffectView

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.views.messages.federation.answer_title import TIER_RULE, TIER_TITLE
+from node.engine.councils.passed_questions import TIER_RULE, TIER_TITLE
 from node.views.pending.inbox import list_inbox_items
 from node.web.notifications.email_digests import format_item_key
 from protocol.ids import format_operation_id

@@ -7,6 +7,8 @@ tellers sign it in ballots. Both use `_CONSEQUENCES` and `_list_warnings`, and t
 from collections.abc import Iterator
 from typing import Final
 
+from msgspec.structs import replace
+
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.visitor_view import ANY_READER, VisitorView
 from node.formats.i18n.languages import Language, gettext_noop
@@ -184,3 +186,11 @@ def word_question(
     if asked is None:
         return None
     return _word_signed_question(asked.whole or asked.sheet, view.language)
+
+
+def write_ballot_sheet(service: CouncilService, council: Council, ballot: Ballot) -> str:
+    """Return the sheet with which tellers pass down the effect of a council's yes-or-no vote."""
+    view = VisitorView(service, Language())  # Petnames must not leave this computer.
+    sheet = build_whole_sheet(view, council, ballot.body.effect or {})
+    before = ballot.charter.data() if isinstance(sheet.effect, CharterChange) else sheet.before
+    return format_sheet(replace(sheet, council=council.charter.name, before=before))

@@ -9,6 +9,7 @@ import msgspec
 from msgspec.structs import asdict, replace
 
 from node.engine.councils.foreign_subjects import can_pass, find_subject
+from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.formats.documents.instruction_text import describe_instruction
 from node.views.messages.ballots.shown_question import build_shown_question
@@ -33,7 +34,6 @@ from node.views.queries.federation.councils_above import (
     list_questions,
     list_readable_paths,
     list_tiers_above,
-    shares_debate,
 )
 from node.views.queries.federation.endorsements import get_endorsement
 from node.views.queries.federation.federation_questions import list_open_texts

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
 from node.engine.councils.foreign_subjects import find_subject
+from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.relayed_words import list_relayed_ballots
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.ballots.ballot_states import takes_votes
@@ -36,11 +37,6 @@ class ItemAbove(NamedTuple):
             if top is not ballot and top.body.endorses == ballot.body.endorses:
                 return readable[top.council], top.id
         return self.council, self.id
-
-
-def shares_debate(council: Council) -> bool:
-    """Return whether a council lets the members of its member councils read its debate."""
-    return council.charter.visibility in ("seats", "public")
 
 
 def is_debate_readable(path: Sequence[Council]) -> bool:

@@ -3,8 +3,8 @@
 from typing import NamedTuple
 
 from node.engine.councils.history_index import fold_epochs, get_epoch_time
+from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.visitor_view import CouncilSource
-from node.views.queries.federation.councils_above import shares_debate
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
 

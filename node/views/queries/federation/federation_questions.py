@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
+from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.endorsement_ballots import find_endorsement_ballot
 from node.views.messages.discussion.attachments import format_version_title
@@ -28,7 +29,7 @@ from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.views.queries.federation.binding_decisions import get_endorsement_title
-from node.views.queries.federation.councils_above import list_tiers_above, shares_debate
+from node.views.queries.federation.councils_above import list_tiers_above
 from node.views.queries.federation.delegate_votes import asks_member_councils
 from node.views.queries.federation.departures import find_departure
 from node.views.queries.federation.endorsement_outcomes import find_outcome, was_opened

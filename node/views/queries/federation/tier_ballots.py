@@ -10,6 +10,7 @@ from functools import cached_property
 from typing import Any, Final
 
 from node.engine.councils.history_index import list_instructing_ballots
+from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.parsing.opened_ballots import get_ballot_question
 from node.formats.parsing.pledges import PledgeRound
@@ -17,7 +18,6 @@ from node.views.messages.failure_reasons import VOTE_ABOVE_ENDED
 from node.views.messages.federation.answer_title import compute_answer_deadline, read_tier_instruction
 from node.views.queries.ballots.ballot_states import Standing, find_standing
 from node.views.queries.federation.answer_ballots import map_choices
-from node.views.queries.federation.councils_above import shares_debate
 from node.views.queries.federation.delegate_votes import list_delegate_votes
 from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction

@@ -3,9 +3,9 @@
 from typing import Any
 
 from node.engine.context import NodeContext
+from node.engine.councils.passed_questions import TIER_RULE, TIER_TITLE
 from node.errors import Refused
 from node.views.messages.federation.answer_force import describe_answer_force
-from node.views.messages.federation.answer_title import TIER_RULE, TIER_TITLE
 from node.views.messages.people import PeopleNames
 from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft

@@ -3,12 +3,12 @@
 from typing import Final
 from urllib.parse import quote_plus
 
+from node.engine.councils.passed_questions import shares_debate
 from node.engine.serialization.key_offers import WAY_PREFIX, CouncilAddress
 from node.formats.i18n.languages import Language
 from node.views.messages.discussion.attachments import attachment_text, format_version_title
 from node.views.messages.overview import describe_reporter
 from node.views.queries.councils import list_invitation_addresses
-from node.views.queries.federation.councils_above import shares_debate
 from node.views.queries.federation.texts_above import list_texts_above
 from node.web.visits import Visit
 

@@ -6,8 +6,9 @@ Nothing here reads what happens inside a commune, so a shared host shows what a 
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from node.engine.councils.passed_questions import shares_debate
 from node.views.messages.people import PeopleNames
-from node.views.queries.federation.councils_above import list_paths, shares_debate
+from node.views.queries.federation.councils_above import list_paths
 from node.views.queries.federation.federation_state import map_seat_tellers
 from node.views.queries.federation.quiet_seats import list_quiet_seats
 from node.views.queries.federation.seats import find_seat

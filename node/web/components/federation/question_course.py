@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Any, Literal, NamedTuple
 
+from node.engine.councils.passed_questions import shares_debate
 from node.formats.i18n.languages import Language
 from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.federation.parent_council import describe_seat_vote
@@ -10,7 +11,6 @@ from node.views.messages.federation.relay_notes import build_relay_notes
 from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet, find_asked_effect
 from node.views.messages.people import PeopleNames
 from node.views.queries.discussion.text_changes import compare_in_thread
-from node.views.queries.federation.councils_above import shares_debate
 from node.views.queries.federation.delegate_votes import asks_member_councils
 from node.views.queries.federation.endorsement_subjects import find_epoch_in_force
 from node.views.queries.federation.endorsements import get_endorsement

@@ -5,10 +5,11 @@ import re
 
 import pytest
 
+from node.engine.councils.passed_questions import TIER_RULE, TIER_TITLE
 from node.errors import Refused
 from node.formats.parsing.choice import format_choice, parse_choice
 from node.formats.parsing.elections import TickedElection
-from node.views.messages.federation.answer_title import TIER_RULE, TIER_TITLE, compute_answer_deadline
+from node.views.messages.federation.answer_title import compute_answer_deadline
 from node.views.queries.federation.advised_choice import compute_advice, normalize_choice
 from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.instructions import list_proposed_instructions

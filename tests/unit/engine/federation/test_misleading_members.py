@@ -4,11 +4,12 @@ their work.
 
 import pytest
 
+from node.engine.councils.passed_questions import TIER_RULE, TIER_TITLE
 from node.engine.federation.epoch_delivery import EpochCarrier
 from node.engine.federation.parent_councils import list_parent_addresses
 from node.engine.p2p.dial_schedule import MOST_ADDRESSES
 from node.engine.serialization.key_offers import CouncilAddress
-from node.views.messages.federation.answer_title import TIER_RULE, TIER_TITLE, read_tier_instruction
+from node.views.messages.federation.answer_title import read_tier_instruction
 from protocol.codec import encode
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import seed

@@ -1,0 +1,144 @@
+"""Work out the answer ballots by which a yes-or-no vote passes down through middle tiers, from `folkmoot/8` on.
+
+An *answer ballot* decides whether a middle tier gives one answer to a vote above, the *question*. Tellers open one for
+each choice. In every tier it names the question itself, so a member council's one instruction counts in all of them
+(docs/protocol.md, 15.6). Times are in ms.
+"""
+
+from collections.abc import Iterator, Mapping
+from typing import Final, NamedTuple
+
+from node.engine.councils.history_index import list_instructing_ballots
+from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+from protocol.counting.rules import CountingRule, find_rule
+
+TIER_TITLE: Final = "Do we give this answer to the common council's question?"
+"""The signed title of an answer ballot. It is the same in all languages, so that a phone can check it."""
+TIER_RULE: Final = "majority-absolute/1"
+"""Under this rule, two answers cannot both win, and no one has to vote again when another is proposed."""
+ANSWER_MARGIN_MS: Final = 36 * 3_600_000
+"""The time left for counting and delivering an answer, in which a teller may sleep for a night (answer_votes.js)."""
+REPORT_MARGIN_MS: Final = 600_000
+"""The shortest time for which an answer ballot runs, whatever the charter's notice.
+
+Tellers count only the reports of seats that arrive before the deadline. Each of them writes those that are missing, at
+the latest after an eighth of the time that is left.
+"""
+
+
+class DueAnswer(NamedTuple):
+    """An answer ballot that the tellers of `council` have to open.
+
+    source: the ballot of `parent` that it leads to: the question, or the parent's answer ballot on the same choice.
+    """
+
+    council: bytes
+    parent: bytes
+    question: bytes
+    choice: str
+    deadline: int
+    source: bytes
+
+    @property
+    def effect(self) -> Instruct:
+        """The instruction that it would give."""
+        return Instruct(self.parent, self.question, [(1, 1, self.choice)])
+
+
+def passes_questions(council: Council) -> bool:
+    """Return whether a council's tellers open answer ballots. Without endorsement, its delegates decide alone."""
+    return council.charter.behaviour.tellers_start_answers and council.head.refers
+
+
+def shares_debate(council: Council) -> bool:
+    """Return whether a council lets the members of its member councils read its debate."""
+    return council.charter.visibility in ("seats", "public")
+
+
+def list_whole_answers(ballot: Ballot) -> tuple[str, ...]:
+    """Return the choices of a yes-or-no vote, the one in favour first. Empty for any other ballot."""
+    rule = find_rule(ballot.body.question.rule)
+    if ballot.endorsing or ballot.body.hidden or not isinstance(rule, CountingRule):
+        return ()
+    return rule.answers
+
+
+def read_instruction(ballot: Ballot) -> Instruct | None:
+    """Return the instruction that a ballot would give, whatever its terms. None for a relay, or any other ballot."""
+    effect = ballot.body.effect
+    if ballot.endorsing or effect is None or effect.get("kind") != "instruct":
+        return None
+    instruction = read_effect(effect)
+    return instruction if isinstance(instruction, Instruct) else None
+
+
+def read_tellers_answer(ballot: Ballot) -> Instruct | None:
+    """Return the effect of an answer ballot that a teller opened, or None for any other ballot."""
+    return read_instruction(ballot) if ballot.opener is None else None
+
+
+def can_count(council: Council, ballot: Ballot) -> bool:
+    """Return whether a ballot has a result, or can still get one."""
+    return bool(ballot.certified) or not (
+        ballot.refused() or ballot.withdrawn() or ballot.epoch < council.head.replaced
+    )
+
+
+def list_tellers_answers(council: Council, question: bytes) -> list[Ballot]:
+    """List the answer ballots on a question that a council's tellers opened, and that have a result or can get one."""
+    ballots = list_instructing_ballots(council, question)
+    return [one for one in ballots if one.opener is None and can_count(council, one)]
+
+
+def compute_last_opening(council: Council, deadline: int) -> int:
+    """Return until when a council's tellers accept an answer ballot that ends at `deadline`."""
+    return deadline - max(council.charter.durations.notice * 1000, REPORT_MARGIN_MS)
+
+
+def list_due_answers(councils: Mapping[bytes, Council], council: Council) -> Iterator[DueAnswer]:
+    """Yield the answer ballots that the running ballots of a council's parents call for.
+
+    That includes those that are open already, and those for which it is too late.
+    """
+    if not passes_questions(council):
+        return
+    for id in sorted(council.head.parents & councils.keys()):
+        parent = councils[id]
+        if not shares_debate(parent):
+            continue
+        for source in parent.box.running.values():
+            is_asked = any(voter.seat is not None and voter.person == council.id for voter in source.roll.values())
+            if is_asked and source.accepted() and can_count(parent, source):
+                deadline = source.body.deadline - ANSWER_MARGIN_MS
+                for question, choice in _list_asked_choices(source):
+                    yield DueAnswer(council.id, id, question, choice, deadline, source.id)
+
+
+def _list_asked_choices(source: Ballot) -> list[tuple[bytes, str]]:
+    """List `(question, choice)` for each answer that the councils below can give through a parent's ballot."""
+    instruction = read_instruction(source)
+    if instruction is None:
+        return [(source.id, choice) for choice in list_whole_answers(source)]
+    if source.opener is not None:
+        return []  # A delegate's ballot is no question, and no one has compared its words.
+    choice = instruction.split[0][2]
+    return [(instruction.ballot, choice)] if isinstance(choice, str) else []
+
+
+def list_answer_deadlines(
+    councils: Mapping[bytes, Council], council: Council, parent: bytes, question: bytes, now: int
+) -> set[int]:
+    """Return the deadlines that tellers accept for a ballot on a council's answer to a question.
+
+    There are several only if the question reaches the parent by several ways. Empty if tellers do not ask about it, or
+    it came too late for them: any deadline then serves.
+    """
+    opened = (one for one in list_tellers_answers(council, question) if one.accepted())
+    deadlines = {one.body.deadline for one in opened if (one.body.effect or {})["parent"] == parent}
+    for due in list_due_answers(councils, council):
+        if (due.parent, due.question) == (parent, question) and now <= compute_last_opening(council, due.deadline):
+            deadlines.add(due.deadline)
+    return deadlines

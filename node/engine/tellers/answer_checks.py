@@ -1,0 +1,110 @@
+"""Compare a ballot on a middle tier's instruction with the logs above, from `folkmoot/8` on.
+
+The member councils' answers count in every such ballot, so one person could otherwise have old answers applied again,
+or get a ballot counted before the answers reach it. Times are in ms.
+"""
+
+from node.engine.councils.council_service import CouncilService
+from node.engine.councils.history_index import list_instructing_ballots
+from node.engine.councils.passed_questions import (
+    REPORT_MARGIN_MS,
+    TIER_TITLE,
+    DueAnswer,
+    list_answer_deadlines,
+    list_due_answers,
+    list_tellers_answers,
+    read_instruction,
+)
+from node.engine.councils.question_words import QuestionWords, find_due_words, read_carried_words
+from node.engine.councils.relayed_words import load_text
+from node.engine.councils.visitor_view import VisitorView
+from node.formats.parsing.effect_sheet import parse_sheet
+from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import CharterChange
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+
+
+def check_answer_ballot(service: CouncilService, ballot: Ballot) -> bool | None:
+    """Return whether a teller may accept a ballot that instructs, or None while the parent's log does not show that.
+
+    Its question has to be open in the parent, or be answered by a running ballot there. Once tellers can open ballots
+    on it, no other deadline than theirs is accepted. A teller's ballot also needs the question's words.
+    """
+    view = VisitorView(service)  # The logs from which this teller would open the ballot itself.
+    council = service.councils[ballot.council]
+    effect = read_instruction(ballot)
+    assert effect is not None
+    now = service.clock()
+    if effect.parent not in council.head.parents or effect.ballot in council.box.ballots:
+        return False
+    deadlines = list_answer_deadlines(view.councils, council, effect.parent, effect.ballot, now)
+    if deadlines and (ballot.body.deadline not in deadlines or now > ballot.body.deadline - REPORT_MARGIN_MS):
+        return False
+    if ballot.opener is None:
+        return _check_tellers_ballot(view, council, ballot, effect) if deadlines else None
+    parent = service.councils.get(effect.parent)
+    if deadlines or parent is None or not parent.entitled(service.node):
+        return True  # Without the parent's log, the council could otherwise never answer.
+    return True if _is_open_in(parent, effect.ballot) else None
+
+
+def _is_open_in(parent: Council, question: bytes) -> bool:
+    """Return whether a council votes on a question, or on its own answer to it."""
+    running = parent.box.running
+    answering = list_instructing_ballots(parent, question)
+    return question in running or any(one.id in running and one.accepted() for one in answering)
+
+
+def _check_tellers_ballot(view: VisitorView, council: Council, ballot: Ballot, effect: Instruct) -> bool | None:
+    """Return whether a teller's ballot is one that is due, and has its words and nothing else."""
+    envelope = view.find_envelope(council.id, ballot.id)
+    title, _ = load_text(view, council.id, ballot.id, ballot.body.title)
+    attachments = 1 if ballot.body.text is None else 2
+    if envelope is None or len(envelope.operation.contents) != attachments or title != TIER_TITLE:
+        return False
+    if any(_has_precedence(other, ballot) for other in list_tellers_answers(council, effect.ballot)):
+        return False
+    due = list_due_answers(view.councils, council)
+    verdicts = [
+        _check_words(view, ballot, one) for one in due if (one.effect, one.deadline) == (effect, ballot.body.deadline)
+    ]
+    if any(verdicts):
+        return True
+    return False if verdicts and None not in verdicts else None
+
+
+def _has_precedence(first: Ballot, second: Ballot) -> bool:
+    """Return whether an accepted ballot leaves no reason for another, which neither differs nor adds the words."""
+    is_same = (read_instruction(first), first.body.deadline) == (read_instruction(second), second.body.deadline)
+    adds_words = first.body.text is None and second.body.text is not None
+    return first is not second and first.accepted() and is_same and not adds_words
+
+
+def _check_words(view: VisitorView, ballot: Ballot, due: DueAnswer) -> bool | None:
+    """Return whether a ballot carries the words of `due`, or None while a text is missing."""
+    expected = find_due_words(view, due)
+    if ballot.body.text is None:
+        # A teller also asks if the words have not reached it. One that has them declines, and then asks itself.
+        return expected.words is None
+    carried = read_carried_words(view, ballot)
+    if carried.is_arriving or expected.is_arriving:
+        return None
+    if carried.words is None or expected.words is None:
+        return False
+    if due.source != due.question:
+        return carried.words == expected.words
+    question = view.councils[due.parent].box.ballots[due.question]
+    return carried.words._replace(sheet="") == expected.words and _has_true_sheet(carried.words, question)
+
+
+def _has_true_sheet(words: QuestionWords, question: Ballot) -> bool:
+    """Return whether words carry a question's effect, its origin, and any charter that it replaces."""
+    effect = read_effect(question.body.effect)
+    sheet = parse_sheet(words.sheet)
+    if effect is None or sheet is None:
+        return effect is None and not words.sheet
+    if isinstance(effect, CharterChange) and sheet.before != question.charter.data():
+        return False
+    return sheet.effect == effect and " ".join(sheet.council.split()) == words.origin

@@ -1,0 +1,26 @@
+"""The answer to a question that goes with endorsing the delegates' motion on it.
+
+The answer ballots would otherwise count a commune's older answer, and overrule what it has just endorsed.
+"""
+
+from node.engine.councils.passed_questions import list_tellers_answers
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.federation.waiting_effects import find_asked_effect
+from node.views.queries.ballots.ballot_states import takes_votes
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+
+
+def find_implied_answer(service: CouncilSource, endorsement: Ballot) -> Instruct | None:
+    """Return what a member signs together with her yes to an endorsement, or None if that is nothing.
+
+    endorsement: the ballot or relay in which her council's parent asks.
+    """
+    parent = service.councils[endorsement.council]
+    asked = find_asked_effect(service, parent, endorsement)
+    effect = None if asked is None else asked.sheet.effect
+    if not isinstance(effect, Instruct):
+        return None
+    if not any(takes_votes(service, parent, one) for one in list_tellers_answers(parent, effect.ballot)):
+        return None
+    return Instruct(parent.id, effect.ballot, effect.split, effect.allowed)
