@@ -1,5 +1,6 @@
 """Open a ballot: the node plans and checks it, and the client signs the plan."""
 
+import logging
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
@@ -8,7 +9,7 @@ from msgspec.structs import replace
 
 from node.client.signer import AttachmentList, MemberSigner
 from node.errors import Refused
-from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft
+from node.views.schemas.ballot_drafts import MOVED_DEADLINE, BallotAsked, BallotDraft
 from node.views.schemas.ballots import SettledAnswer
 
 if TYPE_CHECKING:
@@ -38,6 +39,8 @@ def open_ballot(signer: MemberSigner, asked: BallotAsked) -> str:
         if not wait_until_settled(signer, read_draft(draft)[0].committee):
             raise Refused("ballot-epoch", UNSETTLED)
         draft = draft_ballot(signer, asked)
+    for warning in (one for one in draft.warnings if one.startswith(MOVED_DEADLINE)):
+        logging.getLogger("folkmoot.program").warning("%s", warning)
     return sign_ballot(signer, draft)
 
 

@@ -12,7 +12,7 @@ from node.views.messages.discussion.attachments import attachment_text, signed_a
 from node.views.messages.members.leaving_comments import find_goodbye
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
-from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.ballot_states import find_standing, name_decline
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.discussion.comments import get_comment_subject
 from node.views.queries.discussion.discussion_news import list_discussion_events, summarize_events
@@ -109,7 +109,7 @@ def _list_unopened_votes(service: CouncilSource, council: Council, me: bytes, si
                 people=[],
                 on=format_operation_id(ballot.id),
                 title=find_ballot_title(service, council, ballot),
-                rules=sorted(set(ballot.declines.values()) or {"epoch"}),
+                rules=sorted({name_decline(ballot, rule) for rule in ballot.declines.values()} or {"epoch"}),
             )
 
 

@@ -8,6 +8,8 @@ from node.views.schemas import Answer
 
 SHORT_NOTICE: Final = "Too few of the counting computers are connected."
 """The first sentence of the warning about a deadline that is close to the charter's minimum."""
+MOVED_DEADLINE: Final = "All votes here on this question from above have to end together."
+"""The first sentence of the warning that a draft has another deadline than was asked for."""
 
 
 # Defaults are not sent, because an earlier node refuses the fields that it does not know.
@@ -23,7 +25,10 @@ class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True, omit_defaults
     lasts: Annotated[int, msgspec.Meta(ge=0, le=1 << 40)] | None = None
     """The time to vote, in seconds. Near the charter's minimum, up to five minutes are added to reach the tellers."""
     deadline: Annotated[int, msgspec.Meta(ge=-(1 << 53), le=1 << 53)] | None = None
-    """The end, in ms since 1970, instead of `lasts`."""
+    """The end, in ms since 1970, instead of `lasts`.
+
+    A federation's ballot on its answer to a yes-or-no vote above gets the end that its tellers accept, with a warning.
+    """
     options: tuple[str, ...] = ()
     """The answers to choose from; empty for yes or no."""
     rule: str | None = None

@@ -183,6 +183,8 @@ class TellingAnswer(Answer, frozen=True):
     """The member's last answers. Each new operation names them in its `needs`, to show that it is later."""
     unseen: dict[str, str] = msgspec.field(default_factory=dict)
     """As in `AgreeingAnswer`."""
+    implied: "TellingAnswer | None" = None
+    """With a yes to the delegates' proposed answer: the steps by which the member gives that answer too."""
 
 
 class MotionAsked(Answer, frozen=True):

@@ -10,6 +10,7 @@ from litestar import Response, get
 from litestar.params import FromPath
 
 from node.engine.federation.parent_councils import find_announcement
+from node.views.messages.federation.waiting_effects import find_asked_effect
 from node.views.queries.ballots.ballot_texts import list_ballot_versions
 from node.views.queries.federation.councils_above import list_questions, list_readable_paths
 from node.views.queries.federation.reviews import list_reviews
@@ -111,6 +112,8 @@ def _list_values(visit: Visit) -> Iterator[object]:
         waiting = parent.head.pending.get(ballot.body.endorses or b"")
         if waiting is not None and isinstance(waiting.effect, Instruct):
             yield waiting.effect.data()
+        elif (asked := find_asked_effect(visit.service, parent, ballot)) and isinstance(asked.sheet.effect, Instruct):
+            yield asked.sheet.effect.data()  # A higher tier's, which the parent passes on.
 
 
 ROUTES = [send_foreign_record]

@@ -14,6 +14,7 @@ from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
 from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.endorsement_output import format_answer_time
 from node.cli.actions.motions.motions import confirm_and_sign, fetch_motion_status, show_motion_status
+from node.cli.actions.motions.seen_terms import show_reasons
 from node.cli.actions.motions.sole_decisions import explain_missing_say
 from node.cli.actions.open_questions import fetch_answerable
 from node.cli.actions.signing import Signer
@@ -33,6 +34,7 @@ if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
 
 _MAX_DENOMINATOR = 1_000_000
+_IMPLIED_ANSWER = "Your yes also makes the proposed answer your own answer to that vote, in place of any earlier one."
 
 
 def pick_parent_ballot(client: Client, mandate: MandateAnswer, query: str) -> BallotAnswer:
@@ -86,6 +88,12 @@ def summarize_force(signer: Signer, ballot: str, binds: str | None = None) -> di
     return {"Effect": binds} if binds else {}
 
 
+def summarize_implied(signer: Signer, effect: "Instruct") -> dict[str, str]:
+    """Return the row of a summary that says which answer `instruct_seat` signs too. Empty if no one reads it."""
+    is_signed = is_at_terminal(signer.caller) and plan_motion(signer, effect).implied is not None
+    return {"Also": _IMPLIED_ANSWER} if is_signed else {}
+
+
 def instruct_seat(
     signer: Signer,
     effect: "Instruct",
@@ -107,6 +115,10 @@ def instruct_seat(
     binding: the motions for a middle tier's helper ballots, without which the answer is only advice.
     """
     plan = plan_motion(signer, effect)
+    if plan.implied is not None:
+        show_reasons(signer, plan.implied)
+        if not is_at_terminal(signer.caller) and not signer.caller.as_json:
+            print_notes([_IMPLIED_ANSWER])
     _note_second_reason(signer, effect, plan.motions)
     try:
         (motion,) = confirm_and_sign(signer, [plan], params["reason"])

@@ -168,6 +168,9 @@ LASTING_DECLINES: Final = {
     "relay": gettext_noop(
         "This vote was not opened: the counting computers could not confirm that it matches the federation’s question. Pass that question on again."
     ),
+    "answer": gettext_noop(
+        "This vote was not opened: its end or its words do not fit the federation’s question, or that question was not found open. If it is open, answer the question itself."
+    ),
     "late": gettext_noop(
         "This vote was not opened: the assembly had no vote in its first three hours. Call a new assembly."
     ),
@@ -185,6 +188,8 @@ _DECLINE_TEXTS: Final = {
 
 def _describe_declined(ballot: BallotAnswer | BallotLine, language: Language) -> StatusText:
     rules = {teller.rule for teller in ballot.tellers} if isinstance(ballot, BallotAnswer) else set()
+    if "relay" in rules and isinstance(ballot, BallotAnswer) and ballot.endorsement is None:
+        rules = rules - {"relay"} | {"answer"}
     reason = next((rule for rule in _DECLINE_TEXTS if rule in rules), None)
     if reason == "epoch" and ballot.void == BALLOT_OUT_OF_TERM:
         return StatusText("declined", language.gettext(ASK_PRESENT_TELLERS), ("vote-anew",))

@@ -3,10 +3,14 @@
 The answer ballots would otherwise count a commune's older answer, and overrule what it has just endorsed.
 """
 
+from msgspec.structs import replace
+
 from node.engine.councils.passed_questions import list_tellers_answers
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.federation.waiting_effects import find_asked_effect
 from node.views.queries.ballots.ballot_states import takes_votes
+from node.views.schemas import AgreeingAnswer
+from protocol.codec import encode
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
@@ -24,3 +28,18 @@ def find_implied_answer(service: CouncilSource, endorsement: Ballot) -> Instruct
     if not any(takes_votes(service, parent, one) for one in list_tellers_answers(parent, effect.ballot)):
         return None
     return Instruct(parent.id, effect.ballot, effect.split, effect.allowed)
+
+
+def find_answer_with(service: CouncilSource, signed: object) -> Instruct | None:
+    """Return the answer that goes with supporting the effect `signed`. None unless that is a yes to an endorsement."""
+    if not isinstance(signed, Instruct) or signed.split != [(1, 1, "yes")]:
+        return None
+    parent = service.councils.get(signed.parent)
+    ballot = None if parent is None else parent.box.ballots.get(signed.ballot)
+    return None if ballot is None else find_implied_answer(service, ballot)
+
+
+def add_implied_answer(service: CouncilSource, signed: object, plan: AgreeingAnswer) -> AgreeingAnswer:
+    """Return the plan for the effect `signed`, with the answer that goes with it."""
+    implied = find_answer_with(service, signed)
+    return plan if implied is None else replace(plan, implied=encode(implied.data()))

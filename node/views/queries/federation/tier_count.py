@@ -1,13 +1,7 @@
 """Count the tiers of a federation."""
 
-from typing import Final
-
 from node.engine.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
-from protocol.time_units import DAY_MS
-
-TIER_VOTE_MS: Final = 7 * DAY_MS
-"""The time that a vote needs above the second tier: a middle tier's own vote takes four and a half days of it."""
 
 
 def count_tiers(service: CouncilSource, council: Council) -> int:
@@ -22,8 +16,3 @@ def count_tiers(service: CouncilSource, council: Council) -> int:
         tiers = tiers + 1
         councils = [service.councils[id] for id in below if service.councils[id].head.refers]
     return tiers
-
-
-def has_middle_tier(service: CouncilSource, council: Council) -> bool:
-    """Return whether the logs here show that one of a council's members is itself a federation."""
-    return count_tiers(service, council) > 2

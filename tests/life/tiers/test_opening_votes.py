@@ -1,0 +1,194 @@
+"""Openers learn how long the tiers below need, and commands and pages sign only what counts in a middle tier."""
+
+import json
+import os
+import time
+from contextlib import closing
+from types import SimpleNamespace
+from unittest.mock import patch
+
+import pytest
+import trio
+from folkmoot import Person
+
+import cli
+from node.api.app import build_application
+from node.api.server import open_listener, serve
+from node.api.token_auth import ensure_token
+from node.engine.councils.passed_questions import ANSWER_MARGIN_MS
+from node.engine.federation.answer_ballots import AnswerBallots
+from node.engine.home.keystore import Keystore
+from node.engine.tellers.answer_checks import check_answer_ballot
+from node.errors import Refused
+from node.views.queries.ballots.ballot_checks import find_obstacle
+from node.views.queries.ballots.ballot_drafts import build_ballot_draft
+from node.views.queries.federation.instructions import list_proposed_instructions
+from node.views.queries.federation.vote_time import VoteTime, describe_short_vote, find_vote_time
+from node.views.schemas.ballot_drafts import MOVED_DEADLINE, BallotAsked
+from protocol.codec import decode, encode
+from protocol.council.rules import FEDERATION_RULES
+from protocol.ids import format_operation_id
+from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
+from tests.life.tiers.district_answers import open_vote
+from tests.life.tiers.region import build_instruction, open_region
+from tests.support.councils.real_charters import DAY, HOUR
+from tests.support.councils.small_councils import default_rules
+from tests.support.nodes.homes import CHEAP, PASSPHRASE
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+
+@pytest.fixture
+async def region(tmp_path):
+    with default_rules(FEDERATION_RULES):
+        async with open_region(tmp_path) as region:
+            region.north = region.top.below[0]
+            region.mill = region.communes[0]
+            region.service = region.hall.node.service
+            yield region
+
+
+async def pass_down(region, days):
+    """Open a vote in Riverland, let North's teller open its ballots on it, and return the vote's id."""
+    vote = open_vote(region.top, days)
+    await region.sync()
+    north = region.north
+    copy = region.service.councils[north.council.id]
+    task = AnswerBallots(region.service, north.world.teller.seed, 0)
+    for errand in list(task._list_errands(copy)):
+        await task._run_errand(copy, errand)
+    for id in [id for id in copy.box.running if id not in north.council]:
+        north.world.insert(region.service.find_envelope(copy.id, id))
+    north.run_teller()
+    await region.sync()
+    return vote
+
+
+async def propose_no(region):
+    """Let North's delegates move to answer no, and return the vote and the ballot that asks their communes."""
+    vote = await pass_down(region, 14)
+    sign_motion(region.north, region.north.list_acting(), build_instruction(region.top, vote, "no"))
+    await region.wait()
+    (asking,) = (one.id for one in region.north.council.box.running.values() if one.endorsing)
+    return vote, asking
+
+
+def draft_instruction(region, vote, days):
+    terms = encode({"effect": build_instruction(region.top, vote, "no")})
+    asked = BallotAsked(format_operation_id(region.mill.seat), "No?", lasts=days * 86_400, terms=terms)
+    return build_ballot_draft(region.hall.hall.local, region.service.councils[region.north.council.id], asked)
+
+
+async def use_api(region, who, act):
+    """Call `act` in a thread with the home of the hall, which then serves its API and has the key of `who` as `me`."""
+    local = region.hall.hall.local
+    config = local.config
+    keystore = Keystore(config.keys_dir, cost=CHEAP, entropy=lambda size: who.device_seed()[:size])
+    keystore.create("me", PASSPHRASE.encode(), who.seed)
+    (config.home / "passphrase").write_text(PASSPHRASE)
+    settings = {"MOOT_HOME": str(config.home), "MOOT_PASSPHRASE_FILE": str(config.home / "passphrase")}
+    app = build_application(local, ensure_token(config.token_path))
+    async with trio.open_nursery() as nursery:
+        with closing(open_listener(0)) as listener:
+            port = await nursery.start(serve, app, listener, region.hall.node.arrival_counts.faults)
+            config.run_path.write_text(json.dumps({"pid": os.getpid(), "port": port}))
+            with patch.dict(os.environ, settings), patch.object(time, "time_ns", lambda: local.clock() * 10**6):
+                await trio.to_thread.run_sync(act, config.home)
+            nursery.cancel_scope.cancel()
+
+
+def run_moot(*words):
+    with pytest.raises(SystemExit) as end:
+        cli.main(["--as", "me", *words])
+    assert end.value.code == 0
+
+
+def list_own_answers(region, who, ballot):
+    mill = region.service.councils[region.mill.council.id]
+    me = mill.head.persons()[who.key]
+    return [one.effect.split[0][2] for one in list_proposed_instructions(mill, ballot) if me in one.yes]
+
+
+async def test_the_time_for_a_vote_comes_from_the_logs_below_or_else_serves_five_tiers(region):
+    await region.sync()
+    service = region.service
+    top = service.councils[region.top.council.id]
+    assert find_vote_time(service, service.councils[region.north.council.id]) is None
+    assert find_vote_time(service, top) == VoteTime(108 * HOUR, 7)
+    assert describe_short_vote(service, top, 4 * DAY).startswith("This vote ends too soon")
+    assert describe_short_vote(service, top, 5 * DAY).startswith("This vote may end too soon")
+    assert describe_short_vote(service, top, 7 * DAY) == ""
+    alone = SimpleNamespace(
+        councils={top.id: top}, seat_applications=service.seat_applications, find_envelope=service.find_envelope
+    )
+    assert find_vote_time(alone, top) == VoteTime(ANSWER_MARGIN_MS, 9)
+    assert describe_short_vote(alone, top, 4 * DAY).endswith("to be asked. Allow at least 9 days.")
+    form = await region.read(region.mill.people[0], "/new", region.top)
+    marks = {
+        int(one.attributes["value"]): "data-short" in one.attributes
+        for one in form.select("#until")[0].select("option")
+    }
+    assert marks == {end: end - region.now < 108 * HOUR for end in marks}
+    assert set(marks.values()) == {True, False}
+
+
+async def test_a_delegates_draft_gets_the_deadline_that_tellers_accept_until_it_is_too_late(region):
+    vote = await pass_down(region, 8)
+    north = region.north
+    draft = draft_instruction(region, vote, 4)
+    assert draft.warnings[-1] == f"{MOVED_DEADLINE} So this vote ends in 6 days 12 hours."
+    id = open_planned_ballot(north, north.list_acting()[0], decode(draft.body, 4096), {"needs": [], "texts": ["No?"]})
+    await region.sync()
+    copy = region.service.councils[north.council.id]
+    assert check_answer_ballot(region.service, copy.box.ballots[id]) is True
+    body = copy.box.ballots[id].body
+    earlier = type(body)(body.epoch, body.question, 0, body.deadline - HOUR, effect=body.effect)
+    assert find_obstacle(region.hall.hall.local, copy, region.mill.seat, earlier, [id]) == "answer"
+    await region.wait(4 * DAY)
+    with pytest.raises(Refused, match="too late to start another"):
+        draft_instruction(region, vote, 4)
+
+
+async def test_a_declined_answer_ballot_is_not_called_a_relay(region):
+    vote = await pass_down(region, 8)
+    north = region.north
+    delegate = north.list_acting()[0]
+    body = decode(draft_instruction(region, vote, 4).body, 4096)
+    id = sign(north, delegate, "ballot.open", body | {"deadline": body["deadline"] - HOUR}, texts=["No?"])
+    north.world.insert(
+        north.world.draft(north.world.teller.seed, "teller.decline", {"ballot": id, "rule": "relay"}, (id,))
+    )
+    page = " ".join((await region.read(delegate, f"/b/{format_operation_id(id)}", north)).read())
+    assert "answer the question itself" in page
+
+
+@pytest.mark.parametrize("way", ["vote", "endorse", "mandate instruct", "library"])
+async def test_a_yes_to_the_delegates_answer_replaces_the_members_own(region, way, capsys):
+    vote, asking = await propose_no(region)
+    member = region.mill.people[1]
+    sign_motion(region.mill, [member], build_instruction(region.north, vote, "yes"))
+    await region.sync()
+
+    def act(home):
+        for answer, expected in (("no", "yes"), ("yes", "no"), ("yes", "no")):
+            if way == "library":
+                Person("me", home, passphrase=PASSPHRASE).at(region.mill.id).endorse(
+                    format_operation_id(asking), answer
+                )
+            else:
+                run_moot(*way.split(), format_operation_id(asking), answer, "-c", region.mill.id)
+            assert list_own_answers(region, member, asking) == [answer]
+            assert list_own_answers(region, member, vote) == [expected]
+
+    await use_api(region, member, act)
+    assert capsys.readouterr().err.count("Your yes also makes") == (way != "library")
+
+
+async def test_a_page_says_that_a_yes_is_also_an_answer_and_plans_it(region):
+    vote, asking = await propose_no(region)
+    member = region.mill.people[1]
+    id = format_operation_id(asking)
+    assert "also becomes your own answer" in " ".join((await region.read(member, f"/question/{id}")).read())
+    assert (await region.plan(member, f"/asked/{id}", choice="no"))["implied"] is None
+    effect = (await region.plan(member, f"/asked/{id}", choice="yes"))["implied"]["effect"]
+    assert (effect["ballot"], effect["split"]) == (vote.hex(), [[1, 1, "no"]])
