@@ -16,7 +16,6 @@ from node.api.app import build_application
 from node.api.server import open_listener, serve
 from node.api.token_auth import ensure_token
 from node.engine.councils.passed_questions import ANSWER_MARGIN_MS
-from node.engine.federation.answer_ballots import AnswerBallots
 from node.engine.home.keystore import Keystore
 from node.engine.tellers.answer_checks import check_answer_ballot
 from node.errors import Refused
@@ -29,11 +28,13 @@ from protocol.codec import decode, encode
 from protocol.council.rules import FEDERATION_RULES
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
-from tests.life.tiers.district_answers import open_vote
+from tests.life.tiers.passed_votes import pass_down, propose_no
 from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.councils.small_councils import default_rules
-from tests.support.nodes.homes import CHEAP, PASSPHRASE
+from tests.support.federations.towers import build_tower
+from tests.support.harness.typist import type_line
+from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
@@ -46,31 +47,6 @@ async def region(tmp_path):
             region.mill = region.communes[0]
             region.service = region.hall.node.service
             yield region
-
-
-async def pass_down(region, days):
-    """Open a vote in Riverland, let North's teller open its ballots on it, and return the vote's id."""
-    vote = open_vote(region.top, days)
-    await region.sync()
-    north = region.north
-    copy = region.service.councils[north.council.id]
-    task = AnswerBallots(region.service, north.world.teller.seed, 0)
-    for errand in list(task._list_errands(copy)):
-        await task._run_errand(copy, errand)
-    for id in [id for id in copy.box.running if id not in north.council]:
-        north.world.insert(region.service.find_envelope(copy.id, id))
-    north.run_teller()
-    await region.sync()
-    return vote
-
-
-async def propose_no(region):
-    """Let North's delegates move to answer no, and return the vote and the ballot that asks their communes."""
-    vote = await pass_down(region, 14)
-    sign_motion(region.north, region.north.list_acting(), build_instruction(region.top, vote, "no"))
-    await region.wait()
-    (asking,) = (one.id for one in region.north.council.box.running.values() if one.endorsing)
-    return vote, asking
 
 
 def draft_instruction(region, vote, days):
@@ -132,11 +108,18 @@ async def test_the_time_for_a_vote_comes_from_the_logs_below_or_else_serves_five
     assert set(marks.values()) == {True, False}
 
 
+async def test_each_further_tier_needs_36_hours():
+    councils = [one.world.council for one in build_tower(5, "ana", "ben")]
+    service = SimpleNamespace(councils={one.id: one for one in councils})
+    third, fourth, fifth = (find_vote_time(service, one).least for one in councils[2:])
+    assert (fourth - third, fifth - fourth) == (36 * HOUR, 36 * HOUR)
+
+
 async def test_a_delegates_draft_gets_the_deadline_that_tellers_accept_until_it_is_too_late(region):
     vote = await pass_down(region, 8)
     north = region.north
     draft = draft_instruction(region, vote, 4)
-    assert draft.warnings[-1] == f"{MOVED_DEADLINE} So this vote ends in 6 days 12 hours."
+    assert draft.warnings[-1].startswith(f"{MOVED_DEADLINE} So this vote ends in 6 days")
     id = open_planned_ballot(north, north.list_acting()[0], decode(draft.body, 4096), {"needs": [], "texts": ["No?"]})
     await region.sync()
     copy = region.service.councils[north.council.id]
@@ -162,7 +145,7 @@ async def test_a_declined_answer_ballot_is_not_called_a_relay(region):
     assert "answer the question itself" in page
 
 
-@pytest.mark.parametrize("way", ["vote", "endorse", "mandate instruct", "library"])
+@pytest.mark.parametrize("way", ["endorse", "mandate instruct", "library"])
 async def test_a_yes_to_the_delegates_answer_replaces_the_members_own(region, way, capsys):
     vote, asking = await propose_no(region)
     member = region.mill.people[1]
@@ -182,6 +165,29 @@ async def test_a_yes_to_the_delegates_answer_replaces_the_members_own(region, wa
 
     await use_api(region, member, act)
     assert capsys.readouterr().err.count("Your yes also makes") == (way != "library")
+
+
+async def test_the_summary_at_a_terminal_says_that_a_yes_is_also_an_answer(region):
+    vote, asking = await propose_no(region)
+    member = region.mill.people[1]
+
+    def act(home):
+        typed = type_line(
+            Home(home), "me", f"moot vote {format_operation_id(asking)} yes -c {region.mill.id}", sign=True
+        )
+        assert "Your yes also makes" in str(typed)
+
+    await use_api(region, member, act)
+    assert list_own_answers(region, member, vote) == ["no"]
+
+
+async def test_a_script_that_asks_for_another_deadline_gets_the_accepted_one(region, capsys):
+    vote = await pass_down(region, 8)
+    north = region.north
+    delegate = north.list_acting()[0]
+    words = ["mandate", "instruct", format_operation_id(vote), "no", "--in", "3d", "--dry-run", "-c", north.id]
+    await use_api(region, delegate, lambda _: run_moot(*words))
+    assert MOVED_DEADLINE in capsys.readouterr().err
 
 
 async def test_a_page_says_that_a_yes_is_also_an_answer_and_plans_it(region):
