@@ -6,12 +6,14 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from node.formats.i18n.languages import gettext_noop
+from node.views.messages.federation.rescue_advice import advise_on_false_rescue, describe_false_rescue
 from node.views.messages.federation.rival_histories import advise_on_rivals, describe_rivals
 from node.views.messages.people import PeopleNames
 from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.views.queries.federation.federation_margin import FederationMargin
 from node.views.queries.federation.federation_warnings import describe_shortage, list_federations
 from node.views.queries.federation.mandates import list_delegate_seats
+from node.views.queries.federation.rescue_ballots import list_belief_ballots, list_false_rescues
 from node.views.queries.federation.seat_repair import describe_split, find_repair, list_effects_to_sign
 from node.views.queries.federation.unheard_seats import (
     is_effect_proposed,
@@ -31,6 +33,7 @@ _RIVALS_NOTICE_MS: Final = 30 * DAY_MS
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    yield from _list_false_rescues(snapshot)
     yield from _list_own_items(snapshot)
     yield from _list_rivals(snapshot)
     council = snapshot.council
@@ -39,7 +42,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     yield from _list_shortages(snapshot, margins.values())
     for seat, link in sorted(council.head.seats.items()):
         if epochs := list_believable_epochs(council, seat):
-            if all(is_effect_proposed(snapshot.service, council, Believe(seat, epoch)) for epoch in epochs):
+            if _is_under_way(snapshot, margins.get(council.id), seat, epochs):
                 continue  # The motion or ballot is the pending item.
             if council.id in margins and not margins[council.id].at_best.can_decide_on(seat, believes=True):
                 continue  # The lock is the pending item.
@@ -50,6 +53,24 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             continue
         title = describe_split(names, link.council, council.id)
         yield PendingItem(format_operation_id(link.council), (request,), title, is_optional=True)
+
+
+def _is_under_way(snapshot: CouncilSnapshot, margin: FederationMargin | None, seat: bytes, epochs: list[bytes]) -> bool:
+    """Return whether each of a seat's epochs is proposed. A motion that too few can endorse does not count."""
+    service = snapshot.service
+    if margin is not None and margin.needs_rescue_ballot(seat):
+        return {effect.epoch for _, effect in list_belief_ballots(service, snapshot.council, seat)}.issuperset(epochs)
+    return all(is_effect_proposed(service, snapshot.council, Believe(seat, epoch)) for epoch in epochs)
+
+
+def _list_false_rescues(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    names = snapshot.names
+    for rescue in list_false_rescues(snapshot.service, snapshot.council):
+        advice = advise_on_false_rescue(names.language, can_stop=rescue.can_stop, by_absence=rescue.by_absence)
+        kind = "false-rescue" if rescue.by_absence else "seat-rivals"
+        request = ActionRequest(kind, snapshot.members, words=advice, urgency=1)
+        title = describe_false_rescue(names.language, names.council(rescue.parent.id))
+        yield PendingItem(format_operation_id(rescue.seat), (request,), title, is_optional=True)
 
 
 def _list_rivals(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -111,6 +132,7 @@ FEATURE: Final = Feature(
         "resume": ItemKind(1, gettext_noop("Some of our decisions were lost. Do you agree to repair this?"), ("look",), "unheard", "moot seat resume"),
         "seat-split": ItemKind(6, gettext_noop("The two councils have different records of what was decided."), ("look",), "unheard", "moot doctor"),
         "seat-rivals": ItemKind(6, "%(words)s", ("look",), "unheard", "moot seat list"),
+        "false-rescue": ItemKind(1, "%(words)s", ("look",), "unheard", "moot absent"),
         "believe": ItemKind(6, gettext_noop("%(words)s has new counting computers. Do you accept them?"), ("look",), "unheard", "moot seat believe {id}"),
         "unbelieved": ItemKind(6, gettext_noop("%(words)s has to accept our new counting computers. Tell the delegates there."), ("look",), "unheard", "moot doctor"),
         "federation-margin": ItemKind(6, gettext_noop("See who still answers in %(words)s, and what we can do."), ("look",), "federation/{id}/margin", "moot doctor"),

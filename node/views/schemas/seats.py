@@ -79,6 +79,10 @@ class SeatAnswer(Answer, frozen=True):
     """True if this council follows decisions that contradict the member council's own, which then do not count here."""
     history_warning: str | None = None
     """What to check if this log has contradictory histories of that council, in words; otherwise null."""
+    vote_days: int | None = None
+    """If too few councils answer to endorse `replaced`, but a ballot can accept it: the days to give that ballot."""
+    vote: str | None = None
+    """The id of an undecided ballot on `replaced`, under rules in which a ballot can accept that; otherwise null."""
 
 
 class ApplicationAnswer(Answer, frozen=True):

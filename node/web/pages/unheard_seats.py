@@ -5,11 +5,13 @@ from typing import NamedTuple
 
 from litestar import Response, get
 
-from node.views.messages.federation.referrals import needs_endorsement
+from node.views.messages.federation.referrals import may_ballot_accept, needs_endorsement
+from node.views.messages.federation.rescue_advice import advise_on_false_rescue, describe_false_rescue
 from node.views.messages.federation.rival_histories import advise_on_rivals, describe_rivals
 from node.views.messages.phrases import format_epoch_code
-from node.views.queries.federation.federation_margin import assess_federation
+from node.views.queries.federation.federation_margin import assess_federation, find_way
 from node.views.queries.federation.federation_warnings import list_federations
+from node.views.queries.federation.rescue_ballots import list_belief_ballots, list_false_rescues
 from node.views.queries.federation.seat_repair import build_repair, describe_split
 from node.views.queries.federation.unheard_seats import (
     is_reported,
@@ -32,6 +34,7 @@ class _Claim(NamedTuple):
     proposal: the next step towards believing them; None if that could not pass.
     can_propose: whether the visitor may start it.
     needs_endorsement: whether the member councils are asked after the delegates.
+    skips_endorsement: whether a ballot takes the place of that.
     """
 
     code: str
@@ -39,6 +42,7 @@ class _Claim(NamedTuple):
     proposal: SeatProposal | None
     can_propose: bool
     needs_endorsement: bool
+    skips_endorsement: bool
 
 
 class _SeatRow(NamedTuple):
@@ -53,6 +57,7 @@ class _SeatRow(NamedTuple):
 def show_unheard_seats(visit: VisitDependency) -> Response[str]:
     """Show why this council's decisions, or those of its member councils, do not count, and offer the repair."""
     repair = build_repair(visit.service, visit.council, visit.me)
+    names = visit.names
     return render_page(
         visit,
         "unheard_seats.html",
@@ -65,6 +70,19 @@ def show_unheard_seats(visit: VisitDependency) -> Response[str]:
         ],
         locked=[
             format_operation_id(one.id) for one, margin in list_federations(visit.service, visit.council) if margin.lock
+        ],
+        false_rescues=[
+            (
+                describe_false_rescue(names.language, names.council(one.parent.id)),
+                advise_on_false_rescue(names.language, can_stop=one.can_stop, by_absence=one.by_absence),
+                one.by_absence,
+            )
+            for one in list_false_rescues(visit.service, visit.council)
+        ],
+        older_parents=[
+            format_operation_id(one.id)
+            for one, _ in list_federations(visit.service, visit.council)
+            if not one.charter.behaviour.ballots_accept_rescues
         ],
         own_id=format_operation_id(visit.council.id),
         seats=list(_list_seat_rows(visit)),
@@ -87,12 +105,19 @@ def _list_seat_rows(visit: Visit) -> Iterator[_SeatRow]:
 
 def _build_claim(visit: Visit, effect: Believe) -> _Claim:
     can_move = effect.seat != visit.me and visit.council.head.members[visit.me].has_vote
+    council = visit.council
+    margin = assess_federation(visit.service, council, visit.me)
+    is_running = any(one == effect for _, one in list_belief_ballots(visit.service, council, effect.seat))
+    by_ballot = is_running or (margin is not None and find_way(council, margin, effect) == "ballot")
+    waits = needs_endorsement(council, effect)
+    is_skipped = waits and by_ballot and may_ballot_accept(council, effect)
     return _Claim(
         code=format_epoch_code(effect.epoch),
         shown=view_effect(visit, effect.data()),
-        proposal=plan_seat_proposal(visit, assess_federation(visit.service, visit.council, visit.me), effect),
+        proposal=plan_seat_proposal(visit, margin, effect),
         can_propose=can_move,
-        needs_endorsement=needs_endorsement(visit.council, effect),
+        needs_endorsement=waits and not is_skipped,
+        skips_endorsement=is_skipped,
     )
 
 

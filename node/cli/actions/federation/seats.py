@@ -202,9 +202,16 @@ def _show_seat(seat: SeatAnswer, label: str, prefix: str = "  ") -> None:
     if seat.split and not seat.replaced:
         print_lines("    WARNING: its decisions do not count here. Ask its members to type: moot seat resume")
     if seat.replaced:
-        print_advice(
-            f"    new counting computers sign for it. If its members confirm this, agree to accept it: moot seat believe {label}"
-        )
+        print_advice(f"    new counting computers sign for it. {advise_on_new_tellers(seat, label)}")
+
+
+def advise_on_new_tellers(seat: SeatAnswer, label: str) -> str:
+    """Return a delegate's next step for a seat with new tellers. label: the seat's name in a command."""
+    if seat.vote is not None:
+        return f"The delegates are voting on it: moot ballot show {short_id(seat.vote)}"
+    if seat.vote_days is not None:
+        return f"Too few other communes can approve that. If its members confirm it, hold a vote instead: moot seat believe {label} --in {seat.vote_days}d"
+    return f"If its members confirm this, agree to accept it: moot seat believe {label}"
 
 
 def show_seat(seat: SeatAnswer) -> None:

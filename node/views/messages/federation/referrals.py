@@ -9,6 +9,7 @@ from operator import attrgetter
 from typing import Any, Final, Literal
 
 from node.engine.councils.history_index import fold_epochs, list_endorsements_about
+from node.engine.councils.lost_epochs import find_followed_epoch
 from node.views.messages.failure_reasons import NOT_ENDORSED, SUPERSEDED
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
@@ -17,6 +18,7 @@ from protocol.council.epoch.state import DecidedEffect, ProposedEffect
 from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.waiting_effects import has_to_wait
 from protocol.council.operations.kinds import Adopt, CharterChange, Elect, Move
+from protocol.council.operations.seats import Believe
 
 _OUTDATED_BALLOT: Final = (
     lapse_reasons.TOO_FEW_ASKED,
@@ -73,6 +75,25 @@ def needs_endorsement(council: Council, effect: ProposedEffect | DecidedEffect) 
     if isinstance(effect, Elect):
         return False  # Its result fills an office, which binds no council.
     return has_to_wait(council.head, effect, by_ballot=False)
+
+
+def ballot_needs_endorsement(council: Council, effect: ProposedEffect | DecidedEffect) -> bool:
+    """Return whether the member councils are sure to be asked after the delegates' ballot on an effect."""
+    may_be_rescue = isinstance(effect, Believe) and may_ballot_accept(council, effect)
+    return not may_be_rescue and needs_endorsement(council, effect)
+
+
+def may_ballot_accept(council: Council, effect: Believe) -> bool:
+    """Return whether a ballot could accept a seat's new tellers without an endorsement.
+
+    It could if their epoch is still missing, since that can arrive at the last moment.
+    """
+    if not council.charter.behaviour.ballots_accept_rescues or effect.seat not in council.head.seats:
+        return False
+    pool = council.pending().carried.get(effect.seat)
+    if pool is None or effect.epoch not in pool.links:
+        return True
+    return pool.is_rescue(effect.epoch, find_followed_epoch(council, effect.seat))
 
 
 def is_referred(entry: EpochEntry) -> bool:

@@ -7,9 +7,10 @@ from bisect import bisect_left
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import Literal
+from typing import Final, Literal
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.federation.referrals import may_ballot_accept
 from node.views.messages.motions.motion_details import preview_assent_count
 from node.views.queries.federation.quiet_seats import list_missing_seats, list_quiet_seats
 from node.views.queries.federation.unheard_seats import list_believable_epochs
@@ -18,9 +19,15 @@ from protocol.council.epoch.motions import can_decide_while_forming
 from protocol.council.epoch.state import EpochState
 from protocol.council.operations.kinds import CharterChange, Remove
 from protocol.council.operations.seats import Believe, Suspend
+from protocol.council.voting.ballot_terms import get_notice_period
+from protocol.tellers.teller_profiles import TELLER_PROFILES
+from protocol.time_units import DAY_SECONDS
 
 Seats = frozenset[bytes]
 SeatDecision = Believe | Suspend | Remove | CharterChange
+
+_EXTRA_DAYS: Final = 2
+"""Added to the notice, which only begins when the tellers get the ballot."""
 
 
 @dataclass(frozen=True)
@@ -31,6 +38,7 @@ class FederationMargin:
     unheard: those whose answers do not count until their new tellers are believed.
     speaking: those with a delegate in office.
     missing: others whose members have not answered lately. They may have voted no, so they are expected to answer.
+    rescued: the unheard ones whose new tellers a ballot accepts without an endorsement.
     """
 
     state: EpochState
@@ -39,6 +47,7 @@ class FederationMargin:
     unheard: Seats
     speaking: Seats
     missing: Seats
+    rescued: Seats = frozenset()
 
     @property
     def observed(self) -> "FederationMargin":
@@ -113,11 +122,14 @@ class FederationMargin:
             return None
         return "quiet" if self.at_best._recovers() else "unheard"
 
-    def is_locked_by_rescue(self, seats: Seats) -> bool:
+    def is_locked_by_rescue(self, seats: Seats, by_ballot: Seats = frozenset()) -> bool:
         """Return whether the federation works, but would be locked if these seats replaced their tellers
         by signatures.
+
+        by_ballot: those of them whose new tellers a ballot would accept. A rescue that loses an epoch needs more.
         """
-        rescued = replace(self, unheard=self.unheard | (seats & self.voting - self.quiet))
+        unheard = self.unheard | (seats & self.voting - self.quiet)
+        rescued = replace(self, unheard=unheard, rescued=self.rescued | (by_ballot & unheard))
         return self._recovers() and not rescued._recovers()
 
     def count_people(self, seats: Seats) -> int:
@@ -132,6 +144,25 @@ class FederationMargin:
         return len(seats) + len(self.in_person) >= self._count_needed_delegates(matter)
 
     def can_decide_on(self, seat: bytes, *, believes: bool) -> bool:
+        """Return whether a decision about this seat can pass in any way."""
+        return self._can_endorse(seat, believes=believes) or (believes and self._can_vote_on_rescue(seat))
+
+    def needs_rescue_ballot(self, seat: bytes) -> bool:
+        """Return whether a ballot can accept this seat's new tellers, while too few answer to endorse a motion."""
+        return self._can_vote_on_rescue(seat) and not self._can_endorse(seat, believes=True)
+
+    def _can_vote_on_rescue(self, seat: bytes) -> bool:
+        if seat not in self.rescued or self.state.forming:
+            return False
+        charter = self.state.charter
+        voters = len(self.voting) + len(self.in_person)
+        # Unless the tellers tolerate a liar, the share for admissions also holds in a ballot.
+        tolerates_liar = TELLER_PROFILES[self.state.profile].f > 0
+        signatures = 0 if tolerates_liar else charter.thresholds["admission"].needed(voters)
+        needed = max(charter.ballots.quorum.needed(voters), voters // 2 + 1, signatures)
+        return len(self.answering | (self.unheard & self.speaking)) + len(self.in_person) >= needed
+
+    def _can_endorse(self, seat: bytes, *, believes: bool) -> bool:
         """Return whether a decision about this seat can pass, as `endorsement_consent.is_endorsed` counts."""
         charter = self.state.charter
         if not self.has_delegates("admission" if believes else "removal"):
@@ -154,10 +185,10 @@ class FederationMargin:
 
     def _iterate_repairs(self) -> Iterator[tuple[bytes, "FederationMargin"]]:
         """Yield each repair with the margin after it. A belief is never harder than a suspension,
-        so those come first.
+        so those come first, beginning with the ones that need no endorsement.
         """
         margin = self
-        for seat in (*sorted(self.unheard), *sorted(self.quiet)):
+        for seat in (*sorted(self.rescued), *sorted(self.unheard - self.rescued), *sorted(self.quiet)):
             if margin.can_decide_on(seat, believes=seat in self.unheard):
                 voting = margin.voting - (self.quiet & {seat})
                 margin = replace(margin, voting=voting, quiet=margin.quiet - {seat}, unheard=margin.unheard - {seat})
@@ -177,25 +208,43 @@ def assess_federation(service: CouncilSource, parent: Council, present: bytes = 
     voters = head.list_voters() if head.seats else {}
     if not (voting := frozenset(head.seats.keys() & voters.keys())):
         return None
-    unheard = frozenset(seat for seat in voting if list_believable_epochs(parent, seat))
+    beliefs = [Believe(seat, epoch) for seat in voting for epoch in list_believable_epochs(parent, seat)]
+    unheard = frozenset[bytes](one.seat for one in beliefs)
+    rescued = frozenset[bytes](one.seat for one in beliefs if may_ballot_accept(parent, one))
     speaking = frozenset(id for id, one in voters.items() if one.devices and one.seat and one.seat.speaks(now))
     quiet = (voting & list_quiet_seats(parent, now)) - unheard - {present}
     missing = (voting & list_missing_seats(parent)) - unheard - quiet if head.refers else frozenset()
-    return FederationMargin(head, voting, quiet, unheard, speaking, missing)
+    return FederationMargin(head, voting, quiet, unheard, speaking, missing, rescued)
+
+
+def takes_rescue_ballot(parent: Council, margin: FederationMargin | None, effect: SeatDecision) -> bool:
+    """Return whether an effect accepts a rescue that a ballot can accept, and that too few are left to endorse."""
+    if margin is None or not isinstance(effect, Believe):
+        return False
+    return margin.needs_rescue_ballot(effect.seat) and may_ballot_accept(parent, effect)
+
+
+def suggest_ballot_days(parent: Council, effect: SeatDecision) -> int:
+    """Return how many days a ballot on an effect should last."""
+    return get_notice_period(effect, parent.charter) // DAY_SECONDS + _EXTRA_DAYS
 
 
 def find_way(parent: Council, margin: FederationMargin, effect: SeatDecision) -> Literal["motion", "ballot"] | None:
     """Return how the delegates can get an effect decided, or None if it would fail even with the quiet seats.
 
     A ballot takes longer, but needs fewer delegates, counts the seat concerned, and lets communes without one instruct.
+    It can also accept a rescue without an endorsement.
     """
+    if takes_rescue_ballot(parent, margin, effect):
+        return "ballot"
     head = parent.head
     seat = b""
     if isinstance(effect, CharterChange):
         can_pass = margin.decides and margin.has_delegates("charter")
     else:
         seat = effect.membership if isinstance(effect, Remove) else effect.seat
-        can_pass = margin.can_decide_on(seat, believes=isinstance(effect, Believe))
+        # A ballot may accept another of the seat's epochs, which does not help this one.
+        can_pass = replace(margin, rescued=frozenset()).can_decide_on(seat, believes=isinstance(effect, Believe))
     if not can_pass and margin.quiet:
         return find_way(parent, margin.at_best, effect)
     if not can_pass or (isinstance(effect, Remove) and len(head.members) <= parent.charter.size.min):

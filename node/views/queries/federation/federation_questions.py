@@ -13,6 +13,7 @@ from node.engine.federation.endorsement_ballots import find_endorsement_ballot
 from node.views.messages.discussion.attachments import format_version_title
 from node.views.messages.federation.referrals import (
     Referral,
+    ballot_needs_endorsement,
     find_referral,
     is_referred,
     list_referrals,
@@ -291,7 +292,7 @@ class _Histories:
         effect = read_effect(ballot.body.effect)
         question = self._note(ballot.adopts or ballot.id, ballot.id)
         question.ballots.append(ballot)
-        question.needs_communes = effect is not None and needs_endorsement(council, effect)
+        question.needs_communes = effect is not None and ballot_needs_endorsement(council, effect)
         self._by_reason |= dict.fromkeys(ballot.certificates, question)
         settled = find_epoch_effect(council, ballot)
         if settled is not None and settled[1]["kind"] not in ("lapse", "decision"):

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator
 
 from node.engine.context import NodeContext
+from node.engine.councils.lost_epochs import find_lost_epochs
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.teller_offers import list_doubled_tellers
 from node.formats.i18n.languages import Language
@@ -177,12 +178,22 @@ def describe_replacement_risk(local: NodeContext, names: PeopleNames, margin: Fe
     The councils that share its host are expected to replace theirs too.
     """
     own = frozenset(seat for seat, link in margin.state.seats.items() if link.council == child)
-    if not margin.is_locked_by_rescue(own.union(*(one for one in _group_by_host(local, margin) if one & own))):
+    replacing = own.union(*(one for one in _group_by_host(local, margin) if one & own))
+    councils = local.service.councils
+    by_ballot = own if _would_ballot_accept(councils[margin.state.council], councils[child]) else frozenset()
+    if not margin.is_locked_by_rescue(replacing, by_ballot):
         return ""
     return names.language.gettext(
         "This could stop %(name)s for good: too few communes may be left to accept our new counting computers. If the old one or a backup of it exists, let it hand over instead.",
         name=names.council(margin.state.council),
     )
+
+
+def _would_ballot_accept(parent: Council, child: Council) -> bool:
+    """Return whether a parent's ballot could accept new tellers for which a member council's members sign now."""
+    if not parent.charter.behaviour.ballots_accept_rescues or child.head.seats:
+        return False
+    return find_lost_epochs(parent, child) is None
 
 
 def build_federation_margins(local: NodeContext, council: Council) -> list[FederationMarginAnswer]:

@@ -11,7 +11,9 @@ from node.views.messages.federation.referrals import find_waiting
 from node.views.messages.federation.rival_histories import index_rival_warnings
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.applicant_codes import find_own_code
+from node.views.queries.federation.federation_margin import assess_federation, suggest_ballot_days, takes_rescue_ballot
 from node.views.queries.federation.mandates import get_delegate_name, has_had_seat
+from node.views.queries.federation.rescue_ballots import list_belief_ballots
 from node.views.queries.federation.unheard_seats import (
     find_dead_end,
     find_split_parents,
@@ -36,7 +38,7 @@ from protocol.council.federation.carried_epochs import CarriedEpochPool
 from protocol.council.federation.epochs_to_carry import count_missing_epochs
 from protocol.council.federation.seats import find_applicant
 from protocol.council.membership.roll import SeatStatus
-from protocol.council.operations.seats import Apply, SeatChild
+from protocol.council.operations.seats import Apply, Believe, SeatChild
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 from protocol.light_client.epoch_link import EpochLink
 from protocol.light_client.roll import MAX_PEOPLE
@@ -79,6 +81,10 @@ def _build_seat(
     member = council.head.members[Membership(seat)]
     assert member.seat is not None
     child = service.councils.get(link.council)
+    beliefs = [Believe(seat, epoch) for epoch in list_believable_epochs(council, seat)]
+    margin = assess_federation(service, council) if beliefs else None
+    days = (suggest_ballot_days(council, one) for one in beliefs if takes_rescue_ballot(council, margin, one))
+    votes = (ballot.id for ballot, effect in list_belief_ballots(service, council, seat) if effect in beliefs)
     return SeatAnswer(
         seat=format_operation_id(seat),
         council=format_operation_id(link.council),
@@ -99,9 +105,11 @@ def _build_seat(
             for links in council.fold.seats.rivals(seat)
         ],
         refused=_list_rejected_epoch_copies(service, council, names, seat),
-        replaced=[epoch.hex() for epoch in list_believable_epochs(council, seat)],
+        replaced=[one.epoch.hex() for one in beliefs],
         split=is_split(service, council, seat),
         history_warning=history_warning,
+        vote_days=next(days, None),
+        vote=next(map(format_operation_id, votes), None),
     )
 
 

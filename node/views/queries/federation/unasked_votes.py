@@ -2,7 +2,7 @@
 
 from node.engine.councils.representation import find_acting_person
 from node.engine.councils.visitor_view import CouncilSource
-from node.views.messages.federation.referrals import needs_endorsement
+from node.views.messages.federation.referrals import ballot_needs_endorsement
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
 from node.views.queries.federation.matters import is_bound_by
 from node.views.queries.federation.seat_votes import find_delegate_key
@@ -65,7 +65,7 @@ def is_left_to_tier(home: Council, question: TierQuestion) -> bool:
     They are asked now if a delegate on the way there is missing or away.
     """
     effect = read_effect(question.above.body.effect)
-    if effect is None or not needs_endorsement(question.origin, effect):
+    if effect is None or not ballot_needs_endorsement(question.origin, effect):
         return False
     now = question.service.clock()
     middle = question.middle

@@ -1,21 +1,22 @@
 """What the pages offer a delegate who wants a decision about a seat, or about the time for answers."""
 
-from typing import Final, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
 from node.views.messages.federation.referrals import find_waiting
 from node.views.queries.ballots.ballot_states import is_open
-from node.views.queries.federation.federation_margin import FederationMargin, SeatDecision, find_way
+from node.views.queries.federation.federation_margin import (
+    FederationMargin,
+    SeatDecision,
+    find_way,
+    suggest_ballot_days,
+    takes_rescue_ballot,
+)
 from node.views.queries.motions.motion_drafts import build_motion_plan
 from node.web.visits import Visit
 from protocol.codec import encode
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange
-from protocol.council.voting.ballot_terms import get_notice_period
 from protocol.ids import format_operation_id
-from protocol.time_units import DAY_SECONDS
-
-_EXTRA_DAYS: Final = 2
-"""Added to the notice, which only begins when the tellers get the ballot."""
 
 
 class SeatProposal(NamedTuple):
@@ -42,12 +43,12 @@ def plan_seat_proposal(visit: Visit, margin: FederationMargin | None, effect: Se
     if (way := "motion" if margin is None else find_way(council, margin, effect)) is None:
         return None
     waiting_charter = None if amendment is None or amendment.returned else amendment.charter.data()
-    if find_waiting(council, effect) or (isinstance(effect, CharterChange) and effect.charter == waiting_charter):
+    is_waiting = find_waiting(council, effect) is not None and not takes_rescue_ballot(council, margin, effect)
+    if is_waiting or (isinstance(effect, CharterChange) and effect.charter == waiting_charter):
         return SeatProposal("waiting")
     for ballot in council.box.running.values():
         if read_effect(ballot.body.effect) == effect and is_open(visit.service, council, ballot):
             return SeatProposal("open", page=f"b/{format_operation_id(ballot.id)}")
     if way == "motion" and (motions := build_motion_plan(council, effect, visit.me, visit.service.clock()).motions):
         return SeatProposal("open", page=f"m/{motions[0]}")
-    days = get_notice_period(effect, council.charter) // DAY_SECONDS + _EXTRA_DAYS
-    return SeatProposal(way, encode(effect.data()).hex(), days)
+    return SeatProposal(way, encode(effect.data()).hex(), suggest_ballot_days(council, effect))

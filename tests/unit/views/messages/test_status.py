@@ -440,6 +440,7 @@ TURNS: list[tuple[TurnAnswer, str, tuple[str, ...]]] = [
     (make_pending_item("rules-overlap"), "The change by Ben is not decided: it conflicts with one that was decided first. Anyone can propose it again.", ("look",)),
     (make_pending_item("resume"), "Some of our decisions were lost. Do you agree to repair this?", ("look",)),
     (make_pending_item("seat-split"), "The two councils have different records of what was decided.", ("look",)),
+    (make_pending_item("false-rescue", words="Decide anything."), "Decide anything.", ("look",)),
     (make_pending_item("seat-rivals", words="Compare the code."), "Compare the code.", ("look",)),
     (make_pending_item("believe", words="Glen"), "Glen has new counting computers. Do you accept them?", ("look",)),
     (make_pending_item("unbelieved", words="Valley"), "Valley has to accept our new counting computers. Tell the delegates there.", ("look",)),
