@@ -1,12 +1,15 @@
 """Two rescued communes unlock a federation of three, on real nodes and with the commands that `moot` prints."""
 
 import re
+import time
 from contextlib import ExitStack
 
 import pytest
 
 from node.views.schemas.pending import TurnAnswer
 from protocol.council.rules import FEDERATION_RULES
+from protocol.ids import parse_operation_id
+from protocol.time_units import DAY_MS
 from tests.network.test_federation_start import NAMES, START, Valley, open_person
 from tests.support.harness.clocks import use_clock
 from tests.support.nodes.homes import PASSPHRASE
@@ -17,6 +20,7 @@ from .earlier_releases import WAIT
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 ANA, VALLEY = ("--as", "ana"), ("-c", "Valley")
+WARNING = "unknown counting computers for us"
 
 
 def list_seats(home):
@@ -31,6 +35,10 @@ def list_questions(home, commune):
     council = open_person(home).at(commune).council
     turns = home.client().get(f"/v1/councils/{council}/turns", list[TurnAnswer])
     return [turn.id for turn in turns if turn.kind == "endorse"]
+
+
+def is_warned(home):
+    return WARNING in " ".join(home.moot().out.split())
 
 
 def list_deadlines(home):
@@ -72,7 +80,7 @@ def test_two_rescued_communes_unlock_a_federation_of_three(tmp_path):
                 wait_until(home, lambda h=home, b=ballot: "To vote" in h.moot(*ANA, "ballot", "show", b, *VALLEY).out)
                 home.sign(*ANA, "ballot", "cast", ballot, "yes", *VALLEY)
         for home in rescued:
-            assert "our records do not have" not in home.moot(*ANA).out + home.moot("doctor").out
+            assert not is_warned(home)
         for home in valley.homes.values():
             wait_until(home, lambda home=home: home.moot("ballot", "list", *VALLEY).out.count("3 of 3") == 2)
 
@@ -87,3 +95,24 @@ def test_two_rescued_communes_unlock_a_federation_of_three(tmp_path):
             for who in ("ana", "ben"):
                 home.sign("--as", who, "endorse", question, "yes", "-c", name)
         pass_deadlines(clock, alder, lambda: "To go on" in alder.moot("council", "charter", *VALLEY).out)
+
+
+def test_moot_says_how_one_member_stops_a_rescue_that_never_happened(tmp_path):
+    with ExitStack() as stack:
+        valley = Valley(stack, tmp_path, NAMES[:3])
+        alder, birch, _ = valley.homes.values()
+        valley.found_and_apply("--rules", FEDERATION_RULES, "--endorsement", "at_least:2/3")
+        valley.type("Alder", *START, *valley.codes.values(), *WAIT)
+        valley.read(alder)
+        seat = next(one["seat"] for one in list_seats(alder) if one["name"] == "Birch")
+        effect = {"kind": "believe", "seat": parse_operation_id(seat), "epoch": bytes(32)}
+        terms = {"question": {"rule": "majority-simple/1"}, "deadline": int(time.time() * 1000) + 9 * DAY_MS}
+        epoch = valley.read(alder).epoch_digest
+        open_person(alder).at(valley.id).sign("ballot.open", title="Accept them?", epoch=epoch, effect=effect, **terms)
+        wait_until(birch, lambda: is_warned(birch))
+        wait_until(birch, lambda: birch.moot("ballot", "show", "Accept", *VALLEY, "--json").json["state"] == "open")
+        assert not is_warned(alder)
+        told = birch.moot().out
+        assert birch.moot("doctor").code == 1
+        type_advice(birch, told.replace("moot absent", "moot --as cleo absent"), "moot --as cleo absent")
+        wait_until(birch, lambda: not is_warned(birch))

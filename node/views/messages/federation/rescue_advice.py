@@ -17,9 +17,7 @@ def advise_on_belief(council: str, parent: ParentAnswer) -> str:
 
 def describe_false_rescue(language: Language, parent: str) -> str:
     """Warn a council's members that the parent with this name votes on tellers of which their log knows nothing."""
-    return language.gettext(
-        "%(name)s is voting on counting computers for us that our records do not have.", name=parent
-    )
+    return language.gettext("%(name)s is voting on unknown counting computers for us.", name=parent)
 
 
 def advise_on_false_rescue(language: Language, *, can_stop: bool, by_absence: bool) -> str:

@@ -24,7 +24,7 @@ from tests.vectors.council_histories import run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
-WARNING = "Valley is voting on counting computers for us that our records do not have."
+WARNING = "Valley is voting on unknown counting computers for us."
 STOPS = "Any decision of ours stops this"
 AFTER, DURING = "Even if all other communes agree", "asked during this vote, and not after it"
 
