@@ -1,15 +1,16 @@
-"""Random councils and federations under `folkmoot/7`, whose ballots are counted long after they were opened."""
+"""Random councils and federations from `folkmoot/7` on, whose ballots are counted long after they were opened."""
 
 from random import Random
 from typing import Any, Final
 
 from protocol.council.voting.ballot import Ballot
 from tests.support.councils.small_councils import Person
+from tests.vectors.answer_rules import ANSWER_RULES
 from tests.vectors.door_cases import SIX, DoorCases
 from tests.vectors.rule_cases import ADA, adoption_effect, office_effect
 from tests.vectors.waiting_cases import PARENT, WaitingCases, build_upward
 
-__all__ = ["play_council", "play_federation"]
+__all__ = ["play_council", "play_federation", "play_middle_tier"]
 
 _OFFICES: Final = ("Cook", "cook ", "Jury", "Treasurer")
 _GRADING_RULES: Final = ("score/1", "majority-judgement/1")
@@ -112,3 +113,34 @@ def _pick_effect(cases: WaitingCases, rng: Random, text: bytes) -> dict[str, Any
         cases.amend(endorsement={"threshold": ["at_least", rng.randint(1, 3), 3]}),
     ]
     return rng.choice(effects)
+
+
+def play_middle_tier(rng: Random, steps: int) -> WaitingCases:
+    """Return a federation under `folkmoot/8` that votes on answering one question, while its communes answer it."""
+    names = ("mill", "barn", "weir")
+    cases = WaitingCases.federate(*names, rules=[ANSWER_RULES], durations={"motion_epochs": 3})
+    cases.answer(cases.refer(build_upward("join")), mill="yes", barn="yes")
+    cases.epoch()
+    running: list[bytes] = []
+    for _ in range(steps):
+        action = rng.choice(("ask", "ask", "answer", "answer", "answer", "count", "count", "move"))
+        if action == "answer":
+            ballot = rng.choice(running) if running and rng.random() < 0.3 else PARENT
+            cases.bring(rng.choice(names), "instruct", ballot=ballot, **_pick_instruction(rng))
+        elif action == "move":
+            cases.decide(build_upward("instruct", ballot=PARENT, **_pick_instruction(rng)), ADA)
+        elif action == "count" and running:
+            ballot = running.pop(rng.randrange(len(running)))
+            casts = [cases.cast(who, ballot, "yes") for who in cases.list_speakers().values() if rng.random() < 0.8]
+            cases.count(ballot, [*casts, *(cases.tell(ballot, name) for name in names if rng.random() < 0.7)])
+        else:
+            running.append(cases.ask(build_upward("instruct", ballot=PARENT, **_pick_instruction(rng))))
+        cases.epoch()
+    return cases
+
+
+def _pick_instruction(rng: Random) -> dict[str, Any]:
+    choice = rng.choice(("yes", "yes", "no"))
+    whole = {"split": [[1, 1, choice]]}
+    others = [{"split": [[rng.randint(1, 2), 2, choice]]}, {"allowed": [choice]}, {**whole, "why": "Cheap."}]
+    return whole if rng.random() < 0.7 else rng.choice(others)

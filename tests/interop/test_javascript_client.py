@@ -18,7 +18,7 @@ from node.engine.serialization.log_export import LogHead, pack_content, pack_log
 from protocol.council.council import Council
 from protocol.council.rules import RULES_BY_VERSION
 from protocol.log.operation import Envelope, decode_envelope, select_inline_contents
-from tests.interop.random_decisions import play_council, play_federation
+from tests.interop.random_decisions import play_council, play_federation, play_middle_tier
 from tests.property.test_assembly_rounds import random_rounds
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.assemblies.convened_evenings import ConvenedEvening
@@ -95,6 +95,7 @@ def test_documents_that_people_exchange_are_verified(tmp_path: Path) -> None:
         "certificates.json",
         "certificates-door-forged.json",
         "papers.json",
+        "traces-answers.json",
         "traces-door-edges.json",
         "traces-door-forged.json",
     ):
@@ -179,7 +180,8 @@ def test_random_assemblies_have_the_same_state_in_javascript(tmp_path: Path, see
 
 @pytest.mark.parametrize("seeds", repetitions(SEEDS, quick=1, long=0))
 def test_random_ballots_and_endorsements_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
-    for seed, (name, play) in product(seeds, {"council": play_council, "federation": play_federation}.items()):
+    plays = {"council": play_council, "federation": play_federation, "federation-answers": play_middle_tier}
+    for seed, (name, play) in product(seeds, plays.items()):
         vector = play(Random(seed), 40).vector("at random")
         assert any("ballot" in effect for epoch in vector["epochs"] for effect in epoch["effects"])
         (tmp_path / f"{name}-{seed}.json").write_text(json.dumps({"version": 1, **vector}))

@@ -25,7 +25,7 @@ _CHAPTER_TITLES = {
     10: "Ballots", 11: "Frames", 12: "Tickets, files, certificates", 15: "Councils of councils", 16: "Committees",
     17: "Secret ballots", 18: "Assemblies",
 }  # fmt: skip
-_VERSIONS = [f"folkmoot/{number}" for number in range(1, 8)]
+_VERSIONS = [f"folkmoot/{number}" for number in range(1, 9)]
 _LIST_FIELDS = ("outcomes", "effects", "epochs", "fits", "accepted")
 """The fields of answers that are compared item by item."""
 _MAX_DIFFERENCES = 5

@@ -4,6 +4,13 @@ from collections.abc import Callable
 from typing import Any
 
 from tests.vectors.agreement_rules import agreement_rules_vector
+from tests.vectors.answer_rules import (
+    answers_age_vector,
+    answers_older_vector,
+    answers_tellers_vector,
+    answers_vector,
+    rescues_vector,
+)
 from tests.vectors.decision_rules import decision_rules_vector
 from tests.vectors.door_elections import door_elections_vector
 from tests.vectors.door_rules import (
@@ -90,6 +97,11 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-resume-votes": resume_votes_vector,
     "rules-waiting-seats": waiting_seats_vector,
     "rules-waiting-texts": waiting_texts_vector,
+    "rules-answers": answers_vector,
+    "rules-answers-age": answers_age_vector,
+    "rules-answers-older": answers_older_vector,
+    "rules-answers-tellers": answers_tellers_vector,
+    "rules-rescues": rescues_vector,
     "limits-members": large_council_vector,
     "limits-promise": uncounted_ballot_vector,
     "limits-room": full_epoch_v1_vector,

@@ -3,8 +3,9 @@
 import { hash, hex, require, same, unhex } from "./bytes.mjs";
 import { decode, encode } from "./cbor.mjs";
 import { Agreement, firstOf } from "./agreement.mjs";
+import { isAnswer, voteOf } from "./answers.mjs";
 import { limitsOf } from "./assemblies.mjs";
-import { charterDigest, hasDoor, isInTurn, isLasting, isPrompt, profileNamed } from "./charter.mjs";
+import { charterDigest, hasDoor, isEighth, isInTurn, isLasting, isPrompt, profileNamed } from "./charter.mjs";
 import { divide, weightsOf } from "./classes.mjs";
 import { matterOf, minAssents, removes } from "./compose.mjs";
 import { isElection, isFor } from "./consent.mjs";
@@ -68,7 +69,7 @@ export class Ballot {
     this.casts = new Map(); // id -> { id, voter, revision, time, choice }; in a hidden ballot, choice is the commitment
     this.opened = new Map();
     this.told = new Map(); // id of a `seat.tell` -> id of its standpoint
-    this.standpoints = new Map(); // id -> { seat, link, epoch, devices }
+    this.standpoints = new Map(); // id -> { seat, link, epoch, devices, instruction }
     this.accepts = new Map(); // id -> { teller, commitment }
     this.certificates = new Map(); // id -> { instance, record }
     this.instances = [this.begin(0)];
@@ -153,9 +154,13 @@ export class Ballot {
 
   /** Record a seat's standpoint, as given by an epoch of the seat's council (chapter 15.4). */
   tell(id, seat, link, epoch, devices) {
-    const standpoint = hex(hash(encode([unhex(seat), link.digest])));
+    const { effect } = this.body;
+    const readsAnswers = isEighth(this.charter) && !this.endorses && effect?.kind === "instruct";
+    const answer = readsAnswers ? link.instructions.get(`${this.council} ${hex(effect.ballot)}`) : undefined;
+    const instruction = isAnswer(answer) ? voteOf(answer, effect) : link.instructions.get(`${this.council} ${this.id}`);
+    const standpoint = hex(hash(encode([unhex(seat), link.digest, ...(isAnswer(answer) ? [effect.ballot] : [])])));
     this.told.set(id, standpoint);
-    this.standpoints.set(standpoint, { id: standpoint, seat, link, epoch, devices });
+    this.standpoints.set(standpoint, { id: standpoint, seat, link, epoch, devices, instruction });
   }
 
   // --- casts ----------------------------------------------------------------------------------------
@@ -312,17 +317,17 @@ export class Ballot {
    */
   seatsSay(points) {
     const positions = new Map();
-    for (const { id, seat, link, devices } of points.map((point) => this.standpoints.get(point)).sort((a, b) => a.epoch - b.epoch)) {
+    for (const { id, seat, link, devices, instruction } of points.map((point) => this.standpoints.get(point)).sort((a, b) => a.epoch - b.epoch)) {
       const { question, deadline } = this.body;
       const mandate = link.mandates.get(this.council) ?? null;
       const delegateDevice = mandate !== null && BigInt(mandate.until) >= BigInt(deadline) ? hex(mandate.delegates[0].device) : null;
-      const { split = [], allowed = [], why = "" } = link.instructions.get(`${this.council} ${this.id}`) ?? {};
+      const { split = [], allowed = [], why = "" } = instruction ?? {};
       const hasInvalidChoice = [...split.map(([, , choice]) => choice), ...allowed].some((choice) => !isChoice(question, choice));
       const parts = split.map(([a, b, choice]) => [fraction(a, b), choice]);
       const isUnsplit = split.length === 1 && BigInt(split[0][0]) === BigInt(split[0][1]);
       const fits = (choice) => !allowed.length || allowed.some((option) => same(encode(option), encode(choice)));
       // An endorsement needs the council's own decision, and that decision must be a single answer.
-      const isVoid = this.endorses && (!isUnsplit || link.instructions.get(`${this.council} ${this.id}`).alone === true);
+      const isVoid = this.endorses && (!isUnsplit || instruction.alone === true);
       positions.set(seat, {
         cast: isVoid || hasInvalidChoice || !split.length ? null : { id, voter: seat, revision: link.number, time: 0, choice: isUnsplit ? split[0][2] : null, parts, why },
         allows: (cast) => !hasInvalidChoice && !split.length && cast.author === delegateDevice && (devices?.has(cast.author) ?? true) && fits(cast.choice),

@@ -3,9 +3,10 @@
 import { Refused, ascending, hash, hex, isBlank, isBytes, require, same, unhex } from "./bytes.mjs";
 import { decode, encode } from "./cbor.mjs";
 import { Agreement, firstOf } from "./agreement.mjs";
+import { isAnswerBallot } from "./answers.mjs";
 import { Assemblies, checkRevision } from "./assemblies.mjs";
 import { Ballot, isAgainst, shareOf, valueOf } from "./ballot.mjs";
-import { SECRET, hasDoor, isInTurn, profileNamed } from "./charter.mjs";
+import { SECRET, hasDoor, isEighth, isInTurn, profileNamed } from "./charter.mjs";
 import { askedOf } from "./committees.mjs";
 import { consentOfBallot, isElection } from "./consent.mjs";
 import { resultsOf } from "./convened.mjs";
@@ -125,6 +126,10 @@ export class BallotBox {
         this.askToEndorse(fact, operation);
         return null;
       }
+      if (kind === "ballot.open" && this.isTellersAnswer(fact)) {
+        this.open({ ...fact, who: null }, operation);
+        return null;
+      }
       if (kind === "assembly.open") {
         this.assemblies.checkOpening(fact, operation);
         this.open(fact, operation);
@@ -185,6 +190,13 @@ export class BallotBox {
     this.supports.set(id, { proposal: hex(body.proposal), who });
   }
 
+  /** Whether a teller opens an answer ballot (chapter 15.6). */
+  isTellersAnswer({ author, body, epoch }) {
+    const { state } = this.council.epoch(epoch);
+    const hasVotingSeat = [...state.members.values()].filter(votersOf(state)).some(({ seat }) => seat !== undefined);
+    return isEighth(state.charter) && hasVotingSeat && state.tellers.some(({ key }) => key === author) && isAnswerBallot(body);
+  }
+
   open({ id, body, who, epoch, time }, { deps }) {
     const { state, digest, number } = this.council.epoch(epoch);
     const { pins = [], supports = [], proposal = null, effect = null } = body;
@@ -194,7 +206,7 @@ export class BallotBox {
     const named = [...pins, ...supports, ...(proposal === null ? [] : [proposal])];
     require(named.every((ref) => deps.includes(hex(ref))) && pins.every((pin) => this.version(pin)), "ballot-pins");
     const committee = askedOf(state, body, who);
-    if (committee === null && body.call === undefined) this.checkBacking({ proposal, supports }, who, state);
+    if (committee === null && body.call === undefined && who !== null) this.checkBacking({ proposal, supports }, who, state);
     const asked = committee === null ? members : new Map([...members].filter(([member]) => committee.members.includes(member)));
     checkTerms(body, state, asked, committee);
     const refusal = effect === null || isElection(effect) ? null : this.judgeEffect(effect, deps, body.deadline);

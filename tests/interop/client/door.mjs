@@ -2,6 +2,7 @@
 
 import { hex, same, trim } from "./bytes.mjs";
 import { encode, isInteger } from "./cbor.mjs";
+import { isEighth } from "./charter.mjs";
 import { divide } from "./classes.mjs";
 import { matterOf, minAssents } from "./compose.mjs";
 import { isInForce } from "./endorsing.mjs";
@@ -74,6 +75,8 @@ const hasSignatures = (state, today, effect, consent) => {
   // In a secret ballot, the largest holders among those who still count are taken to be the dissenters.
   const support = holdingsOf(today.filter((member) => hasSigned(member, consent))).sort((a, b) => b - a).slice(consent.dissenters);
   if (effect.kind === "erase" && isInForce(state, hex(effect.operation))) return 2 * support.length > today.length;
+  const hasVotingSeat = [...state.members.values()].filter(votersOf(state)).some(({ seat }) => seat !== undefined);
+  if (effect.kind === "instruct" && isEighth(state.charter) && hasVotingSeat) return 2 * support.length > today.length;
   if (support.length < minAssents(state, matter, today.length)) return false;
   return !protects(state.charter, effect.kind, matter) || ["rekey", "believe"].includes(effect.kind) || 2 * total(support) > total(holdingsOf(today));
 };

@@ -19,6 +19,8 @@ const PROVEN = {
   moot4pass: () => true,
   moot5pass: () => true,
   moot6pass: () => true,
+  moot7pass: () => true,
+  moot8pass: () => true,
   mootway1: () => true,
   moothave1: () => true,
 };

@@ -44,7 +44,7 @@ export const readRoll = (data) => {
   require(ascending(rows.map(([membership]) => membership)), "seat-roll");
   const owners = new Map(rows.flatMap(([membership, , , devices]) => devices.map((device) => [hex(device), hex(membership)])));
   const people = Math.min(MAX_PEOPLE, rows.reduce((sum, row) => sum + peopleOf(row), 0));
-  return { digest: hash(data), people, members: rows.length, owners, nodes: [...new Set(rows.flatMap((row) => row[4].map(([key]) => hex(key))))].sort() };
+  return { digest: hash(data), people, members: rows.length, hasSeats: rows.some((row) => row.length === 7), owners, nodes: [...new Set(rows.flatMap((row) => row[4].map(([key]) => hex(key))))].sort() };
 };
 
 const withHeadcount = (link, roll) =>

@@ -2,9 +2,10 @@
 // the earlier ones left.
 
 import { isAccepted, isInTerm, startOf } from "./acceptances.mjs";
+import { isCouncilsAnswer } from "./answers.mjs";
 import { hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
-import { ASSEMBLY, hasDoor, isInTurn, isLasting, isPrompt, isSixth, lowersMinimum } from "./charter.mjs";
+import { ASSEMBLY, hasDoor, isEighth, isInTurn, isLasting, isPrompt, isSixth, lowersMinimum } from "./charter.mjs";
 import { committeesOf, resolve } from "./committees.mjs";
 import { FORMING, MOST, act, matterOf, standing } from "./compose.mjs";
 import { consentOfMotion } from "./consent.mjs";
@@ -35,7 +36,7 @@ class Sequence {
 
   hasRoom() {
     const [now, before] = [this.state.charter, this.previous.charter];
-    return this.decisions < LIMITS.decisions && this.bytes < LIMITS.bytes && [isInTurn, isPrompt, isLasting, isSixth, hasDoor].every((has) => has(now) === has(before));
+    return this.decisions < LIMITS.decisions && this.bytes < LIMITS.bytes && [isInTurn, isPrompt, isLasting, isSixth, hasDoor, isEighth].every((has) => has(now) === has(before));
   }
 
   /** Add an effect to the record. ages: whether it makes motions older. */
@@ -212,7 +213,7 @@ class Sequence {
     const isHeld = kind === "adopt" || (by === "ballot" && (state.offices.get(office) ?? []).length > 0);
     if (by !== "assembly" && state.reserved.has(thing) && isHeld && state.charter.rules.includes(ASSEMBLY)) return { kind: "lapse", why: "only an assembly can change this" };
     if (by !== "assembly" && kind === "adopt" && isOnAgenda(state, thing, opened)) return { kind: "lapse", why: "only an assembly can change this" };
-    const result = lapsing(() => applyOrRefer(state, effect, { by, cause: retracted.by }, () => apply(state, number, effect, retracted)));
+    const result = lapsing(() => applyOrRefer(state, effect, { by, opened, cause: retracted.by }, () => apply(state, number, effect, retracted)));
     if (thing !== null && result.kind !== "lapse") state.reserved[by === "assembly" ? "add" : "delete"](thing);
     return result;
   }
@@ -304,8 +305,9 @@ class Sequence {
    * moved: the effect as it was proposed.
    * last: who decided, and by which operation.
    * isQuiet: whether it neither ends assents nor ages motions.
+   * isAnswer: whether it is the councils' own answer, which ages no motions.
    */
-  decided(effect, moved, last, isQuiet = false) {
+  decided(effect, moved, last, isQuiet = false, isAnswer = false) {
     const { state } = this;
     this.decisions += 1;
     if (effect.kind === "lapse" && moved !== null && stands(state, moved)) effect.why = "the same was decided already";
@@ -315,7 +317,7 @@ class Sequence {
     for (const motion of state.motions.values()) {
       if (thingsOf(motion.effect).some((thing) => things.includes(thing))) this.end(motion, [...motion.assents.keys()].filter((id) => this.knows(last.by, id)));
     }
-    this.add(effect, !isQuiet && isTurning(effect) && !(this.hasDoor && effect.kind === "returned"));
+    this.add(effect, !isQuiet && !isAnswer && isTurning(effect) && !(this.hasDoor && effect.kind === "returned"));
   }
 
   // --- ballots --------------------------------------------------------------------------------------
@@ -365,7 +367,11 @@ class Sequence {
     const last = { by: id, behind: new Set(voters), motion: null, ballot, yields: keeps && this.hasDoor };
     const dropped = effect.kind !== "lapse" && decision.dropped.length > 0 && { dropped: decision.dropped };
     const moved = keeps ? decision.kept : why === null ? due : null;
-    this.decided({ ballot: unhex(ballot), ...effect, ...dropped, record, reason: unhex(id) }, moved, last, this.hasDoor && consent.way === "lot");
+    this.decided({ ballot: unhex(ballot), ...effect, ...dropped, record, reason: unhex(id) }, moved, last, this.hasDoor && consent.way === "lot", this.isAnswer(certified));
+  }
+
+  isAnswer(decision) {
+    return isEighth(this.previous.charter) && isCouncilsAnswer(decision);
   }
 
   /**
@@ -397,7 +403,7 @@ class Sequence {
       for (const who of against) this.oppose(id, who, this.name(wanted));
       return { kind: "decision" };
     }
-    if (this.isLate(decision, effect)) return { kind: "lapse", why: "it was decided otherwise meanwhile" };
+    if (!this.isAnswer(decision) && this.isLate(decision, effect)) return { kind: "lapse", why: "it was decided otherwise meanwhile" };
     return this.apply(decision.item || decision.round ? "assembly" : "ballot", effect, this.seen(decision.announced ?? ballot, days > QUARTER_MS), opened);
   }
 }

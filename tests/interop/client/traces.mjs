@@ -3,6 +3,7 @@
 
 import { deepStrictEqual as equal, throws } from "node:assert";
 
+import { isAnswer, voteOf } from "./answers.mjs";
 import { Refused, hash, hex, isBytes, require, same, unhex } from "./bytes.mjs";
 import { decode, encode, isMap } from "./cbor.mjs";
 import { profileNamed } from "./charter.mjs";
@@ -12,6 +13,7 @@ import { readEnvelope, signed } from "./operation.mjs";
 import { enrolled } from "./proofs.mjs";
 import { readSignatures } from "./record.mjs";
 import { follow, foundingLink, readRecord, readRoll } from "./seats.mjs";
+import { isBallotEffect } from "./shapes.mjs";
 
 const MAX_BYTES = 1 << 20;
 const VOTE_KINDS = ["ballot.cast", "motion.assent", "motion.move"];
@@ -65,7 +67,7 @@ const ballotOf = (ballot, links) => {
   const { record: data, counted } = ballot;
   const { record, opened } = decisionOf(ballot, links);
   require(same(hash(encode(counted)), record.counted), "trace-counted");
-  return { id: opened.id, epoch: record.epoch, record: hash(data), rows: counted, voices: counted.map(([cast]) => hex(cast)) };
+  return { id: opened.id, proposed: opened.body.effect, epoch: record.epoch, record: hash(data), rows: counted, voices: counted.map(([cast]) => hex(cast)) };
 };
 
 /** Return whether an operation counted in a step, and was cast in its ballot if it has one. */
@@ -78,14 +80,18 @@ const isCounted = ({ id, body }, step) => step.voices.includes(id) && (body.ball
 const wordOf = (links, spoken, above) => {
   const last = links.at(-1);
   if (spoken === null) {
-    const row = (above.rows ?? []).find(([id, seat, number]) => same(id, hash(encode([seat, last.digest]))) && number === last.number);
-    require(row !== undefined, "trace-seat");
-    const instructs = ({ kind, parent, ballot }) => kind === "instruct" && hex(parent) === above.council && hex(ballot) === above.id;
+    const hasRow = (...question) => (above.rows ?? []).some(([id, seat, number]) => same(id, hash(encode([seat, last.digest, ...question]))) && number === last.number);
+    const { proposed } = above;
+    const isDirect = hasRow();
+    require(isDirect || (proposed?.kind === "instruct" && isBallotEffect(proposed) && hasRow(proposed.ballot)), "trace-seat");
+    const subject = isDirect ? above.id : hex(proposed.ballot);
+    const instructs = ({ kind, parent, ballot }) => kind === "instruct" && hex(parent) === above.council && hex(ballot) === subject;
     const start = links.findLastIndex(({ effects }) => effects.some(instructs));
     require(start >= 0 && links.slice(start).every((link, offset) => link.number === links[start].number + offset), "trace-seat");
     const effect = links[start].effects.findLast(instructs);
-    require(effect.split !== undefined, "trace-seat");
-    return { effect, number: last.number, isBound: true, said: effect.split.map(([a, b, choice]) => [written(fraction(a, b)).replace(/\/1$/, ""), choice]), delegate: null };
+    require(isDirect ? effect.split !== undefined : isAnswer(effect), "trace-seat");
+    const { split } = isDirect ? effect : voteOf(effect, proposed);
+    return { effect, number: last.number, isBound: true, said: split.map(([a, b, choice]) => [String(written(fraction(a, b))), choice]), delegate: null };
   }
   const operation = readEnvelope(spoken);
   require(signed(operation) && VOTE_KINDS.includes(operation.kind) && isCounted(operation, above), "trace-voice");
@@ -124,7 +130,7 @@ export const readTrace = (data) => {
     steps.push({ council, ballot: ballot && ballot.id, counted: voices.length, said: word && word.said, delegate: word && word.delegate });
     const history = links.filter(({ number }) => number <= Math.max(ballot?.epoch ?? 0, word?.number ?? 0));
     warnings.push([history.some(({ isByMembers }) => isByMembers) && "replaced", word?.isBound === false && "unbound"].filter(Boolean));
-    above = { council, id: ballot?.id, rows: ballot?.rows, voices, history };
+    above = { council, id: ballot?.id, proposed: ballot?.proposed, rows: ballot?.rows, voices, history };
   }
   const last = own === null ? null : readEnvelope(own);
   require(last === null || (signed(last) && VOTE_KINDS.includes(last.kind) && isCounted(last, above)), "trace-voice");

@@ -1,9 +1,9 @@
 // From `folkmoot/7` on, delegates only propose: most effects wait until the seated councils endorse them (chapter 15.6).
 // Texts and charters wait in their own way, see endorsing.mjs.
 
-import { hash, hex, unhex } from "./bytes.mjs";
+import { hash, hex, same, unhex } from "./bytes.mjs";
 import { encode, isMap } from "./cbor.mjs";
-import { hasDoor } from "./charter.mjs";
+import { hasDoor, isEighth } from "./charter.mjs";
 import { TOO_FEW_AGREED, TOO_FEW_ASKED, hasMost, todayOf } from "./door.mjs";
 import { isBound, isInForce, isReferring, waitingMatter } from "./endorsing.mjs";
 import { unless } from "./lapse.mjs";
@@ -34,6 +34,14 @@ export const mustWait = (state, { kind, operation, suspended }, by) => {
   return kind !== "suspend" || suspended || seatsOf(state).some(({ seat }) => !seat[3]);
 };
 
+/** Whether the effect of a ballot that was opened on the epoch `opened` accepts a rescue. */
+const acceptsRescue = (state, { kind, seat, epoch }, opened) => {
+  if (kind !== "believe" || !isEighth(state.charter) || !state.seats.has(hex(seat))) return false;
+  const { link, roll } = state.carried.get(hex(seat))?.get(hex(epoch)) ?? {};
+  const isNext = link?.members === true && same(link.previous, state.seats.get(hex(seat)).digest);
+  return isNext && !roll.hasSeats && state.members.get(hex(seat)).since <= opened;
+};
+
 const refer = (state, effect, cause, rivals) => {
   const subject = subjectOf(effect);
   unless(state.pending.has(subject), "the same was decided already");
@@ -48,10 +56,11 @@ const refer = (state, effect, cause, rivals) => {
  * cause: the operation that decided it.
  * applyNow: applies it, and returns its entry.
  */
-export const applyOrRefer = (state, effect, { by, cause }, applyNow) => {
+export const applyOrRefer = (state, effect, { by, opened, cause }, applyNow) => {
   const isRival = ([, other]) => thingsOf(other.effect).some((thing) => decidedBy(effect).includes(thing));
   const rivals = sortedEntries(state.pending).filter(isRival).map(([subject]) => subject);
-  const entry = mustWait(state, effect, by) ? refer(state, effect, cause, rivals) : applyNow();
+  const isRescue = by !== "motion" && acceptsRescue(state, effect, opened);
+  const entry = mustWait(state, effect, by) && !isRescue ? refer(state, effect, cause, rivals) : applyNow();
   if (entry.kind === "lapse" || rivals.length === 0) return entry;
   for (const subject of rivals) state.pending.delete(subject);
   return { ...entry, supersedes: rivals.map(unhex) };

@@ -20,16 +20,21 @@ from tests.support.federations.made_up_traces import HER_TELLER, STRANGER
 __all__ = ["build_home_made_trace"]
 
 _SEAT = seed("seat")
+_QUESTION = seed("question")
 
 
-def build_home_made_trace(edit=lambda name, value: value, *, by_delegate=False):
+def build_home_made_trace(edit=lambda name, value: value, *, by_delegate=False, by_answer=False):
     """Return a valid trace through two councils, the lower of which has replaced its teller.
 
     edit: gets the name and value of each part before it is hashed or signed, and returns the value to use.
+    by_answer: whether the ballot is on giving the answer no to a question from above, which the lower council gave too.
     """
     parent, parents_founding = _found(seed("parent"), lambda name, value: value)
     child, founding = _found(seed("child"), edit)
     question = {"title": 0, "deadline": 0, "question": {"rule": "majority-simple/1"}}
+    if by_answer:
+        proposed = {"kind": "instruct", "parent": seed("top"), "ballot": _QUESTION, "split": [[1, 1, "no"]], "why": ""}
+        question |= {"epoch": parent, "effect": edit("proposed", proposed)}
     ballot, opening = _sign_operation(_build_header(parent, "ballot.open", question))
     cast, spoken = _sign_operation(_build_header(parent, "ballot.cast", {"ballot": ballot, "choice": "no"}))
 
@@ -39,6 +44,8 @@ def build_home_made_trace(edit=lambda name, value: value, *, by_delegate=False):
     second = encode(_build_epoch(child, 2, digest(first), roll, [change]))
     replacement = sign(STRANGER.device_seed(), REPLACEMENT_DOMAIN, digest(second))
     effect = _build_mandate(child, parent) if by_delegate else _build_instruction(parent, ballot)
+    if by_answer:
+        effect |= {"ballot": _QUESTION, "split": [[1, 1, "no"]]}
     third = encode(_build_epoch(child, 3, digest(second), roll, [edit("effect", {**effect, "assents": [cast]})]))
     epochs = [
         [first, encode(edit("signatures", _sign_as_teller(EPOCH_DOMAIN, epoch_message(digest(first), 0)))), None],
@@ -46,7 +53,8 @@ def build_home_made_trace(edit=lambda name, value: value, *, by_delegate=False):
         [third, encode(_sign_as_teller(EPOCH_DOMAIN, epoch_message(digest(third), 0))), None],
     ]
 
-    counted = edit("counted", [[cast, _SEAT, 0] if by_delegate else [digest(encode([_SEAT, digest(third)])), _SEAT, 3]])
+    standpoint = [_SEAT, digest(third), _QUESTION] if by_answer else [_SEAT, digest(third)]
+    counted = edit("counted", [[cast, _SEAT, 0] if by_delegate else [digest(encode(standpoint)), _SEAT, 3]])
     record = encode(edit("decision", _build_decision(parent, ballot, counted)))
     signatures = encode(_sign_as_teller(DECISION_DOMAIN, decision_message(record, 0)))
     shown = {"record": record, "signatures": signatures, "counted": counted, "opening": opening}
