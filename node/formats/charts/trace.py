@@ -75,6 +75,8 @@ def _label_answer(trace: TraceSummary, index: int, choice: str) -> str:
     action = describe_indirect_answer(choice, trace.steps[: index + 1])
     if index + 1 < len(trace.steps):
         below = trace.steps[index + 1]
+        if below.answer is not None:
+            return f"{below.name} answered {below.answer}, which counted as {choice} here"
         who = below.name if below.delegate is None else f"The delegate of {below.name}"
         return f"{who} {action}" if action else f"{who} said {choice}"
     if action:

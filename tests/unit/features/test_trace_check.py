@@ -111,3 +111,25 @@ def test_page_accepts_no_more_from_someone_who_signs_anything(tmp_path, by_deleg
     assert is_report(first)
     assert len(refused) > 50
     assert [edit for edit, report in zip(refused.values(), reports, strict=True) if is_report(report)] == []
+
+
+@pytest.mark.long
+def test_page_reads_an_answer_like_the_library_whatever_was_signed(tmp_path):
+    parts = {}
+    true = build_home_made_trace(parts.setdefault, by_answer=True)
+    edits = [{name: variant} for name in ("proposed", "effect", "counted") for variant in list_variants(parts[name])]
+    edits += [
+        {"proposed": parts["proposed"] | {name: value}} for name in ("allowed", "alone") for value in OTHER_VALUES
+    ]
+    edits += [{"proposed": value} for value in OTHER_VALUES]
+    files = [build_home_made_trace(edit.get, by_answer=True) for edit in edits]
+    first, *reports = check_files(tmp_path, [true, *files])
+    assert "answered the question from above with: No. In “Home”, the vote was on giving a proposed answer" in first
+    votes = set()
+    for edit, data, report in zip(edits, files, reports, strict=True):
+        assert is_report(report) is is_valid(data), edit
+        if is_valid(data):
+            ((_, vote),) = verify_trace(read_trace(data)).steps[1].word.parts
+            assert f"the commune was counted with: {vote.title()}." in report, edit
+            votes.add(vote)
+    assert votes == {"yes", "no"}

@@ -105,6 +105,8 @@ def _load_local_details(
     """
     last = summary.steps[-1]
     parent_ballot = summary.steps[-2].ballot if len(summary.steps) > 1 else None
+    if last.answer is not None:
+        parent_ballot = summary.steps[0].ballot  # Its members' motions name the question itself.
     try:
         client = connect_to_node(caller)
         roll = client.get(f"/v1/councils/{last.council}/roll", list[MemberAnswer])

@@ -9,6 +9,7 @@ const DAY = 86400000;
 const LAST_TIME = 8.64e15;  // the latest that browsers can show, ms
 const UNENDED = "unended";  // a doubt that is no warning, since an assembly may leave a seat free
 const LAPSES = { [TOO_FEW]: "thinner", [ITEM_DECIDED]: "superseded", [TOO_FEW_ASKED]: "unasked", [TOO_FEW_AGREED]: "unagreed", [NO_WINNER_BACKED]: "unbacked" };
+const ANSWERS = ["yes", "no", "abstain", "agree", "disagree", "block"];
 const WEIGHTY_EFFECTS = ["admit", "charter", "rekey", "remove", "shares", "tellers"];  // a majority of the voters may not be enough
 const TRUSTED_PROFILES = ["1", "3-absence"];  // those that tolerate no dishonest teller
 const UNPROVEN = { unowned: "unowned", unasked: "ineligible", unopened: "unopened", ungranted: "ungranted", merged: "merged" };  // a doubt of a recount -> its sentence
@@ -229,7 +230,9 @@ export class Report {
       if (index) yield ["heading", name];
       if (seat) {
         const parts = seat.split.map(([a, b, choice]) => this.describeChoice(choice, above) + (a === b ? "" : ` (${a}/${b})`));
-        yield ["plain", this.say(seat.isByDelegate ? "delegate" : "seat", { council: quote(above.name), choice: this.formatList(parts) })];
+        const words = { council: quote(above.name), choice: this.formatList(parts) };
+        if (seat.answer === undefined) yield ["plain", this.say(seat.isByDelegate ? "delegate" : "seat", words)];
+        else yield ["plain", this.say("answered", { ...words, answer: ANSWERS.includes(seat.answer) ? this.say(seat.answer) : quote(seat.answer) })];
         if (!seat.isBound) yield ["warning", this.say("unbound", { council: quote(above.name) })];
       }
       if (vote) yield* [[index ? "text" : "title", vote.title ?? this.say("missing")], ...this.describeVote(vote, index > 0)];
