@@ -2,8 +2,8 @@
 
 `make test` runs an attack under the newest version. If its outcome depends on the version, it takes the fixture
 `rules`, and `make test` runs it under all. Otherwise CI adds the first and the last of the older versions, and
-`make test-all` those in between. The mark `versions` limits a test to the versions that it names. With
-`versions(in_ci=[...])`, it runs under all, but CI runs only the listed ones.
+`make test-all` those in between, and those for federations. The mark `versions` limits a test to the versions that
+it names. With `versions(in_ci=[...])`, it runs under all, but CI runs only the listed ones.
 """
 
 from collections.abc import Iterator
@@ -12,6 +12,7 @@ from inspect import signature
 import pytest
 
 from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION, Rules
+from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.small_councils import default_rules
 from tests.support.harness.repetitions import repetitions
 
@@ -23,8 +24,9 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     differs = "rules" in signature(metafunc.function).parameters
     names = mark.args or RULES_BY_VERSION
     quick = in_ci or [name for name in names if differs or name == NEWEST_RULES]
-    older = [name for name in names if name not in quick]
-    versions = repetitions([*quick, *older[-1:], *older[:-1]], quick=len(quick), long=0 if in_ci else 2)
+    older = [name for name in names if name not in quick and name in ORDINARY_RULES]
+    newer = [name for name in names if name not in quick and name not in ORDINARY_RULES]
+    versions = repetitions([*quick, *older[-1:], *older[:-1], *newer], quick=len(quick), long=0 if in_ci else 2)
     metafunc.parametrize("rules", versions, indirect=True, ids=lambda version: version.replace("folkmoot/", "v"))
 
 

@@ -9,9 +9,9 @@ from hypothesis import strategies as st
 
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.rules import RULES_BY_VERSION
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
 from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.roll_changes import enrol
 from tests.support.councils.small_councils import Person
 from tests.support.harness.repetitions import repetitions
@@ -39,7 +39,7 @@ class TimingScenario:
 
     def __init__(self, rules: str) -> None:
         self.world, self.people = found_with_members("Ben", "Cyd", "Dov", "Eve", "Fay", rules=[rules])
-        self.nobody_comes = RULES_BY_VERSION[rules].newcomers_count_only_if_assenting
+        self.nobody_comes = ORDINARY_RULES[rules].newcomers_count_only_if_assenting
         """Whether no one joins or returns: under these rules, an epoch between that and the next decision matters."""
         self.ids = {person.name: membership(self.world, person) for person in self.people}
         self.text = self.world.proposal(self.people[1])
@@ -131,7 +131,7 @@ NIGHTS = st.lists(
 )
 
 
-*OLDER, NEWEST = (name for name, rules in RULES_BY_VERSION.items() if rules.decisions_in_sequence)
+*OLDER, NEWEST = (name for name, rules in ORDINARY_RULES.items() if rules.decisions_in_sequence)
 RULES = pytest.mark.parametrize("rules", repetitions([NEWEST, *OLDER], quick=1, long=1))
 
 

@@ -9,7 +9,6 @@ from dataclasses import dataclass, field
 from typing import Any, Final
 
 from protocol.council.epoch.transition import leave_message
-from protocol.council.rules import RULES_BY_VERSION
 from protocol.council.teller_tasks.roll_changes import RollChangeTasks
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
@@ -20,6 +19,7 @@ from tests.support.councils.changing_rolls import RULES, assert_verifiable, make
 from tests.support.councils.council_replicas import Computers
 from tests.support.councils.honest_voters import try_vote
 from tests.support.councils.operation_delivery import build_replica
+from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.small_councils import Person, Teller
 
 from .simulation import InvariantViolation
@@ -64,7 +64,7 @@ class _Evening:
         self.f = chance.choice((0, 1))
         halls = tuple(Teller(f"hall {number}") for number in range(4 if self.f else 1))
         durations = {**RULES["durations"], "extension": 3_600}
-        versions = [name for name, rules in RULES_BY_VERSION.items() if rules.ballots_follow_roll]
+        versions = [name for name, rules in ORDINARY_RULES.items() if rules.ballots_follow_roll]
         version = versions[-1 - seed % len(versions)]
         self.world, people = found_with_members(*_NAMES, halls=halls, rules=[version], durations=durations)
         self.invitation = self.world.invite(people[0], 50)

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Any, Final
 from protocol.council.epoch.motions import is_stale
 from protocol.council.epoch.transition import leave_message, revocation_message
 from protocol.council.operations.kinds import Admit, enrolment_message, node_message
-from protocol.council.rules import RULES_BY_VERSION
 from protocol.keys import (
     ENROLMENT_DOMAIN,
     LEAVE_DOMAIN,
@@ -20,6 +19,7 @@ from protocol.keys import (
     sign,
 )
 from protocol.log.operation import Draft
+from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.small_councils import Person, Teller, attachment
 
 from .node import Ticket
@@ -178,7 +178,7 @@ def move_rekey(people: "People", voice: "Actor", whom: "tuple[SimulatedPerson, b
 
 def _change_charter(people: "People", voice: "Actor") -> None:
     charter = {**voice.council.charter.data(), "purpose": f"purpose {people.acts}"}
-    versions = list(RULES_BY_VERSION)
+    versions = list(ORDINARY_RULES)
     if newer := versions[versions.index(voice.council.charter.behaviour.version) + 1 :]:
         charter["rules"] = [newer[people.acts % len(newer)]]
     _move_and_gather_assents(

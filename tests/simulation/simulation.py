@@ -16,11 +16,11 @@ import trio
 from protocol.council.charter import create_charter
 from protocol.council.council import Council
 from protocol.council.operations.kinds import node_message
-from protocol.council.rules import RULES_BY_VERSION
 from protocol.ids import OperationId, format_operation_id
 from protocol.keys import NODE_DOMAIN, sign
 from protocol.log.operation import Envelope
 from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.small_councils import Person, Teller, World
 from tests.support.harness.libsodium_cache import cache_libsodium
 from tests.support.replication.log_writing import list_export_faults
@@ -220,7 +220,7 @@ class Simulation:
             thresholds={"admission": _LOW_THRESHOLD, "adoption": _LOW_THRESHOLD, "erasure": _LOW_THRESHOLD, "charter": ["more_than", 1, 2],
                         "removal": ["more_than", 1, 2]},
             durations={"motion_epochs": 60},
-            rules=[list(RULES_BY_VERSION)[-self.seed % len(RULES_BY_VERSION)]],  # seed 1 has the newest
+            rules=[list(ORDINARY_RULES)[-self.seed % len(ORDINARY_RULES)]],  # seed 1 has the newest
         )  # fmt: skip
         world = World(founder, charter, (Teller("hall"),), self.timeline.now)
         self.council = world.council.id

@@ -10,12 +10,12 @@ from typing import Any, Final
 from protocol.council.epoch.transition import revocation_message
 from protocol.council.operations.kinds import enrolment_message
 from protocol.council.operations.members import program_message
-from protocol.council.rules import RULES_BY_VERSION
 from protocol.ids import Membership, format_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Content
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.support.councils.council_steps import STEPS, exchange, run_tellers, sign_due_epoch
+from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.random_councils import RandomCouncil, pick
 from tests.support.councils.small_councils import attachment, public_key, seed
 
@@ -138,7 +138,7 @@ def _switch(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     is_newer = head.charter.behaviour.decisions_in_sequence
     if is_newer and who % 3:
         return
-    rules = [pick([name for name, one in RULES_BY_VERSION.items() if is_newer or one.decisions_in_sequence], what)]
+    rules = [pick([name for name, one in ORDINARY_RULES.items() if is_newer or one.decisions_in_sequence], what)]
     effect = {"kind": "charter", "charter": {**head.charter.data(), "rules": rules}, "replaces": head.charter.digest()}
     v.write(0, v.author(0, who), "motion.move", {"effect": effect})
     for device in v.enrolled(0):

@@ -16,7 +16,7 @@ from protocol.council.epoch.signatures import sign_epoch, sign_replacement
 from protocol.council.epoch.transition import leave_message, revocation_message
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import TellersChange, enrolment_message, node_message
-from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
+from protocol.council.rules import NEWEST_RULES
 from protocol.errors import Refusal
 from protocol.ids import Membership
 from protocol.keys import (
@@ -30,6 +30,7 @@ from protocol.keys import (
 )
 from protocol.log.operation import Content, Draft
 from tests.support.councils.operation_delivery import closure, deliver
+from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.random_councils import HALLS, NAMES, SITES, RandomCouncil, pick
 from tests.support.councils.small_councils import Person, Teller, attachment, build_epoch_operation, seed
 
@@ -252,7 +253,7 @@ def _decide(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
 def _change_rules(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     """Let everyone agree to another version of the rules, newer or older. The tellers may sign the change at once."""
     current, by = v.sites[0].head.charter, v.enrolled(0)
-    charter = {**current.data(), "rules": [pick(list(RULES_BY_VERSION)[::-1], what)]}
+    charter = {**current.data(), "rules": [pick(list(ORDINARY_RULES)[::-1], what)]}
     _move(
         v, 0, v.devices[pick(by, who)], {"kind": "charter", "charter": charter, "replaces": current.digest()}, (), by, 0
     )
@@ -276,7 +277,7 @@ def _effect(v: RandomCouncil, at: int, what: int, how: int) -> tuple[dict[str, A
             if rest % 7 == 6:
                 changes["name"] = " "
             if rest % 5 == 4:
-                changes["rules"] = [pick(list(RULES_BY_VERSION), rest // 5)]
+                changes["rules"] = [pick(list(ORDINARY_RULES), rest // 5)]
             charter = v.world.charter.data()
             charter |= {**changes, "size": {**charter["size"], **changes.get("size", {})}}
             return {"kind": "charter", "charter": charter, "replaces": site.head.charter.digest()}, ()
