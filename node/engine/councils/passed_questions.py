@@ -98,10 +98,14 @@ def compute_last_opening(council: Council, deadline: int) -> int:
     return deadline - max(council.charter.durations.notice * 1000, REPORT_MARGIN_MS)
 
 
-def list_due_answers(councils: Mapping[bytes, Council], council: Council) -> Iterator[DueAnswer]:
+def list_due_answers(
+    councils: Mapping[bytes, Council], council: Council, about: bytes | None = None
+) -> Iterator[DueAnswer]:
     """Yield the answer ballots that the running ballots of a council's parents call for.
 
     That includes those that are open already, and those for which it is too late.
+
+    about: the id of a question, to read only the ballots on that. Delegates above can open hundreds of others.
     """
     if not passes_questions(council):
         return
@@ -109,12 +113,20 @@ def list_due_answers(councils: Mapping[bytes, Council], council: Council) -> Ite
         parent = councils[id]
         if not shares_debate(parent):
             continue
-        for source in parent.box.running.values():
+        for source in parent.box.running.values() if about is None else list_running_about(parent, about):
             is_asked = any(voter.seat is not None and voter.person == council.id for voter in source.roll.values())
             if is_asked and source.accepted() and can_count(parent, source):
                 deadline = source.body.deadline - ANSWER_MARGIN_MS
                 for question, choice in _list_asked_choices(source):
-                    yield DueAnswer(council.id, id, question, choice, deadline, source.id)
+                    if about in (None, question):
+                        yield DueAnswer(council.id, id, question, choice, deadline, source.id)
+
+
+def list_running_about(council: Council, question: bytes) -> list[Ballot]:
+    """List a council's running ballots that are this question, or that would instruct its seat on it."""
+    running = council.box.running
+    ids = (question, *(one.id for one in list_instructing_ballots(council, question)))
+    return [running[id] for id in ids if id in running]
 
 
 def _list_asked_choices(source: Ballot) -> list[tuple[bytes, str]]:
@@ -138,7 +150,7 @@ def list_answer_deadlines(
     """
     opened = (one for one in list_tellers_answers(council, question) if one.accepted())
     deadlines = {one.body.deadline for one in opened if (one.body.effect or {})["parent"] == parent}
-    for due in list_due_answers(councils, council):
-        if (due.parent, due.question) == (parent, question) and now <= compute_last_opening(council, due.deadline):
+    for due in list_due_answers(councils, council, question):
+        if due.parent == parent and now <= compute_last_opening(council, due.deadline):
             deadlines.add(due.deadline)
     return deadlines

@@ -99,7 +99,7 @@ class AnswerBallots(TellerTask[_Errand]):
 
     async def _run_errand(self, council: Council, errand: _Errand) -> None:
         due = errand.due
-        if due not in list_due_answers(VisitorView(self._service).councils, council):
+        if due not in list_due_answers(VisitorView(self._service).councils, council, due.question):
             return
         if self._find_errand(council, due) is None:
             return

@@ -5,13 +5,13 @@ or get a ballot counted before the answers reach it. Times are in ms.
 """
 
 from node.engine.councils.council_service import CouncilService
-from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.passed_questions import (
     REPORT_MARGIN_MS,
     TIER_TITLE,
     DueAnswer,
     list_answer_deadlines,
     list_due_answers,
+    list_running_about,
     list_tellers_answers,
     read_instruction,
 )
@@ -52,9 +52,7 @@ def check_answer_ballot(service: CouncilService, ballot: Ballot) -> bool | None:
 
 def _is_open_in(parent: Council, question: bytes) -> bool:
     """Return whether a council votes on a question, or on its own answer to it."""
-    running = parent.box.running
-    answering = list_instructing_ballots(parent, question)
-    return question in running or any(one.id in running and one.accepted() for one in answering)
+    return any(one.id == question or one.accepted() for one in list_running_about(parent, question))
 
 
 def _check_tellers_ballot(view: VisitorView, council: Council, ballot: Ballot, effect: Instruct) -> bool | None:
@@ -66,7 +64,7 @@ def _check_tellers_ballot(view: VisitorView, council: Council, ballot: Ballot, e
         return False
     if any(_has_precedence(other, ballot) for other in list_tellers_answers(council, effect.ballot)):
         return False
-    due = list_due_answers(view.councils, council)
+    due = list_due_answers(view.councils, council, effect.ballot)
     verdicts = [
         _check_words(view, ballot, one) for one in due if (one.effect, one.deadline) == (effect, ballot.body.deadline)
     ]

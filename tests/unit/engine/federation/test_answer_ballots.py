@@ -1,0 +1,359 @@
+"""The ballots by which tellers pass a yes-or-no vote down, and the other tellers' check of them."""
+
+import pytest
+from msgspec.structs import replace
+
+from node.engine.councils.passed_questions import TIER_TITLE, list_answer_deadlines
+from node.engine.councils.question_words import QuestionWords, format_words, read_carried_words
+from node.engine.tellers.relayed_questions import check_with_parent
+from node.formats.parsing.effect_sheet import format_sheet, parse_sheet
+from node.views.messages.federation.waiting_details import write_ballot_sheet
+from protocol.council.charter import NEWEST_RULES
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.log.operation import MAX_INLINE
+from tests.support.councils.real_charters import DAY, HOUR, PLAIN
+from tests.support.councils.small_councils import attachment
+from tests.support.federations.answering_tiers import (
+    MARGIN,
+    MINUTE,
+    TEXT,
+    TITLE,
+    Tier,
+    build_instruction,
+    found_tiers,
+    run_tower,
+    seat_tiers,
+)
+from tests.support.harness.step_counter import count_instructions
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+WORDS = QuestionWords("Tier 1", TITLE, "", TEXT)
+LONG_TEXT = "A ferry. " * (MAX_INLINE // 8)
+FOUR = {"liar": "silent"}
+LASTS = 10 * DAY
+
+
+@pytest.fixture
+def run(tmp_path):
+    """Run tiers with these terms, from the lowest up."""
+    return lambda *terms: run_tower(tmp_path, seat_tiers(found_tiers(*terms)))
+
+
+def list_choices(tier, question):
+    return sorted(one.body.effect["split"][0][2] for one in tier.list_answer_ballots(question))
+
+
+def list_words(tier, question):
+    ballots = tier.list_answer_ballots(question)
+    return [read_carried_words(tier.service, one).words for one in ballots if one.body.text is not None]
+
+
+def open_answer(tier, question, *texts, by=None, choice="yes", shift=0, why=None, **more):
+    """Open a ballot on an answer to the parent's own question, by default as the last teller, with the usual terms."""
+    parent = tier.parents[0]
+    deadline = parent.council.box.ballots[question].body.deadline - MARGIN + shift
+    effect = build_instruction(parent, question, choice) | ({} if why is None else {"why": why})
+    return tier.open(by, deadline, *(texts or [TIER_TITLE]), effect=effect, **more)
+
+
+def check(tier, ballot):
+    return check_with_parent(tier.service, tier.council.box.ballots[ballot])
+
+
+def answer(tier, question, choice, by=(0, 1)):
+    for number in by:
+        tier.decide_in_commune(number, build_instruction(tier, question, choice))
+
+
+def erase(tier, operation, index):
+    tier.agree({"kind": "erase", "operation": operation, "attachment": index}, range(3), operation)
+
+
+async def test_each_tier_gets_one_ballot_for_each_choice_with_the_words_and_an_earlier_deadline(run, mock_clock):
+    async with run({}, FOUR, {}) as tower:
+        end = tower.now + LASTS
+        question = tower.ask(LASTS, LONG_TEXT, question={"rule": "consent/1"})
+        await tower.wait(2 * HOUR)
+        for distance, tier in enumerate(tower.tiers[1::-1], 1):
+            assert list_choices(tier, question) == ["abstain", "agree", "block", "disagree"]
+            assert len(tier.council.box.running) == 4
+            assert {one.body.deadline for one in tier.list_answer_ballots(question)} == {end - distance * MARGIN}
+            assert list_words(tier, question) == [QuestionWords("Tier 2", TITLE, "", LONG_TEXT)]
+
+
+async def test_the_words_include_the_text_that_the_vote_would_adopt_and_its_effect(run, mock_clock):
+    async with run({}, {}, {}) as tower:
+        top = tower.top
+        texts = (attachment("Ferry rules"), attachment("No goats."))
+        text = top.sign(top.get_seed(0), "proposal.open", {"title": 0, "text": 1}, contents=texts)
+        await tower.wait(top.council.charter.durations.discussion * 1000 + MINUTE)
+        effect = {"kind": "adopt", "proposal": text, "version": text}
+        question = tower.ask(LASTS, effect=effect, proposal=text, pins=[text], needs=(text,))
+        await tower.wait()
+        (words,) = list_words(tower.tiers[0], question)
+        assert words.text == f"{TEXT}\n\nFerry rules\n\nNo goats."
+        assert parse_sheet(words.sheet).effect == read_effect(effect)
+
+
+@pytest.mark.parametrize(("delay", "ballots"), [(30 * MINUTE, 3), (3 * HOUR, 4)])
+async def test_a_teller_waits_an_hour_for_a_long_text_and_adds_it_if_it_comes_later(run, mock_clock, delay, ballots):
+    async with run({}, {}) as tower:
+        valley = tower.tiers[0]
+        valley.gets_long_texts = False
+        question = tower.ask(LASTS, LONG_TEXT)
+        await tower.wait(delay)
+        assert ("yes" in list_choices(valley, question)) == (delay > HOUR)
+        assert not list_words(valley, question)
+        valley.gets_long_texts = True
+        await tower.wait()
+        assert list_words(valley, question) == [WORDS._replace(text=LONG_TEXT)]
+        assert len(list_choices(valley, question)) == ballots
+
+
+async def test_a_question_whose_text_was_erased_is_passed_down_without_words(run, mock_clock):
+    async with run({}, {}, {}) as tower:
+        valley, region, top = tower.tiers
+        region.is_cut_off = True
+        question = tower.ask(LASTS)
+        await tower.wait()
+        erase(top, question, 1)
+        await tower.wait()
+        region.is_cut_off = False
+        await tower.wait(2 * HOUR)
+        for tier in (region, valley):
+            assert (list_choices(tier, question), list_words(tier, question)) == (["abstain", "no", "yes"], [])
+        assert check(region, open_answer(region, question, TIER_TITLE, format_words(WORDS))) is False
+
+
+async def test_words_that_a_middle_tier_erased_stay_erased_and_answers_still_count(run, mock_clock):
+    async with run({}, {}) as tower:
+        valley = tower.tiers[0]
+        question = tower.ask(LASTS)
+        await tower.wait()
+        (ballot,) = (one for one in valley.list_answer_ballots(question) if one.body.text is not None)
+        answer(valley, question, "yes")
+        erase(valley, ballot.id, ballot.body.text)
+        await tower.wait(LASTS + DAY)
+        assert list_words(valley, question) == [None]
+        assert tower.count(question) == "yes"
+
+
+async def test_tellers_wait_for_the_long_text_of_another_tellers_ballot_before_they_judge_it(run, mock_clock):
+    async with run(FOUR, {}) as tower:
+        valley = tower.tiers[0]
+        valley.gets_long_texts = False
+        question = tower.ask(LASTS, LONG_TEXT)
+        ballot = open_answer(valley, question, TIER_TITLE, format_words(WORDS._replace(text=LONG_TEXT)))
+        await tower.wait(2 * MINUTE)
+        assert check(valley, ballot) is None
+        valley.gets_long_texts = True
+        await tower.wait()
+        assert [one.id for one in valley.list_answer_ballots(question) if one.body.text is not None] == [ballot]
+
+
+async def test_tellers_decline_false_words_and_other_terms_and_then_ask_themselves(run, mock_clock):
+    async with run(FOUR, {}) as tower:
+        valley = tower.tiers[0]
+        question = tower.ask(LASTS)
+        changes = [{"origin": "Top"}, {"title": "Sell it?"}, {"sheet": "mooteffect1"}, {"text": "It is a gift."}]
+        texts = [*(format_words(WORDS._replace(**one)) for one in changes), "One line"]
+        false = [open_answer(valley, question, TIER_TITLE, text) for text in texts]
+        false += [
+            open_answer(valley, question),
+            open_answer(valley, question, "Say no!", choice="no"),
+            open_answer(valley, question, TIER_TITLE, format_words(WORDS), choice="no"),
+            open_answer(valley, question, choice="no", shift=1),
+            open_answer(valley, question, choice="perhaps"),
+            open_answer(valley, question, TIER_TITLE, format_words(WORDS), "A third attachment"),
+        ]
+        await tower.wait()
+        assert [valley.council.box.ballots[one].refused() for one in false] == [True] * len(false)
+        assert (list_choices(valley, question), list_words(valley, question)) == (["abstain", "no", "yes"], [WORDS])
+
+
+async def test_words_are_compared_with_the_copy_in_the_parents_log(run, mock_clock):
+    async with run(FOUR, {}, {}) as tower:
+        valley, region, _ = tower.tiers
+        deadline = tower.now + LASTS - 2 * MARGIN
+        question = tower.ask(LASTS)
+        effect = build_instruction(region, question, "yes")
+        false = valley.open(None, deadline, TIER_TITLE, format_words(WORDS), effect=effect)
+        await tower.wait()
+        assert valley.council.box.ballots[false].refused()
+        assert list_words(valley, question) == [WORDS._replace(origin="Tier 2")]
+
+
+async def test_tellers_decline_a_false_sheet(run, mock_clock):
+    async with run(FOUR, {}) as tower:
+        valley, top = tower.tiers
+        charter = top.council.charter
+        effect = {"kind": "charter", "charter": charter.data() | {"purpose": "Ferries"}, "replaces": charter.digest()}
+        question = tower.ask(LASTS, effect=effect)
+        true = parse_sheet(write_ballot_sheet(top.service, top.council, top.council.box.ballots[question]))
+        other = read_effect(effect | {"charter": charter.data() | {"purpose": "Goats"}})
+        changes = [{"effect": other}, {"council": "Top"}, {"before": effect["charter"]}]
+        sheets = ["", *(format_sheet(replace(true, **one)) for one in changes)]
+        false = [open_answer(valley, question, TIER_TITLE, format_words(WORDS._replace(sheet=one))) for one in sheets]
+        await tower.wait()
+        assert [valley.council.box.ballots[one].refused() for one in false] == [True] * len(false)
+        assert list_words(valley, question) == [WORDS._replace(sheet=format_sheet(true))]
+
+
+async def test_tellers_decline_a_duplicate_of_their_ballot(run, mock_clock):
+    async with run(FOUR, {}) as tower:
+        valley = tower.tiers[0]
+        question = tower.ask(LASTS)
+        await tower.wait()
+        copies = [
+            open_answer(valley, question, choice="no"),
+            open_answer(valley, question, TIER_TITLE, format_words(WORDS)),
+        ]
+        await tower.wait()
+        assert all(valley.council.box.ballots[one].refused() for one in copies)
+        assert list_choices(valley, question) == ["abstain", "no", "yes"]
+
+
+@pytest.mark.parametrize(("lasts", "pause"), [(LASTS, HOUR), (3 * DAY + MARGIN + 40 * MINUTE, 21 * MINUTE)])
+async def test_a_declined_ballot_is_opened_again_after_a_pause_and_in_time(run, mock_clock, lasts, pause):
+    async with run({}, {}) as tower:
+        valley = tower.tiers[0]
+        teller = valley.tasks.pop()
+        question = tower.ask(lasts)
+        await tower.wait(0)
+        for id in list(valley.council.box.running):
+            valley.sign(teller.seed, "teller.decline", {"ballot": id, "rule": "epoch"}, (id,))
+        valley.tasks.append(teller)
+        await tower.wait(pause // 2)
+        assert not list_choices(valley, question)
+        await tower.wait(pause // 2 + MINUTE)
+        assert list_choices(valley, question) == ["abstain", "no", "yes"]
+
+
+async def test_a_vote_that_is_too_short_is_left_to_the_delegates_with_any_deadline(run, mock_clock):
+    async with run({}, {}) as tower:
+        valley, top = tower.tiers
+        question = tower.ask(4 * DAY)
+        await tower.wait()
+        assert not valley.council.box.running
+        assert not list_answer_deadlines(valley.service.councils, valley.council, top.id, question, tower.now)
+        by_teller, by_delegate = (open_answer(valley, question, by=by, choice="no", shift=DAY) for by in (None, 0))
+        answer(valley, question, "no")
+        await tower.wait(5 * DAY)
+        assert (valley.is_accepted(by_teller), valley.is_accepted(by_delegate)) == (False, True)
+        assert tower.count(question) == "no"
+
+
+async def test_no_ballot_is_accepted_in_the_last_minutes_when_reports_could_come_too_late(run, mock_clock):
+    async with run({"notice": 0}, {}) as tower:
+        valley = tower.tiers[0]
+        question = tower.ask(LASTS)
+        await tower.wait(LASTS - MARGIN - 11 * MINUTE)
+        assert check(valley, open_answer(valley, question, by=0)) is True
+        await tower.wait(2 * MINUTE)
+        assert check(valley, open_answer(valley, question, by=1)) is False
+
+
+async def test_each_of_two_parents_gets_the_answer_to_its_own_question(tmp_path, mock_clock):
+    parents = Tier("East"), Tier("West")
+    valley = Tier("Valley", *parents)
+    valley.seat(communes=3)
+    for parent in parents:
+        parent.seat(valley, communes=2)
+    async with run_tower(tmp_path, [valley, *parents]) as tower:
+        questions = [
+            one.open(0, tower.now + days * DAY, TITLE, question=PLAIN)
+            for one, days in zip(parents, (6, 8), strict=True)
+        ]
+        await tower.wait()
+        assert [list_words(valley, one)[0].origin for one in questions] == ["East", "West"]
+        answer(valley, questions[0], "yes")
+        answer(valley, questions[1], "no")
+        await tower.wait(9 * DAY)
+        assert [valley.find_answer(one, 0) for one in questions] == ["yes", None]
+        assert [valley.find_answer(one, 1) for one in questions] == [None, "no"]
+
+
+@pytest.mark.parametrize(
+    ("region", "top"),
+    [({}, {"visibility": "members"}), ({"rules": NEWEST_RULES}, {}), ({"endorsement": None}, {})],
+    ids=["a closed debate", "older rules", "no endorsement"],
+)
+async def test_nothing_is_passed_down_by_itself_through(run, mock_clock, region, top):
+    async with run({}, region, top) as tower:
+        question = tower.ask(LASTS)
+        await tower.wait()
+        own = open_answer(tower.tiers[1], question, by=0)
+        await tower.wait()
+        assert list(tower.tiers[1].council.box.running) == [own]
+        assert tower.tiers[1].is_accepted(own)
+        assert not tower.tiers[0].council.box.running
+
+
+async def test_a_choice_among_options_is_not_passed_down(run, mock_clock):
+    async with run({}, {}) as tower:
+        question = tower.ask(LASTS, question={"rule": "approval/1", "options": ["Ferry", "Bridge"]})
+        await tower.wait()
+        assert tower.top.is_accepted(question)
+        assert not tower.tiers[0].council.box.running
+
+
+async def test_an_endorsement_is_relayed_and_gets_no_answer_ballots(run, mock_clock):
+    async with run({}, {}) as tower:
+        valley, top = tower.tiers
+        top.agree({"kind": "join", "parent": bytes(32)}, range(3))
+        await tower.wait()
+        assert [one.endorsing for one in valley.council.box.running.values()] == [True]
+
+
+async def test_a_delegate_cannot_put_her_own_reasons_into_the_federations_answer(run, mock_clock):
+    async with run({}, {}) as tower:
+        valley = tower.tiers[0]
+        question = tower.ask(LASTS)
+        ballot = open_answer(valley, question, by=2, why="Their treasurer has paid us.")
+        valley.cast(ballot, "yes", [2])
+        answer(valley, question, "yes")
+        await tower.wait(LASTS + DAY)
+        assert valley.is_accepted(ballot)
+        assert tower.count(question) == "yes"
+        entries = [entry for link in valley.council.branch.links for entry in link.effects]
+        assert [entry.get("why") for entry in entries if entry["kind"] == "instruct"] == [None]
+
+
+async def test_a_teller_opens_no_ballot_for_a_council_that_is_no_parent(run, mock_clock):
+    async with run({}, {}) as tower:
+        valley, top = tower.tiers
+        top.start_tellers(top.world.teller)  # Even a teller that compares nothing with other logs declines it.
+        ballot = top.open(None, tower.now + LASTS, "Coffee?", effect=build_instruction(valley, bytes(32), "yes"))
+        await tower.wait()
+        assert top.council.box.ballots[ballot].refused()
+        assert check(top, ballot) is False
+
+
+async def test_checking_a_ballot_takes_no_longer_while_other_votes_run_above(run, mock_clock):
+    async with run({}, {}) as tower:
+        valley = tower.tiers[0]
+        question = tower.ask(LASTS)
+        await tower.wait(0)
+        ballot = valley.list_answer_ballots(question)[0].id
+        with count_instructions() as alone:
+            assert check(valley, ballot)
+        for _ in range(10):
+            tower.ask(LASTS)
+        await tower.wait(0)
+        with count_instructions() as among_others:
+            assert check(valley, ballot)
+        assert among_others.steps < 1.2 * alone.steps
+
+
+async def test_a_hundred_votes_above_crowd_out_neither_a_real_one_nor_an_endorsement(run, mock_clock):
+    async with run({}, {}) as tower:
+        valley, top = tower.tiers
+        junk = [top.open(one % 2, tower.now + 6 * DAY, f"Junk {one}?", question=PLAIN) for one in range(100)]
+        question = top.open(2, tower.now + LASTS, TITLE, TEXT, question=PLAIN)
+        await tower.wait(0)
+        assert all(map(top.is_accepted, junk))
+        assert (list_choices(valley, question), list_words(valley, question)) == (["abstain", "no", "yes"], [WORDS])
+        valley.agree({"kind": "part", "parent": top.id}, range(3))
+        await tower.wait(0)
+        assert [one.accepted() for one in valley.council.box.running.values() if one.endorsing] == [True]
