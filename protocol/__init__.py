@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from ._moved import keep_old_paths
 
 __all__ = [
+    "FEDERATION_RULES",
     "NEWEST_RULES",
     "Charter",
     "Content",
@@ -30,6 +31,7 @@ __all__ = [
 
 _MODULE_OF = {
     "Council": ".council.council",
+    "FEDERATION_RULES": ".council.charter",
     "NEWEST_RULES": ".council.charter",
     "Charter": ".council.charter",
     "UnknownRules": ".council.charter",
@@ -48,7 +50,7 @@ _MODULE_OF = {
 }
 
 if TYPE_CHECKING:
-    from .council.charter import NEWEST_RULES, Charter, UnknownRules, create_charter
+    from .council.charter import FEDERATION_RULES, NEWEST_RULES, Charter, UnknownRules, create_charter
     from .council.council import Council
     from .council.voting.certificate import read_certificate, verify_certificate
     from .counting.rules import count_election

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, Final, TypedDict
 from node.client.arguments import Duration, Share, read_duration, read_threshold
 from node.errors import Refused
 from node.formats.parsing.charter_defaults import DEFAULT_PARTS
-from protocol.council.rules import NEWEST_RULES, VERSIONS
+from protocol.council.rules import VERSIONS, choose_rules
 
 if TYPE_CHECKING:
     from protocol.council.charter import Charter
@@ -39,7 +39,7 @@ class CharterChanges(TypedDict, total=False):
         `notice` that they have to answer (7 days). `{}` turns it on with these defaults.
     check: lets another `council`, given by its id, review texts that wait for endorsement, with a number of
         `questions` (5) and the duration `stay` for a second reading (14 days).
-    rules: the version of the rules, in the form `folkmoot/N`. By default the newest.
+    rules: the version of the rules, in the form `folkmoot/N`. By default the newest for the template.
     """
 
     size: Mapping[str, object]
@@ -98,7 +98,7 @@ def build_new_charter(template: str, name: str, purpose: str, changes: Mapping[s
     if template not in TEMPLATES:
         raise Refused("charter", f"There is no template {template!r}. Choose one of: {', '.join(TEMPLATES)}.")
     fields = _drop_unset(changes) | merge_optional_parts({}, changes)
-    fields["rules"] = [fields.get("rules", NEWEST_RULES)]
+    fields["rules"] = [fields.get("rules", choose_rules(is_federation=template == "federation"))]
     if template == "federation":
         fields["durations"] = {"notice": FEDERATION_NOTICE, **fields.get("durations", {})}
     for matter in fields.get("thresholds", ()):

@@ -27,6 +27,7 @@ __all__ = [
     "VERSION_0_2_0",
     "WAIT",
     "WITHOUT_DOOR",
+    "WITHOUT_FEDERATION_RULES",
     "WITHOUT_PASSES",
     "WITHOUT_SUGGESTIONS",
     "WITHOUT_VOTE_RETRIES",
@@ -55,6 +56,8 @@ WITHOUT_VOTE_RETRIES = "389b21de"
 """The commit of a program whose pages send queued votes only when they load or reconnect."""
 WITHOUT_PASSES = WITHOUT_VOTE_RETRIES
 """The same program, which also lacks reading passes."""
+WITHOUT_FEDERATION_RULES = "ef33d5db8"
+"""The commit of a program whose newest rules are `folkmoot/7`."""
 VERSION_0_2_0 = "c23724834"
 """The commit of a program of version 0.2.0."""
 

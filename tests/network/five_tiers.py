@@ -97,6 +97,8 @@ class FiveTiers:
         self.ids[commune] = founder.found(commune, other, **QUICK)
         rules = ("--endorsement", "more_than:1/2", "--endorsement-notice", "0", "--notice", "0", "--discussion", "0")
         words = ("council", "found", "--name", name, "--template", "federation", *rules, "--grace", "1s")
+        if any(isinstance(home, _EarlierHome) for home in self.village.homes.values()):
+            words = (*words, "--rules", "folkmoot/7")
         self.ids[name] = self.teller(name).moot_as(founder.name, *words)["council"]
         founding = self.at(founder.name, name)
         invitation = founding.invite_councils()

@@ -13,7 +13,7 @@ import pytest
 
 from node.engine.storage import database
 from protocol.council.charter import parse_charter
-from protocol.council.rules import NEWEST_RULES
+from protocol.council.rules import FEDERATION_RULES
 from protocol.ids import format_node_key, format_operation_id
 from tests.support.councils.small_councils import World, small_charter
 from tests.support.harness.repetitions import repetitions
@@ -295,7 +295,7 @@ def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[Insta
     ana, ben = both
     ana.sign("council", "found", "--template", "federation", "--name", "Bay", "--min", "1", "--reason", "few")
     invited = ana.do("seat", "invite")
-    assert f"need a version of Folkmoot that supports the rules {NEWEST_RULES}" in invited.out + invited.err
+    assert f"need a version of Folkmoot that supports the rules {FEDERATION_RULES}" in invited.out + invited.err
     ben.sign("council", "found", "--name", "Elder", "--min", "1", "--reason", "few")
     ben.sign("seat", "join", invited.out.split()[0], *WAIT)
     text = ben.do("seat", "apply", "--json").json["application"]
@@ -303,7 +303,7 @@ def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[Insta
     for _ in range(600):  # until the two computers have connected
         if (application := ana.do("seat", "list", "--json").json["applications"][0])["lacks"] is not None:
             break
-    assert NEWEST_RULES in application["lacks"]
+    assert FEDERATION_RULES in application["lacks"]
     refused = ana.moot("seat", "grant", "Elder", sign=True)
     assert refused.code == 1
     assert "Elder uses a version of Folkmoot that is too old for the rules here" in refused.err

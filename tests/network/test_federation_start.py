@@ -185,7 +185,7 @@ def test_commune_with_an_earlier_release_gets_its_seat_and_takes_part(tmp_path):
         node.begin()
         stack.callback(node.end, signal.SIGKILL)
         valley = Valley(stack, tmp_path, NAMES[:3])
-        valley.found_and_apply("--endorsement", "at_least:2/3")
+        valley.found_and_apply("--endorsement", "at_least:2/3", "--rules", "folkmoot/7")
         node.ready()
         dale.sign("council", "found", "--name", "Dale", "--min", "1", "--reason", "few")
         dale.sign("seat", "join", valley.invitation, "--delegate", "me", *WAIT)

@@ -21,7 +21,8 @@ from node.web.components.first_evening import build_base_charter
 from node.web.components.motions.rule_controls import Control, Option, read_number
 from node.web.components.motions.rule_proposal import render_rule_form
 from node.web.visits import Visit, VisitDependency
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES, VERSIONS
+from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES, VERSIONS
+from protocol.council.rules import choose_rules
 
 _MAX_DAYS: Final = 365
 _MAX_PROXIES: Final = 20
@@ -107,7 +108,8 @@ def _build_charter(visit: Visit, query: Mapping[str, str]) -> dict[str, Any]:
     rules = _read_rules(query, language)
     shares = data.pop("shares", None)
     others = [rule for rule in data["rules"] if rule not in {*VERSIONS, ASSEMBLY_RULES, SHARES_RULES}]
-    data |= {"rules": [NEWEST_RULES, *others, ASSEMBLY_RULES], "assembly": build_assembly_rules(rules)}
+    version = choose_rules(is_federation=False, present=data["rules"])
+    data |= {"rules": [version, *others, ASSEMBLY_RULES], "assembly": build_assembly_rules(rules)}
     if rules.counts == "heads":
         return data
     if shares is None:

@@ -135,8 +135,8 @@ def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
             f"{name}: {council.outdated}.",
             "Install the latest version of Folkmoot here, then restart the node.",
         )
-    yield from examine_outdated_nodes(client, name, line)
     seats = client.get(f"/v1/councils/{line.council}/seats", SeatsAnswer)
+    yield from examine_outdated_nodes(client, name, line, has_seats=bool(seats.seats))
     splits = list(_examine_splits(client, name, seats))
     yield from splits
     yield from _examine_parents(seats, name, line)

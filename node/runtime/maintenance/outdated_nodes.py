@@ -4,10 +4,15 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.client import Client
-from node.views.messages.rule_versions import describe_node_owners, list_outdated_nodes, list_unknown_nodes
+from node.views.messages.rule_versions import (
+    describe_node_owners,
+    find_upgrade,
+    list_outdated_nodes,
+    list_unknown_nodes,
+)
 from node.views.schemas import CharterAnswer, CouncilLine, ListedNode
 from node.views.schemas.maintenance import Finding
-from protocol.council.rules import NEWEST_RULES, Rules, get_rules
+from protocol.council.rules import Rules, get_rules
 
 _RISK_FEW_DECIDE: Final = "while others are away, the remaining members can decide alone about members, the charter and the counting computers."
 _RISK_OLD_MOTION: Final = "something that was rejected, or has since been decided otherwise, can still take effect if one more member agrees to an old motion."
@@ -19,14 +24,14 @@ _RISK_NO_RESULT: Final = (
 )
 _RISK_MINORITY: Final = "a few members can change the members or the charter against the majority, with an old vote or the key of a former counting computer."
 _RISK_SPLIT: Final = "members who propose the same thing separately are not counted together, so a majority can fail."
+_RISK_FEDERATION: Final = "delegates can withhold or reverse their communes' answer to a vote in a larger federation, and communes that lose their counting computers can block decisions here for good. Newer rules only help if you switch before such a loss."
 """What can go wrong under older versions of the rules, as a clause to show."""
 
 
-def examine_outdated_nodes(client: Client, name: str, line: CouncilLine) -> Iterator[Finding]:
+def examine_outdated_nodes(client: Client, name: str, line: CouncilLine, *, has_seats: bool) -> Iterator[Finding]:
     """Yield a finding if some nodes run a program too old for the version of the protocol rules that a council uses.
 
-    If the council does not use the newest version, also yield a finding about that, with the nodes that are too old for
-    it.
+    If a newer version would help the council, also yield a finding about that, with the nodes that are too old for it.
 
     name: the council's name.
     line: the council's entry in the API's list of councils.
@@ -41,18 +46,25 @@ def examine_outdated_nodes(client: Client, name: str, line: CouncilLine) -> Iter
             message=f"{name}: {describe_node_owners(outdated)} cannot follow decisions, because the version of Folkmoot there is too old for the council's rules.",
             advice="Install the latest version there.",
         )
-    if NEWEST_RULES in rules or line.members < 2:
+    upgrade = find_upgrade(rules, has_seats=has_seats)
+    if upgrade is None or line.members < 2:
         return
-    first_step = ""
-    if outdated := list_outdated_nodes(nodes, [NEWEST_RULES]):
-        first_step = f"install the latest version of Folkmoot on {describe_node_owners(outdated)}. Then: "
+    steps = []
+    if outdated := list_outdated_nodes(nodes, [upgrade]):
+        steps.append(f"install the latest version of Folkmoot on {describe_node_owners(outdated)}")
     elif unknown := list_unknown_nodes(nodes):
-        first_step = f"check that {describe_node_owners(unknown)} has the latest version of Folkmoot too, since it has not been connected lately. Then: "
+        steps.append(
+            f"check that {describe_node_owners(unknown)} has the latest version of Folkmoot too, since it has not been connected lately"
+        )
+    if has_seats:
+        steps.append("ask every commune to install the latest version of Folkmoot")
+    first_step = f"{', and '.join(steps)}. Then: " if steps else ""
+    choice = f" -c {line.council[:15]}" if has_seats else ""  # Its delegates' nodes also have their communes.
     yield Finding(
         check="rules",
         state="note",
         message=f"{name}: {_describe_risk(get_rules(rules))}",
-        advice=f"To change that: {first_step}moot motion charter --rules {NEWEST_RULES}",
+        advice=f"To change that: {first_step}moot motion charter --rules {upgrade}{choice}",
     )
 
 
@@ -65,5 +77,6 @@ def _describe_risk(rules: Rules) -> str:
         _RISK_NO_RESULT: rules.timely_votes_always_count,
         _RISK_SPLIT: rules.twins_count_together,
         _RISK_MINORITY: rules.one_door,
+        _RISK_FEDERATION: rules.ballots_accept_rescues,
     }
     return next((risk for risk, is_prevented in risks.items() if not is_prevented), "newer rules are available.")

@@ -15,7 +15,8 @@ from node.web.components.motions.rule_edits import set_rule
 from node.web.components.motions.rule_proposal import render_rule_form
 from node.web.components.motions.rule_rows import find_change_page, list_rules
 from node.web.visits import Visit, VisitDependency
-from protocol.council.charter import NEWEST_RULES, VERSIONS, parse_charter
+from protocol.council.charter import parse_charter
+from protocol.council.rules import choose_rules, with_version
 from protocol.time_units import DAY_SECONDS
 
 _REMARKS: Final = {
@@ -45,7 +46,8 @@ def show_rule_form(visit: VisitDependency, rule: FromQuery[str] = "", name: From
     if not page.startswith("rules/change"):
         return Redirect(f"{visit.path}/{page or 'rules'}")
     if rule == "rules":
-        newest = {**base.data(), "rules": [NEWEST_RULES, *(one for one in base.rules if one not in VERSIONS)]}
+        version = choose_rules(is_federation=bool(visit.council.coming().seats), present=base.rules)
+        newest = {**base.data(), "rules": with_version(base.rules, version)}
         return render_rule_form(visit, lambda: newest, title=language.gettext("Better rules are available"))
     form = RuleForm(visit, base, (rule, name), dict(visit.browser.query_params))
     read = form.read_size if rule in ("size.min", "size.max") else form.read

@@ -19,6 +19,7 @@ from node.views.messages.federation.relay_notes import COPY_NOTE
 from node.views.messages.federation.rival_histories import list_rival_warnings
 from node.views.messages.federation.sheet_formats import SheetFormats
 from node.views.messages.federation.waiting_effects import AskedEffect, build_whole_sheet, fill_in, find_asked_effect
+from node.views.messages.motions.charter_prices import warn_of_older_rules
 from node.views.messages.motions.effect_formats import read_charter
 from node.views.messages.motions.effect_lines import list_row_lines
 from node.views.messages.motions.effect_sentences import EffectWording, word_sentence
@@ -166,6 +167,7 @@ def _list_charter_notes(old: Charter, new: Charter, language: Language) -> Itera
         yield language.gettext(
             "The communes are asked only about texts and rules. The delegates decide everything else, including which communes belong."
         )
+    yield from warn_of_older_rules(old, new, language)
     yield from map(language.gettext, list_new_behaviours(old.rules, new.rules))
 
 

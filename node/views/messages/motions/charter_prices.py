@@ -34,7 +34,7 @@ def describe_prices(charter: Charter, members: int, language: Language) -> Choic
 def list_charter_warnings(
     before: Mapping[str, Any], after: Mapping[str, Any], members: int, language: Language
 ) -> list[str]:
-    """Warn of a new charter that lowers the quorum or the threshold for admissions to a minority, or has new classes.
+    """Warn of a new charter that lets a minority vote or admit, has new classes, or gives up a federation's rules.
 
     before, after: charters as plain data. An invalid one cannot take effect, and gets no warning.
     """
@@ -43,7 +43,7 @@ def list_charter_warnings(
         new = parse_charter(after)
     except (Malformed, UnknownRules):
         return []
-    warnings = []
+    warnings = warn_of_older_rules(old, new, language)
     admission = new.thresholds["admission"]
     if not admission.majority and _is_lower(admission, old.thresholds["admission"]):
         warnings.append(
@@ -54,6 +54,17 @@ def list_charter_warnings(
     if has_low_quorum(new) and _is_lower(new.ballots.quorum, old.ballots.quorum) and is_choice_suitable(new):
         warnings += [_describe_low_quorum(new, members, language), *_warn_of_short_recalls(new, language)]
     return [*warnings, *_warn_of_classes(old, new, language)]
+
+
+def warn_of_older_rules(old: Charter, new: Charter, language: Language) -> list[str]:
+    """Warn a federation that returns to an older version, such as the one that ordinary councils get."""
+    if new.behaviour.answers_follow_question or not old.behaviour.answers_follow_question:
+        return []
+    return [
+        language.gettext(
+            "This goes back to older rules. Delegates could again withhold or reverse their communes’ answer, and lost counting computers could block the federation."
+        )
+    ]
 
 
 def _warn_of_classes(old: Charter, new: Charter, language: Language) -> list[str]:

@@ -63,6 +63,24 @@ _BEHAVIOUR_TEXTS: Final[tuple[tuple[Callable[[Rules], bool], str], ...]] = (
             "Where communes have the last word on texts, they also have it on members, rules and counting computers. Their delegates only propose."
         ),
     ),
+    (
+        lambda rules: rules.answers_follow_question,
+        gettext_noop(
+            "Where communes have the last word, they also decide the answer to a yes-or-no vote in a larger federation. If more than half of them give the same answer in time, the delegates cannot withhold or outvote it."
+        ),
+    ),
+    (
+        lambda rules: rules.ballots_accept_rescues,
+        gettext_noop(
+            "If communes lose their counting computers, the delegates can accept the new ones by a vote, even if too few communes are left to approve. The switch has to come before such a loss, which could block it too."
+        ),
+    ),
+    (
+        lambda rules: rules.answers_follow_question,
+        gettext_noop(
+            "Every commune needs the latest version of Folkmoot on its computers, but keeps its own rules. With an older version, it still decides its own matters, but cannot take part in the federation until it updates."
+        ),
+    ),
 )
 """The behaviours that members are told about when a newer version of the rules brings them, with their sentences."""
 _BEHAVIOUR_TEXTS_BY_RULE: Final[dict[str, tuple[Callable[[Rules], bool], str]]] = {

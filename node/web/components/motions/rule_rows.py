@@ -14,12 +14,13 @@ from node.views.messages.motions import charter_sentences as sentences
 from node.views.messages.motions.charter_notes import Needed, count_needed, describe_extension_cap, get_name
 from node.views.messages.motions.effect_sentences import EffectWording
 from node.views.messages.people import PeopleNames
+from node.views.messages.rule_versions import find_upgrade
 from node.views.schemas.effects import EffectRow
 from node.web import hooks
 from node.web.components.motions.rule_controls import NO_SECOND_VOTE, SECOND_VOTE
 from node.web.effect_views import EffectView, lay_out
 from node.web.visits import Visit
-from protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, NEWEST_RULES, SHARES_RULES, Charter
+from protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, SHARES_RULES, Charter
 from protocol.council.council import Council
 
 _MARKED: Final = re.compile("\x02([^\x03]*)\x03")
@@ -61,7 +62,9 @@ def find_change_page(visit: Visit, rule: sentences.Rule) -> str:
         return "computers"
     if state.forming and not (field == "size.min" and state.charter.behaviour.one_door):
         return ""
-    if field.startswith(_WITHOUT_FORM) or (field == "rules" and NEWEST_RULES in state.charter.rules):
+    if field.startswith(_WITHOUT_FORM):
+        return ""
+    if field == "rules" and find_upgrade(state.charter.rules, has_seats=bool(state.seats)) is None:
         return ""
     if field == f"rules.{SHARES_RULES}" or (field == f"rules.{ASSEMBLY_RULES}" and state.charter.assembly is None):
         links = hooks.list_links.collect(visit.service.faults, visit, "rules")
