@@ -114,9 +114,18 @@ class Installation:
 
     program: its folder.
     warm: a preloaded `moot`, which she uses while her program is the current one.
+    earlier: one that she uses otherwise.
     """
 
-    def __init__(self, path: Path, name: str, program: Path | str, warm: PreloadedMoot | None = None) -> None:
+    def __init__(
+        self,
+        path: Path,
+        name: str,
+        program: Path | str,
+        warm: PreloadedMoot | None = None,
+        earlier: PreloadedMoot | None = None,
+    ) -> None:
+        self.earlier = earlier
         self.home, self.name, self.program, self.warm = Home(path), name, program, warm
         settings = path / "settings.toml"
         settings.write_text(settings.read_text().replace("hall_port = 0\n", ""))  # the first program has no hall
@@ -124,7 +133,8 @@ class Installation:
 
     def moot(self, *words: str, sign: bool = False) -> CommandResult:
         """Run `moot words` on this person's computer. sign: whether the command signs something."""
-        moot = [self.warm.moot] if self.warm and self.program == ROOT else [sys.executable, "-m", "cli"]
+        warm = self.warm if self.program == ROOT else self.earlier
+        moot = [warm.moot] if warm else [sys.executable, "-m", "cli"]
         done = subprocess.run(
             [*moot, *words, *(["--passphrase-fd", "0"] if sign else [])],
             env={**os.environ, "MOOT_HOME": str(self.home.path), "PYTHONPATH": str(self.program)},

@@ -10,14 +10,14 @@ import pytest
 
 from node.client.person import Person
 from node.client.waiting import require, retry
+from tests.support.harness.clocks import Clock, use_clock
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE
 from tests.support.nodes.node_processes import ROOT
 from tests.warm_moot import PreloadedMoot
 
-from .earlier_releases import WAIT, WITHOUT_FEDERATION_RULES, Installation, Releases
+from .earlier_releases import WAIT, WITHOUT_FEDERATION_RULES, Installation, extract_release, preload_release
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
-RUNS = "30s"
 QUICK = ("--min", "1", "--reason", "few", "--notice", "0", "--discussion", "0", "--grace", "1s")
 
 
@@ -28,7 +28,8 @@ def wait_until(is_ready: Callable[[], object]) -> None:
 class Neighbours:
     """Ana has the current program. Ben has the earlier one, which counts the votes of his commune Elder."""
 
-    def __init__(self, ana: Installation, ben: Installation) -> None:
+    def __init__(self, ana: Installation, ben: Installation, clock: Clock) -> None:
+        self.clock = clock
         self.ana = ana
         self.ben = ben
         self.elder = ben.sign("council", "found", "--name", "Elder", *QUICK, "--json").json["council"]
@@ -72,10 +73,18 @@ class Neighbours:
         wait_until(lambda: self.read(self.ana, self.elder)["epoch"] > before)
 
     def count_in_elder(self) -> None:
-        opened = self.ben.sign("ballot", "open", "A stove?", "--in", RUNS, "-c", "Elder", "--json").json["ballot"]
+        opened = self.ben.sign("ballot", "open", "A stove?", "--in", "5m", "-c", "Elder", "--json").json["ballot"]
         self.wait_for_same(self.elder)
         self.ana.sign("ballot", "cast", opened, "yes", "-c", "Elder")
-        wait_until(lambda: self.read(self.ana, self.elder, f"/ballots/{opened}")["result"])
+        self.wait_for_same(self.elder)
+        self.finish(self.elder, opened)
+
+    def finish(self, council: str, ballot: str) -> None:
+        """Let a ballot's time pass, and wait until Ana's node has its result."""
+        path = f"/ballots/{ballot}"
+        self.clock.reach(self.read(self.ana, council, path)["deadline"])
+        with self.clock.hurrying():
+            wait_until(lambda: self.read(self.ana, council, path)["result"])
 
     def restart_ben(self, program: Path | str) -> None:
         """Restart his node with a program, and check that Elder's log is as it was."""
@@ -95,7 +104,7 @@ class Neighbours:
         self.decide_in_elder("Heat the hall")
         assert self.read(self.ben, self.elder)["outdated"] is None
         assert "Elder's node cannot follow decisions" in " ".join(self.ana.moot("doctor").out.split())
-        self.ben.do()
+        assert "Heat the hall" in self.ben.do().out
         self.open(self.ana, self.valley).propose("A ferry", "One boat.")
 
         self.restart_ben(ROOT)
@@ -107,14 +116,16 @@ class Neighbours:
 
 
 @pytest.fixture
-def us(tmp_path: Path, releases: Releases, real_time_moot: PreloadedMoot) -> Iterator[Neighbours]:
-    ana = Installation(tmp_path / "ana", "ana", ROOT, real_time_moot)
-    ben = Installation(tmp_path / "ben", "ben", releases.get(WITHOUT_FEDERATION_RULES), real_time_moot)
-    with ExitStack() as stack:
+def us(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[Neighbours]:
+    with use_clock(warm_moot.clock) as clock, ExitStack() as stack:
+        program = extract_release(WITHOUT_FEDERATION_RULES, tmp_path / "earlier" / "program", "tests/support")
+        earlier = stack.enter_context(preload_release(WITHOUT_FEDERATION_RULES, program.parent, warm_moot))
+        ana = Installation(tmp_path / "ana", "ana", ROOT, warm_moot)
+        ben = Installation(tmp_path / "ben", "ben", program, warm_moot, earlier)
         for one in (ana, ben):
             stack.callback(one.moot, "node", "stop")
             one.do("node", "start")
-        yield Neighbours(ana, ben)
+        yield Neighbours(ana, ben, clock)
 
 
 def test_earlier_node_serves_its_commune_after_an_invitation_to_a_new_federation(us: Neighbours) -> None:
@@ -133,7 +144,7 @@ def test_earlier_node_serves_its_commune_after_an_invitation_to_a_new_federation
 
 
 def test_earlier_node_serves_its_commune_after_its_federation_has_upgraded(us: Neighbours) -> None:
-    us.found_valley("--rules", "folkmoot/7", "--endorsement-notice", "0")
+    us.found_valley("--rules", "folkmoot/7", "--endorsement-notice", "1m")
     us.ana.sign("seat", "grant", "Elder", "-c", "Valley", *WAIT)
     wait_until(lambda: "Valley" in us.ben.do("council", "list").out)
     advice = " ".join(us.ana.moot("doctor").out.split())
@@ -145,11 +156,15 @@ def test_earlier_node_serves_its_commune_after_its_federation_has_upgraded(us: N
     assert "has to come before such a loss" in " ".join(moved.json["effect_notes"])
     us.wait_for_same(us.valley)
     us.ben.sign("assent", moved.json["motion"], "-c", "Valley")
-    wait_until(lambda: "New rules" in us.ana.do("endorse", "-c", "Valley").out)
-    us.ana.sign("endorse", "ask", "New rules", "--in", RUNS, "-c", "Valley")
     wait_until(lambda: us.read(us.ben, us.elder, "/asked"))
     us.ben.sign("endorse", "New rules", "yes", "-c", "Elder")
     us.admit_ana()
+    wait_until(lambda: us.read(us.ana, us.valley, "/seats")["seats"][0]["behind"] == 0)
+    (endorsement,) = us.read(us.ana, us.valley, "/ballots")
+    us.finish(us.valley, endorsement["ballot"])
     wait_until(lambda: us.read(us.ben, us.valley)["outdated"])
     us.check_elder_goes_on_and_catches_up()
     assert "--rules" not in us.ana.moot("doctor").out
+
+    again = us.ana.sign("council", "found", "--from", "Valley", "--name", "Dale", "--json").json["council"]
+    assert us.read(us.ana, again, "/charter")["charter"]["rules"] == ["folkmoot/8"]
