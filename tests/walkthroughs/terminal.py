@@ -139,7 +139,7 @@ class Terminal:
             if _SECRET_PROMPT.search(output, answered):
                 answered = len(output)
                 os.write(terminal, f"{self._answer_prompt(_render_screen(output))}\n".encode())
-            elif output.endswith(_VOTE_PROMPT.encode()) and votes:
+            elif output.endswith((_VOTE_PROMPT.encode(), b"Your vote (Enter skips): ")) and votes:
                 os.write(terminal, f"{votes.pop(0)}\n".encode())
         os.close(terminal)
         code = process.wait()

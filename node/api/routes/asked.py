@@ -6,7 +6,7 @@ from litestar.params import FromPath, FromQuery
 from node.api.routes.dependencies import NodeDependency
 from node.errors import Refused
 from node.support.name_matching import find_by_title
-from node.views.queries.federation.asked import fetch_asked, fetch_asked_lines
+from node.views.queries.federation.asked import fetch_asked, fetch_asked_lines, list_passed_lines
 from node.views.queries.federation.federation_state import find_progress
 from node.views.queries.federation.foreign_debates import list_received_arguments
 from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments
@@ -18,13 +18,18 @@ _BASE = "/v1/councils/{council:str}"
 
 @get(f"{_BASE}/asked")
 async def items_above(
-    local: NodeDependency, council: FromPath[str], what: FromQuery[str | None] = None
+    local: NodeDependency, council: FromPath[str], what: FromQuery[str | None] = None, passed: FromQuery[bool] = False
 ) -> list[AskedLine]:
     """List the ballots and proposals from one or two tiers up that this council's members may read.
 
     what: part of a title, or the first characters of an id.
+    passed: list only the yes-or-no votes that tellers are passing down to this council, from any number of tiers up.
     """
-    lines = await fetch_asked_lines(local.service, local.ask_teller, local.get_council(council))
+    home = local.get_council(council)
+    if passed:
+        lines = list_passed_lines(local.service, home)
+    else:
+        lines = await fetch_asked_lines(local.service, local.ask_teller, home)
     return lines if what is None else find_by_title(lines, what, lambda line: [line.title], lambda line: [line.id])
 
 

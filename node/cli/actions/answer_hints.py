@@ -15,6 +15,7 @@ from node.cli.terminal.formatting import short_id
 from node.cli.terminal.selection import TYPEABLE_TITLE, command_argument, format_council_argument
 from node.support.name_matching import LATEST_WORDS, normalized_name
 from node.support.system.shell import quote_argument
+from node.views.schemas.asked import AskedItem
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.pending import TurnAnswer
 
@@ -144,3 +145,12 @@ def is_answer_offered(id: str, council: str | None = None) -> bool:
     if not _is_reader_known():
         return True
     return any(one.id == id and council in (None, one.home.council) for one in _get_finder().find(id))
+
+
+def find_passed_reader(id: str) -> tuple[AskedItem, str] | None:
+    """Return a vote that tellers pass down to the person at this terminal, with the id of her council, or None."""
+    if not _is_reader_known():
+        return None
+    finder = _get_finder()
+    found = [one for one in finder.narrow(finder.find(id), id, None) if one.id == id]
+    return next(((one.passed, one.home.council) for one in found if one.passed is not None), None)

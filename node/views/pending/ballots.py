@@ -32,7 +32,7 @@ from node.views.queries.ballots.votes import map_own_votes
 from node.views.queries.federation.advice_at_risk import compute_last_day, find_advice_risk
 from node.views.queries.federation.answer_ballots import is_part_of_question
 from node.views.queries.federation.home_votes import describe_overrun, find_end_above
-from node.views.queries.federation.tier_ballots import find_original_question
+from node.views.queries.federation.tier_ballots import is_step_of_question
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION
@@ -180,7 +180,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     for ballot in council.box.running.values():
         if ballot.drawn or ballot.endorsing or is_part_of_question(service, council, ballot):
             continue
-        if find_original_question(service, council, ballot) is not None:
+        if is_step_of_question(service, council, ballot):
             continue
         title = find_ballot_title(service, council, ballot)
         standing = find_standing(service, council, ballot)

@@ -12,12 +12,15 @@ from node.views.messages.federation.parent_council import describe_vote_so_far
 from node.views.messages.federation.seat_status import translate_choice
 from node.views.messages.people import PeopleNames
 from node.views.pending.feature import AnswerNote, CouncilSnapshot
+from node.views.pending.passed_questions import list_passed_notes
 from node.views.queries.ballots.ballot_states import list_running
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.federation.answer_windows import find_answer_window, find_voting_seat
 from node.views.queries.federation.councils_above import find_item_above, list_tiers_above
 from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.mandates import list_all_seats, list_delegate_seats
+from node.views.queries.federation.passed_progress import describe_lack_of_force
+from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.tier_ballots import find_tier_question
 from node.views.queries.federation.unasked_votes import is_left_to_delegates, is_left_to_tier
@@ -37,12 +40,15 @@ def list_votes_above(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
     if home.head.members[snapshot.me].seat is not None:
         return  # A delegate is told in her commune.
     own_seats = {seat for _, seat in list_all_seats(service, home, snapshot.me)}
+    yield from list_passed_notes(snapshot)
     for origin, answering in list_tiers_above(service, home):
         for ballot, standing in list_running(service, origin):
             if ballot.drawn or ballot.endorsing or standing.phase != "open" or snapshot.has_vote_ended(standing.end):
                 continue
             if own_seats & ballot.roll.keys() or is_helper_ballot(service, origin, ballot):
                 continue
+            if (passed := find_passed_question(service, home, ballot.id)) and (passed.has_vote or passed.running):
+                continue  # See `list_passed_notes`.
             if _is_unasked(snapshot, origin, ballot, answering) and find_item_above(service, home, ballot.id):
                 yield _build_note(snapshot, origin, ballot, answering, standing.end)
 
@@ -86,6 +92,8 @@ def _build_note(snapshot: CouncilSnapshot, origin: Council, ballot: Ballot, answ
             name = snapshot.names.council(answering.id)
             what = translate_choice(vote.vote, language)
             sentences.append(language.gettext("%(name)s voted: %(what)s.", name=name, what=what))
+    if answering is not home and answering.charter.behaviour.tellers_start_answers:
+        sentences += filter(None, [describe_lack_of_force(service, home, ballot.id)])
     how = None
     window = find_answer_window(service, home, ballot)
     if window is not None and snapshot.me in window.members and not snapshot.has_vote_ended(window.end):

@@ -24,6 +24,7 @@ from node.views.pending.feature import (
     PendingItem,
     Responsibility,
 )
+from node.views.pending.passed_questions import list_passed_items
 from node.views.pending.tier_questions import ASKS_US, list_tier_items
 from node.views.queries.ballots.ballot_states import find_standing, is_open, list_running
 from node.views.queries.ballots.ballots import find_ballot_title
@@ -90,6 +91,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     yield from _list_missing_delegates(snapshot)
     yield from list_tier_items(snapshot)
+    yield from list_passed_items(snapshot)
     for id in sorted(council.head.parents & service.councils.keys()):
         yield from _list_parent_votes(snapshot, service.councils[id])
     endorsements = build_endorsements(service, council, returned=False)

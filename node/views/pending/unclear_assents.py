@@ -20,6 +20,7 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.federation.binding_decisions import get_endorsement_title
 from node.views.queries.federation.helper_ballots import names_helper_ballot
+from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.motions.assent_fate import AssentFate, find_assent_fate
 from node.views.queries.motions.assent_history import get_effect, list_changed_answers
 from node.views.queries.motions.assent_lines import describe_assent_fate
@@ -104,6 +105,11 @@ def _describe_question(snapshot: CouncilSnapshot, motion: bytes) -> tuple[str, P
     council = snapshot.council
     id = format_operation_id(motion)
     effect = get_effect(council, motion)
+    if isinstance(effect, Instruct) and (passed := find_passed_question(service, council, effect.ballot)):
+        id = format_operation_id(passed.id)
+        until = None if snapshot.has_passed(passed.end) else passed.end
+        how = " | ".join(passed.choices)
+        return "instruct-again", PendingItem(id, title=passed.title, until=until, page=f"question/{id}", how=how)
     parent = (
         find_asking_council(service.councils, effect.parent, effect.ballot) if isinstance(effect, Instruct) else None
     )

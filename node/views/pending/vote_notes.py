@@ -72,7 +72,7 @@ def _describe_helper_vote(facts: BallotFacts, last: LastAnswer) -> str:
     assert isinstance(instruction, Instruct)
     unnamed = replace(last, choice=None, standing_choice=None, instruction=None)
     above = find_readable_vote(service, instruction)
-    if above is None or last.choice != "yes":
+    if above is None or last.choice != "yes" or len(instruction.split) != 1:
         return describe_last_answer(facts, unnamed)
     question = build_shown_question(PeopleNames(service, service.councils[above.council]), above)
     return _describe_fate(facts, replace(unnamed, choice=instruction.split[0][2]), question)

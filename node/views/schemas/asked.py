@@ -1,6 +1,6 @@
 """A question or proposal of a council above, as the members of a member council read it."""
 
-from typing import Annotated
+from typing import Annotated, Literal
 
 from msgspec import Meta, field
 
@@ -12,6 +12,8 @@ from node.views.schemas.news import DecidedAnswer
 # Another node may send these answers, so what pages compute with is checked.
 _Id = Annotated[str, Meta(pattern="^b[a-z2-7]{58}$")]
 _Time = Annotated[int, Meta(ge=0, le=2**45)]
+_Choice = Annotated[str, Meta(pattern="^(yes|no|abstain|agree|disagree|block)$")]
+_Count = Annotated[int, Meta(ge=0, le=2**32)]
 
 
 class ForeignComment(Answer, frozen=True):
@@ -63,6 +65,39 @@ class _Heading(Answer, frozen=True):
 
 class AskedLine(_Heading, frozen=True):
     """A ballot or proposal of a council above, in a list."""
+
+    passed: bool = False
+    """True for a yes-or-no vote that tellers pass down to this council."""
+
+
+class TierStanding(Answer, frozen=True):
+    """How an answer to a vote further up is doing in one tier."""
+
+    council_name: str
+    state: Literal["voting", "counting", "answered", "no answer", "asks"]
+    """`asks`: the vote is this council's own."""
+    choice: _Choice | None = None
+    """The tier's answer. While it votes, that of the reader's council, or else the best supported one."""
+    agree: _Count = 0
+    """How many of its `voters` give that answer so far."""
+    needed: _Count = 0
+    voters: _Count = 0
+
+
+class PassedVote(Answer, frozen=True):
+    """How to answer a yes-or-no vote that tellers pass down, and how the answer is doing."""
+
+    parent: _Id
+    """The council that this council's instruction names, together with the id of the vote."""
+    choices: list[str]
+    by_vote: bool
+    """True if the members are delegates, who vote in the tellers' ballots instead of signing an instruction."""
+    bound: list[str]
+    """With `by_vote`, the seats whose councils have answered, so that their delegates are not asked."""
+    tiers: list[TierStanding]
+    """The nearest first, as far as the logs here or the report of `reported_by` show them."""
+    progress: list[str]
+    """The answers at home and in these tiers, as lines for people to read."""
 
 
 class AskedItem(_Heading, frozen=True):
@@ -116,3 +151,7 @@ class AskedItem(_Heading, frozen=True):
     """The middle tier's ballots that `obstacle` is about."""
     deciding_votes: list[_Id] = field(default_factory=list)
     """This council's running ballots that could decide its answer, and in which members' answers do not count."""
+    passed: PassedVote | None = None
+    """Null unless it is a yes-or-no vote that tellers pass down. Its `origin` can be further up than `council`."""
+    advice_only: str | None = None
+    """Why this council's answer to an open yes-or-no vote beyond its parent cannot bind; otherwise null."""

@@ -48,3 +48,5 @@ class FederationMarginAnswer(Answer, frozen=True):
     """The number of tiers from the communes up to this federation, as far as the logs on this node show."""
     obstacle: FederationObstacle | None = None
     """What the numbers do not show, as seen from this node."""
+    advice_only: str | None = None
+    """Why its communes' answers to a vote further up do not bind, if the logs on this node show a reason."""

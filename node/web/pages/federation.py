@@ -15,6 +15,8 @@ from node.views.queries.federation.asked import fetch_asked_lines
 from node.views.queries.federation.federation_margin import assess_federation
 from node.views.queries.federation.federation_questions import list_federation_questions
 from node.views.queries.federation.federation_warnings import describe_shortage, list_risks
+from node.views.queries.federation.passed_progress import describe_weak_way
+from node.views.queries.federation.passed_questions import list_passed_questions
 from node.views.queries.federation.seats import find_seat, is_common_council
 from node.views.schemas.asked import AskedLine
 from node.web import hooks
@@ -91,6 +93,9 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         seats=seats,
         in_person=len(council.head.members) - len(council.head.seats) if council is not None and seats else 0,
         lacks_endorsement=council is not None and council.charter.endorsement is None,
+        advice_only=describe_weak_way(visit.service, visit.council, council)
+        if council is not None and is_seated
+        else None,
         tiers=tiers,
         picture=draw_federation(name, communes, language, shown, tier_above) if seats else None,
         counting=None if council is None else describe_counting(visit, council),
@@ -166,6 +171,11 @@ async def _fetch_other_debates(visit: Visit, parent: bytes) -> list[AskedLine]:
         return []
     lines = await fetch_asked_lines(visit.service, visit.hall.local.ask_teller, visit.council)
     listed = set() if council is None else set(map(format_operation_id, _list_own_questions(council)))
+    listed |= {
+        format_operation_id(one.id)
+        for one in list_passed_questions(visit.service, visit.council, ended=True)
+        if one.has_vote
+    }
     return [one for one in lines if one.open and one.council in wanted and one.id not in listed][:_MAX_DEBATED]
 
 

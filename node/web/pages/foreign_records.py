@@ -9,10 +9,12 @@ from typing import Any
 from litestar import Response, get
 from litestar.params import FromPath
 
+from node.engine.councils.passed_questions import read_tellers_answer
 from node.engine.federation.parent_councils import find_announcement
 from node.views.messages.federation.waiting_effects import find_asked_effect
 from node.views.queries.ballots.ballot_texts import list_ballot_versions
 from node.views.queries.federation.councils_above import list_questions, list_readable_paths
+from node.views.queries.federation.passed_questions import find_passed_question, find_question_behind
 from node.views.queries.federation.reviews import list_reviews
 from node.views.queries.federation.tier_ballots import list_tier_questions
 from node.web.visits import Visit, VisitDependency
@@ -31,6 +33,7 @@ def send_foreign_record(visit: VisitDependency, id: FromPath[str]) -> Response[b
     """Return what has this hash, as CBOR: `{header, contents}` of an operation, `{value}`, or `{}`.
 
     For a member's key or a parent's id, `{naming}` is the operation of the member's own council that has its name.
+    For a passed vote that is not here, it is the tellers' ballot that carries its words.
     """
     return Response(encode(_find_record(visit, parse_operation_id(id))), media_type="application/cbor")
 
@@ -43,15 +46,19 @@ def _find_record(visit: Visit, id: bytes) -> dict[str, Any]:
         if (naming := _find_naming(visit, id)) is not None:
             return {"naming": naming}
         return next(({"value": value} for value in _list_values(visit) if digest(encode(value)) == id), {})
-    title = envelope.operation.body.get("title")
+    shown = [envelope.operation.body.get("title")]
+    if (ballot := council.box.ballots.get(id)) is not None and read_tellers_answer(ballot) is not None:
+        shown.append(ballot.body.text)  # It has the title of the question.
     contents = [
-        content or visit.service.find_attachment(council.id, id, index) if index == title else None
+        content or visit.service.find_attachment(council.id, id, index) if index in shown else None
         for index, content in enumerate(envelope.contents)
     ]
     return {"header": envelope.operation.header, "contents": [one and [one.salt, one.data] for one in contents]}
 
 
 def _find_naming(visit: Visit, key: bytes) -> bytes | None:
+    if (passed := find_passed_question(visit.service, visit.council, key)) is not None:
+        return next((one.ballot.id for one in passed.ballots if one.ballot.body.text is not None), None)
     people = reversed(visit.council.branch.people.items())
     membership = next((id for id, member in people if key == member.person or key in member.devices), None)
     return membership or find_announcement(visit.service, visit.council, key)
@@ -68,6 +75,10 @@ def _list_readable(visit: Visit, id: bytes) -> Iterator[_Readable]:
     for parent, ballot in list_questions(service, home):
         yield parent, ballot.id
         yield from _list_subjects(visit, parent, ballot)
+    if (passed := find_question_behind(service, home, id)) is not None:
+        yield from ((passed.middle, one.ballot.id) for one in passed.ballots)
+        if passed.way.origin is not None:
+            yield passed.way.origin, passed.id
     for tier in list_tier_questions(service, home, id):
         yield tier.origin, id
     for tier in list_tier_questions(service, home):

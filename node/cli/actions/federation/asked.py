@@ -65,9 +65,9 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_lines(f"  {one_line(describe_decision(answer.result, terminal_reader()).words, 2000)}")
     if answer.reported_by:
         print_lines(f"  As reported by {one_line(answer.reported_by, 80)}. This computer cannot check it.")
-    progress = (
-        fetch_progress(client, council, answer.version or answer.id, exact=bool(answer.version)) if client else None
-    )
+    progress = None
+    if client and answer.passed is None:
+        progress = fetch_progress(client, council, answer.version or answer.id, exact=bool(answer.version))
     # The stages of a question that is only passed on would be those of the wrong council.
     endorsement = progress.endorsement if progress else None
     if progress and not (endorsement and endorsement.above):
@@ -93,13 +93,17 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         show_comment(comment)
         if reader := answer.arrived.get(comment.comment):
             print_lines(f"    (passed on to {one_line(reader, 80)})")
-    if answer.asks:
+    if answer.passed is not None:
+        print_lines(["", *(one_line(line, 400) for line in (answer.binds, *answer.passed.progress) if line)])
+    elif answer.asks:
         print_lines(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
-    if client and not endorsement:
+    if answer.advice_only and is_read_at_terminal():
+        print_lines(["", one_line(answer.advice_only, 400)])
+    if client and not endorsement and answer.passed is None:
         print_lines(format_totals(fetch_totals(client, council, answer.id)))
     _show_obstacle(answer, council)
     print_lines(describe_deciding_votes(answer, council))
-    if client and answer.instruction:
+    if client and answer.instruction and answer.passed is None:
         show_instruction_reason(client, council, answer.id)
     if client and answer.asks:
         show_last_answer(client, council, answer.id, me, is_assent=False)
@@ -109,7 +113,13 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     print_lines([f"Add --pass to tell {name} too."] if answer.can_pass else [])
     if not (answer.binds and is_answer_offered(answer.id)) or (endorsement and endorsement.all_answered):
         return
-    if answer.missing or (endorsement and endorsement.key_refusal):
+    if answer.passed is not None:
+        how = " | ".join(one for one in answer.passed.choices if not answer.missing or one not in ("yes", "agree"))
+        option = "--vote " if answer.passed.by_vote else ""
+        print_lines(
+            f"To answer: {suggest_answer(f'moot mandate instruct {option}{label} {how}', answer.id, how, council)}"
+        )
+    elif answer.missing or (endorsement and endorsement.key_refusal):
         print_lines(f"To answer no or abstain: {suggest_answer(f'moot endorse {label} no', answer.id, 'no', council)}")
     elif endorsement:
         command = suggest_answer(f"moot endorse {label} yes", answer.id, "yes", council)

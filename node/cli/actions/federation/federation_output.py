@@ -54,6 +54,8 @@ def show_federation(client: Client, root: BranchLine, activity: FederationActivi
     if is_online:
         reached = f"{activity.reached} of {activity.tellers} reached"
         _show_margin("Counting", reached, activity.needed, activity.reached - activity.needed)
+    if margin is not None and margin.advice_only:
+        print_lines(["", one_line(margin.advice_only, 1000)])
     for warning in margin.warnings if margin else ():
         print_lines(["", one_line(f"! {warning.message} {warning.advice}", 1000)])
     if is_online and activity.reached < activity.tellers:

@@ -200,4 +200,6 @@ def show_parent_question(signer: Signer, mandate: MandateAnswer, ballot: BallotA
     show_ballot_texts(ballot)
     for number, option in enumerate(format_options(ballot), 1):
         print_lines(f"  {number:>3}. {option}")
+    if item is not None and item.advice_only and is_at_terminal(signer.caller):
+        print_notes([one_line(item.advice_only, 400)])
     print_notes(describe_deciding_votes(item, signer.council.council))

@@ -2,12 +2,14 @@
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from itertools import islice
 from typing import NamedTuple
 
 from msgspec.structs import replace
 
 from node.cli.actions.open_questions import fetch_answerable
 from node.client import Client
+from node.client.passed_questions import fetch_passed_lines
 from node.views.schemas.ballots import SeatVote
 from node.views.schemas.mandates import StandAnswer
 
@@ -23,9 +25,17 @@ class _Choice(NamedTuple):
 def select_votes_above(client: Client, council: str, stands: Sequence[StandAnswer]) -> Iterator[StandAnswer]:
     """Yield the votes above in which a council takes part, with its members' deadline, and without helper ballots."""
     answered = {one.ballot.question_id for one in stands if one.council == council}
+    passed = {one.id: one for one in fetch_passed_lines(client, council)}
+    for id, question in passed.items():
+        # The nearest ballot on it stands in for the vote, whose own log need not be here.
+        for stand in islice((one for one in stands if one.ballot.question_id == id), 1):
+            item = fetch_answerable(client, council, id)
+            limit = item.answer_time.end if item and item.answer_time else stand.ballot.limit
+            line = replace(stand.ballot, ballot=id, title=question.title, part_of=None, limit=limit)
+            yield replace(stand, ballot=line, title=question.title, parent_name=question.council_name)
     for stand in stands:
         line = stand.ballot
-        if line.part_of:
+        if line.part_of or line.ballot in passed:
             continue
         item = fetch_answerable(client, council, line.ballot) if line.takes_votes else None
         if item is not None and item.answer_time is not None:

@@ -10,6 +10,7 @@ from typing import Any, Final
 import click
 
 from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
+from node.cli.actions.federation.passed_answers import show_passed_words
 from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.members.request_output import show_requests
 from node.cli.actions.open_questions import OpenQuestion, QuestionFinder
@@ -210,7 +211,9 @@ def _choose_answer(client: Client, question: OpenQuestion) -> str | None:
     if question.kind == "agreement":
         return "yes"  # The command shows the text, and then asks whether she agrees.
     path = f"/v1/councils/{question.origin}"
-    if question.kind == "approval":
+    if question.passed is not None:
+        show_passed_words(question.passed)
+    elif question.kind == "approval":
         text = client.get(f"{path}/endorsements/{question.id}", EndorsementAnswer).text
         print_lines([indent(text)] if text else [], hang=0)
     else:

@@ -15,6 +15,7 @@ from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
 COPY_NOTE: Final = gettext_noop("This is a copy that was passed on. Our computer cannot compare it with the original.")
+MISSING_NOTE: Final = gettext_noop("You cannot say yes, because the wording has not arrived yet, or was deleted.")
 
 
 class RelayNotes(NamedTuple):
@@ -40,7 +41,7 @@ def build_relay_notes(service: CouncilSource, ballot: Ballot | None) -> RelayNot
     top = list_relayed_ballots(service.councils, ballot)[-1]
     needs_text = is_relay(top) or top.body.endorses in service.councils[top.council].talk.proposal_of
     if words.is_arriving or (needs_text and words.text is None):
-        missing = language.gettext("You cannot say yes, because the wording has not arrived yet, or was deleted.")
+        missing = language.gettext(MISSING_NOTE)
         return RelayNotes(words.origin, missing=missing)
     return RelayNotes(words.origin, None if words.copy is None else language.gettext(COPY_NOTE))
 

@@ -31,7 +31,7 @@ class SheetFormats(EffectFormats):
         """Name the person or council that the effect is about."""
         return self._list_names(1)[0]
 
-    format_applicant = format_commune = format_delegate = format_member
+    format_applicant = format_commune = format_delegate = format_person = format_member
 
     def format_author(self, _: bytes) -> str:
         """Say `someone`, since a sheet does not name authors."""
@@ -41,7 +41,7 @@ class SheetFormats(EffectFormats):
         """Quote the title of the text or ballot that the effect is about."""
         return self.quote(next(iter(self._sheet.names), "…"))
 
-    format_parent_title = format_topic
+    format_parent_title = format_title = format_topic
 
     def format_own_council(self) -> str:
         """Name the deciding council."""

@@ -14,6 +14,7 @@ from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.discussion.attachments import list_operation_files, load_title, proposal_title, version_number
 from node.views.messages.federation.applicant_codes import find_application_code
 from node.views.messages.federation.majorities import count_applicant_people
+from node.views.messages.federation.passed_words import find_passed_title
 from node.views.messages.federation.referrals import find_referral
 from node.views.messages.federation.waiting_effects import describe_ballot_title, find_asked_effect
 from node.views.messages.motions.charter_notes import get_name
@@ -197,7 +198,9 @@ class CouncilFormats(EffectFormats):
         """Quote such a title from the parent's log, with its time if another open question there looks the same."""
         parent = find_asking_council(self._service.councils, self.effect["parent"], id)
         if parent is None or not (title := self._find_title(parent, id)):
-            return self._quote_found(None, id)
+            passing = (self.effect["parent"], self._council.id)
+            titles = (find_passed_title(self._service, one, id) for one in passing)
+            return self._quote_found(next(filter(None, titles), None), id)
         rivals = parent.box.running if id in parent.box.ballots else parent.head.waiting()
         others = (self._find_title(parent, one) or "" for one in rivals if one != id and id in rivals)
         if id in parent and normalize_appearance(title) in map(normalize_appearance, others):

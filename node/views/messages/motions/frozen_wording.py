@@ -14,6 +14,7 @@ from node.formats.i18n.english import Language
 from node.formats.parsing.effect_sheet import EffectSheet
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import describe_version
+from node.views.messages.federation.passed_words import find_passed_title, read_whole_answer
 from node.views.messages.federation.reviews import describe_question, describe_subject, format_statement
 from node.views.messages.people import PeopleNames, short_council, short_key
 from node.views.messages.phrases import format_epoch_code, format_member_names, format_one_line, format_term
@@ -186,10 +187,16 @@ def _find_instruction(service: CouncilSource, effect: Mapping[str, Any], title_o
     parent = find_asking_council(service.councils, effect["parent"], effect["ballot"])
     ballot = None if parent is None else parent.box.ballots.get(effect["ballot"])
     instruction = apply_instruction({}, 0, dict(effect)).get((effect["parent"], effect["ballot"]))
-    if parent is None or ballot is None or instruction is None:
+    if instruction is None:
         return None
-    title = title_of(service, parent, ballot)
-    answer = describe_instruction(build_shown_question(PeopleNames(service, parent), ballot), instruction)
+    if parent is not None and ballot is not None:
+        title = title_of(service, parent, ballot)
+        answer = describe_instruction(build_shown_question(PeopleNames(service, parent), ballot), instruction)
+    else:
+        title = find_passed_title(service, effect["parent"], effect["ballot"])
+        answer = read_whole_answer(instruction) or ""
+        if title is None or not answer:
+            return None
     why = instruction.why and f", because: {format_one_line(instruction.why)}"
     return "a vote" if title is None else f"'{format_one_line(title)}'", answer + why
 

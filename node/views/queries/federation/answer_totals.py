@@ -16,6 +16,7 @@ from node.formats.parsing.elections import TickedElection, is_election
 from node.formats.parsing.pledges import read_pledge_question
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.federation.answer_totals import describe_totals
+from node.views.messages.federation.passed_words import read_whole_answer
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.advised_choice import Advice, compute_advice, normalize_choice
@@ -23,6 +24,7 @@ from node.views.queries.federation.councils_above import find_item_above
 from node.views.queries.federation.delegate_votes import list_delegate_votes
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.queries.federation.member_answers import map_member_answers
+from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.seat_votes import SeatVotes
 from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.views.schemas.answer_totals import AnswerTotals, OptionTotal
@@ -58,15 +60,19 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
         return None
     end = find_standing(service, top, ballot).end
     tier = find_tier_question(service, council, ballot.id)
+    passed = find_passed_question(service, council, ballot.id)
+    voting = passed or tier
 
     def map_answers(until: int) -> dict[bytes, Any]:
-        by_ballot = tier.map_answers(until) if tier is not None and tier.middle is council else {}
+        by_ballot = voting.map_answers(until) if voting is not None and voting.middle is council else {}
         return map_member_answers(service, council, ballot, until) | by_ballot
 
     answers = map_answers(end)
     answered, advice = _add_up(question, ballot, answers)
     options = map(OptionTotal, get_rule(question).answers or question.options, advice.totals)
     is_bound, holder, cast = _find_vote(service, council, ballot)
+    if passed is not None and not passed.is_by_vote and passed.has_vote:
+        is_bound = read_whole_answer(passed.instruction) is not None
     if tier is not None and tier.middle is not council:
         holder = tier.middle
         cast = _find_tier_answer(tier, council)
@@ -83,7 +89,7 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
     if cast is not None and (delegate := list_seat_delegates(holder, Membership(cast.voter)).get(cast.device)):
         before = map_answers(min(cast.time, end))
         # A middle tier's ballots only give each delegate's last answer, so the advice before a change is unknown.
-        is_known = tier is None or tier.middle is not council or before == answers
+        is_known = voting is None or voting.middle is not council or before == answers
         answered_before, advice_before = _add_up(question, ballot, before)
         totals = replace(totals, voted_at=cast.time, voted_first=is_known and answered > 0 and not answered_before)
         if is_bound:

@@ -8,6 +8,7 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.answer_ballots import find_deciding_ballot, list_answer_ballots
 from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.passed_questions import find_passed_question, is_left_to_tellers
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.views.schemas.endorsements import AnswerTime
@@ -39,12 +40,24 @@ class AnswerWindow(NamedTuple):
 
 
 def find_answer_window(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerWindow | None:
-    """Return who in `home` can answer a ballot of a council above, and until when. None if no one can now."""
+    """Return who in `home` can answer a ballot of a council above, and until when. None if no one can now.
+
+    Also None for a vote that tellers pass down, which need not be here: see passed_questions.py.
+    """
+    if not ballot.endorsing and _is_passed(service, home, ballot):
+        return None
     if not ballot.endorsing and (tier := find_tier_question(service, home, ballot.id)) is not None:
         return find_tier_window(home, tier)
     asking = [ballot] if ballot.council in home.head.parents else list_own_relays(service, home, ballot)
     windows = (_find_direct_window(service, home, one) for one in asking)
     return next(filter(None, windows), None)
+
+
+def _is_passed(service: CouncilSource, home: Council, ballot: Ballot) -> bool:
+    if ballot.council in home.head.parents and is_left_to_tellers(service, home, ballot):
+        return True
+    question = find_passed_question(service, home, ballot.id)
+    return question is not None and question.has_vote
 
 
 def find_tier_window(home: Council, tier: TierQuestion) -> AnswerWindow | None:

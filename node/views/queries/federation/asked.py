@@ -3,18 +3,20 @@
 import logging
 from collections.abc import Awaitable, Callable, Sequence
 from itertools import pairwise
-from typing import TypeVar
+from typing import Final, TypeVar
 
 import msgspec
 from msgspec.structs import asdict, replace
 
 from node.engine.councils.foreign_subjects import can_pass, find_subject
+from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.formats.documents.instruction_text import describe_instruction
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.federation.answer_force import describe_answer_force
-from node.views.messages.federation.relay_notes import RelayNotes, build_relay_notes
+from node.views.messages.federation.passed_words import read_whole_answer
+from node.views.messages.federation.relay_notes import COPY_NOTE, MISSING_NOTE, RelayNotes, build_relay_notes
 from node.views.messages.federation.waiting_details import describe_asked_effect
 from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet
 from node.views.messages.people import PeopleNames
@@ -42,11 +44,24 @@ from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.home_votes import list_deciding_votes
 from node.views.queries.federation.instructions import own_instruction
 from node.views.queries.federation.outcomes_above import OutcomesAbove
+from node.views.queries.federation.passed_progress import (
+    build_passed_vote,
+    describe_lack_of_force,
+    describe_passed_force,
+    list_effect_lines,
+)
+from node.views.queries.federation.passed_questions import (
+    PassedQuestion,
+    find_passed_question,
+    find_question_behind,
+    list_passed_questions,
+)
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.texts_above import list_texts_above
 from node.views.queries.federation.tier_ballots import find_tier_question
 from node.views.queries.operations import find_title
-from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments
+from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments, TierStanding
+from node.views.schemas.endorsements import AnswerTime
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
@@ -57,6 +72,8 @@ from protocol.ids import format_node_key, format_operation_id, parse_operation_i
 
 log = logging.getLogger("folkmoot.above")
 
+_MAX_TIERS: Final = 8
+"""How many tiers of a teller's report are shown at most."""
 _T = TypeVar("_T")
 AskTeller = Callable[[Council, bytes | None], Awaitable[tuple[bytes, bytes] | None]]
 """See `node.engine.p2p.above.ask_teller`."""
@@ -64,6 +81,8 @@ AskTeller = Callable[[Council, bytes | None], Awaitable[tuple[bytes, bytes] | No
 
 async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Council, id: bytes) -> AskedItem | None:
     """Return a ballot or proposal above as the members of `home` read it. None if it is unknown, or not for them."""
+    if (passed := find_question_behind(service, home, id)) is not None:
+        return await _fetch_passed(ask, passed)
     answer = await _build_answer(service, home, id)
     names = PeopleNames(service, home)
     is_here = answer is not None and _has_log(service, parse_operation_id(answer.council))
@@ -85,22 +104,127 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
         )
     if answer is None:
         return None
-    anchors = read_at_home(service, home, answer).list_anchors()
     window = _find_window(service, home, parse_operation_id(answer.id))
     force = None if window is None else build_answer_force(service, home, window)
     tier = find_tier_question(service, home, parse_operation_id(answer.id))
     obstacle, other_votes = ("", []) if tier is None else describe_obstacle(tier, home)
     deciding = [] if window is None else list_deciding_votes(service, home, window)
     return replace(
-        answer,
+        _add_discussion(service, home, answer),
         deciding_votes=[format_operation_id(one.id) for one in deciding],
         obstacle=obstacle or None,
         other_votes=[one.id for one in other_votes],
         binds=None if force is None else describe_answer_force(force, names.language),
         answer_time=None if window is None else window.time,
         open=answer.open and answer.result is None,
+        advice_only=describe_lack_of_force(service, home, parse_operation_id(answer.id)),
+        passed=None,
+    )
+
+
+def _add_discussion(service: CouncilSource, home: Council, answer: AskedItem) -> AskedItem:
+    names = PeopleNames(service, home)
+    anchors = read_at_home(service, home, answer).list_anchors()
+    return replace(
+        answer,
         anchor=format_operation_id(anchors[0]) if anchors else None,
         discussion=[one for anchor in anchors for one in list_comments(service, home, names, anchor)],
+    )
+
+
+async def _fetch_passed(ask: AskTeller | None, question: PassedQuestion) -> AskedItem:
+    """Return a passed vote. A teller's report only adds the debate, and the tiers whose logs are not here."""
+    service = question.service
+    home = question.home
+    answer = await _build_passed(question)
+    tiers = list[TierStanding]()
+    report = None if question.way.origin is not None else await _fetch_report(ask, home, question.id, AskedItem)
+    if (
+        report is not None
+        and (told := report[1]).passed is not None
+        and len(told.passed.tiers) > len(question.way.tiers)
+    ):
+        tiers = told.passed.tiers[:_MAX_TIERS]
+        debate = {name: getattr(told, name) for name in ("readable", "debates", "arguments", "arrived")}
+        answer = replace(answer, reported_by=PeopleNames(service, home).computer(report[0]), **debate)
+    result = OutcomesAbove(service, home).find_final(question.id)
+    own_votes = [] if question.is_by_vote else list_instructing_ballots(home, question.id)
+    return replace(
+        _add_discussion(service, home, answer),
+        result=result,
+        open=answer.open and result is None,
+        passed=build_passed_vote(question, tiers, has_result=result is not None),
+        binds=describe_passed_force(question),
+        answer_time=AnswerTime(question.end, all_answered=False) if question.is_open else None,
+        advice_only=describe_lack_of_force(service, home, question.id),
+        deciding_votes=[format_operation_id(one.id) for one in own_votes if takes_votes(service, home, one)],
+    )
+
+
+async def _build_passed(question: PassedQuestion) -> AskedItem:
+    """Return a passed vote as the logs here show it, with the debate if members may read that."""
+    service = question.service
+    language = PeopleNames(service, question.home).language
+    line = _build_passed_line(question)
+    words = question.words
+    item = await _build_answer(service, question.home, question.id)
+    if item is None or item.id != line.id:
+        item = _build_bare(line, on=line.id)
+    is_copy = words is not None and question.original is None
+    return replace(
+        item,
+        title=line.title or item.title,
+        open=line.open,
+        text=None if words is None else words.text or None,
+        changes=list_effect_lines(question),
+        asks=question.has_vote,
+        instruction=read_whole_answer(question.instruction),
+        origin=question.asker,
+        caution=language.gettext(COPY_NOTE) if is_copy else None,
+        missing=language.gettext(MISSING_NOTE) if words is None else None,
+        passed=build_passed_vote(question, has_result=False),
+    )
+
+
+def _build_passed_line(question: PassedQuestion) -> AskedLine:
+    # Nodes with different logs have to name the same council, or they would not find each other's comments.
+    nearest = question.way.tiers[0]
+    return AskedLine(
+        id=format_operation_id(question.id),
+        title=question.title,
+        council=format_operation_id(nearest.parent),
+        council_name=question.asker,
+        open=bool(question.running),
+        passed=question.has_vote,
+    )
+
+
+def list_passed_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
+    """List the uncounted votes that tellers have passed down to `home`."""
+    return [_build_passed_line(one) for one in list_passed_questions(service, home) if one.has_vote]
+
+
+def _build_bare(line: AskedLine, on: str) -> AskedItem:
+    """Return an item without words or debate."""
+    return AskedItem(
+        id=line.id,
+        title=line.title,
+        council=line.council,
+        council_name=line.council_name,
+        open=line.open,
+        on=on,
+        text=None,
+        changes=[],
+        options=[],
+        asks=False,
+        readers=[],
+        can_pass=False,
+        public=False,
+        readable=False,
+        debates=[],
+        arguments=[],
+        arrived={},
+        instruction=None,
     )
 
 
@@ -115,7 +239,13 @@ async def fetch_asked_lines(service: CouncilSource, ask: AskTeller | None, home:
 
 async def build_report(service: VisitorView, home: Council, id: bytes | None) -> bytes | None:
     """Return the JSON that a member's node gets for the item `id`, or for the list. None if there is no such item."""
-    answer = _list_lines(service, home) if id is None else await _build_answer(service, home, id)
+    answer: list[AskedLine] | AskedItem | None
+    if id is None:
+        answer = _list_lines(service, home)
+    elif (passed := find_passed_question(service, home, id)) is not None:
+        answer = await _build_passed(passed)
+    else:
+        answer = await _build_answer(service, home, id)
     return None if answer is None else msgspec.json.encode(answer)
 
 
@@ -159,28 +289,9 @@ def _build_ended(service: CouncilSource, home: Council, id: bytes, result: Decid
         text = binding.text.text
         result = binding.build_decision()
     assert result.council is not None
-    return AskedItem(
-        id=result.id,
-        title=result.title,
-        council=result.council,
-        council_name=result.council_name or "",
-        open=False,
-        on=result.id,
-        text=text,
-        changes=[],
-        options=[],
-        asks=False,
-        readers=[],
-        can_pass=False,
-        public=False,
-        readable=False,
-        debates=[],
-        arguments=[],
-        arrived={},
-        instruction=None,
-        reported_by=result.reported_by if text else None,
-        result=result,
-    )
+    line = AskedLine(result.id, result.title, result.council, result.council_name or "", open=False)
+    reported_by = result.reported_by if text else None
+    return replace(_build_bare(line, on=result.id), text=text, reported_by=reported_by, result=result)
 
 
 def _list_outcome_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
@@ -220,7 +331,10 @@ def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
         about = find_subject(service.councils, council.id, ballot.id)
         if (is_open := takes_votes(service, council, ballot)) or about not in found:
             found[about] = council, ballot.id, is_open
-    return [_build_line(service, *entry) for entry in reversed(found.values())]
+    lines = [_build_line(service, *entry) for entry in reversed(found.values())]
+    passed = [_build_passed_line(one) for one in reversed(list_passed_questions(service, home, ended=True))]
+    ids = {one.id for one in passed}
+    return [*passed, *(one for one in lines if one.id not in ids)]
 
 
 def _list_open_proposals(service: CouncilSource, council: Council) -> set[bytes]:
@@ -257,7 +371,7 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
     instruction = own_instruction(home, council.id, item.id)
     aliases = {home.anchors.said[id].body.on for id in tiers[0].list_anchors()} - {about.on}
     return AskedItem(
-        **asdict(line),
+        **{name: value for name, value in asdict(line).items() if name != "passed"},
         **build_relay_notes(service, ballot)._asdict(),
         on=format_operation_id(about.on),
         text=text,

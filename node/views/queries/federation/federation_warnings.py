@@ -11,6 +11,7 @@ from node.formats.parsing.answer_days import ANSWER_DAYS, suggest_answer_days
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.federation_margin import FederationMargin, Seats, assess_federation
 from node.views.queries.federation.federation_verdict import Verdict, judge_federation
+from node.views.queries.federation.passed_progress import describe_weak_way
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_count import count_tiers
 from node.views.schemas.federation_margin import FederationMarginAnswer, FederationObstacle, FederationWarning
@@ -211,6 +212,7 @@ def build_federation_margins(local: NodeContext, council: Council) -> list[Feder
             warnings=list(filter(None, [describe_shortage(names, margin), *list_risks(local, names, margin)])),
             if_replaced=describe_replacement_risk(local, names, margin, council.id) or None,
             obstacle=describe_obstacle(names, judge_federation(local, margin, local.service.councils.keys())),
+            advice_only=describe_weak_way(local.service, council, parent),
         )
         for parent, margin in list_federations(local.service, council)
         for names in [PeopleNames(local.service, parent)]

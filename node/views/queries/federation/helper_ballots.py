@@ -9,6 +9,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
 from node.views.messages.federation.answer_title import read_tier_instruction
+from node.views.messages.federation.passed_words import find_passed_title
 from node.views.messages.federation.waiting_effects import describe_ballot_title
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import build_result_line
@@ -17,6 +18,7 @@ from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
+from protocol.tellers.ballot_question import check_choice
 
 
 def is_helper_ballot(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
@@ -69,13 +71,15 @@ def describe_vote_above(service: CouncilSource, council: Council, ballot: Ballot
         return None
     names = PeopleNames(service, council)
     language = names.language
-    choice = instruction.split[0][2]
-    title = language.gettext("A vote in %(name)s", name=names.council(instruction.parent))
+    choice = instruction.split[0][2] if len(instruction.split) == 1 else None
+    title = find_passed_title(service, council.id, instruction.ballot)
+    title = title or language.gettext("A vote in %(name)s", name=names.council(instruction.parent))
     answer = None
     if (above := find_readable_vote(service, instruction)) is not None:
         origin = service.councils[above.council]
         title = describe_ballot_title(service, origin, above) or title
-        answer = format_choice(build_shown_question(PeopleNames(service, origin), above), choice, language)
+        if check_choice(above.body.question, choice) is None:
+            answer = format_choice(build_shown_question(PeopleNames(service, origin), above), choice, language)
     elif isinstance(choice, str) and choice in ANSWER_LABELS:
         answer = language.gettext(ANSWER_LABELS[choice])
     if answer is None:

@@ -18,6 +18,13 @@ def map_member_answers(service: CouncilSource, council: Council, ballot: Ballot,
     Dates decide only between devices that had not heard from each other. A proposal to split the vote, or to leave the
     delegate several choices, is no answer. The choices are unchecked.
     """
+    return map_answers_to(service, council, ballot.id, until, ballot.council)
+
+
+def map_answers_to(
+    service: CouncilSource, council: Council, question: bytes, until: int, *former_parents: bytes
+) -> dict[bytes, Any]:
+    """Do as `map_member_answers` for the id of a ballot that need not be here."""
     links = council.branch.links
     dag = council.dag
     groups = group_instructions(council)
@@ -35,7 +42,7 @@ def map_member_answers(service: CouncilSource, council: Council, ballot: Ballot,
         return envelope is not None and envelope.operation.author in member.devices
 
     standing: dict[bytes, dict[bytes, bytes]] = {}
-    for motion in (id for one in {ballot.council, *council.head.parents} for id in groups.get((one, ballot.id), ())):
+    for motion in (id for one in {*former_parents, *council.head.parents} for id in groups.get((one, question), ())):
         for assent in council.fold.list_assents(motion):
             member = epoch.members.get(who) if (who := council.membership_of(assent)) else None
             if member is None or not (member.has_vote and is_in_time(assent) and has_device(member, assent)):

@@ -26,6 +26,7 @@ from msgspec.structs import replace
 from node.engine.councils.history_index import list_endorsements_about
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.federation.binding_decisions import get_decision_outcome
+from node.views.messages.federation.passed_words import follow_question
 from node.views.messages.federation.referrals import find_entry_referral
 from node.views.queries.ballots.ballot_results import find_epoch_effect
 from node.views.queries.ballots.ballot_states import is_undecided, takes_votes
@@ -35,7 +36,7 @@ from node.views.queries.federation.binding_decisions import (
     build_vote_result,
     had_part_in,
 )
-from node.views.queries.federation.councils_above import has_current_log
+from node.views.queries.federation.councils_above import has_current_log, list_paths
 from node.views.queries.federation.departures import FollowedTier, is_before_departure, list_followed_tiers
 from node.views.queries.federation.endorsement_outcomes import leads_up, list_legs
 from node.views.queries.federation.held_reports import list_held_reports
@@ -76,7 +77,7 @@ class OutcomesAbove:
         reported = self._build_reported(id)
         tiers = [one for one in self._tiers if id in one.council]
         if not tiers:
-            return reported
+            return self._find_passed_result(id) or reported
         asking = [one for one in tiers if self._was_asked(one, id)]
         if not asking:
             return None
@@ -93,6 +94,23 @@ class OutcomesAbove:
         # A liar must neither rename the question, nor keep its outcome out of the news with an early date.
         time = max(reported.time, logged.time)
         return replace(reported, title=logged.title, words=logged.words, above=logged.above, time=time)
+
+    def _find_passed_result(self, id: bytes) -> DecidedAnswer | None:
+        """Return the result of a vote that was passed down from beyond the followed tiers, if its log is here."""
+        for council, until in ((self._home, None), *((one.council, one.until) for one in self._tiers)):
+            way = follow_question(self._service.councils, council, id)
+            if way.origin is not None:
+                tier = FollowedTier(way.origin, way.tiers[-1].council, until)
+                return build_vote_result(self._service, tier, way.origin.box.ballots[id], is_parent=False)
+        return None
+
+    def _list_further_tiers(self) -> Iterator[FollowedTier]:
+        """Yield the councils beyond the followed ones from which tellers can pass votes down."""
+        followed = {tier.council.id for tier in self._tiers}
+        if any(tier.council.charter.behaviour.tellers_start_answers for tier in self._tiers):
+            for path in list_paths(self._service, self._home):
+                if path[1:] and path[-1].id not in followed:
+                    yield FollowedTier(path[-1], path[-2], None)
 
     def _was_asked(self, tier: FollowedTier, id: bytes) -> bool:
         ballot = tier.council.box.ballots.get(id)
@@ -142,7 +160,7 @@ class OutcomesAbove:
         """Yield `(the latest time that its outcome can have in ms, id)` for the ballots,
         the newest first, each once.
         """
-        logged = [_list_tier_candidates(self._service, tier) for tier in self._tiers]
+        logged = [_list_tier_candidates(self._service, tier) for tier in (*self._tiers, *self._list_further_tiers())]
         reported = [((one.time, id) for id, one in held.report.results.items()) for held in self._reports]
         seen = set[bytes]()
         for latest, id in merge(*logged, *reported, key=lambda one: -one[0]):

@@ -11,6 +11,7 @@ from node.engine.councils.history_index import list_endorsements_about
 from node.engine.councils.relayed_words import is_relay
 from node.engine.councils.visitor_view import VisitorView
 from node.views.messages.federation.binding_decisions import get_decision_outcome
+from node.views.messages.federation.passed_words import find_passing_tier
 from node.views.queries.federation.councils_above import has_logs_above, is_debate_readable
 from node.views.queries.federation.held_reports import list_held_reports, load_recent_report, save_report
 from node.views.queries.federation.outcomes_above import OutcomesAbove
@@ -103,7 +104,8 @@ def _list_ids_below(service: VisitorView, council: Council, row: DecidedAnswer) 
     id = parse_operation_id(row.id)
     if row.brief is None:
         return [one.id for one in list_endorsements_about(council, id) if is_relay(one)]
-    return [id] if _is_readable_below(service, council, row) else []
+    is_passed = find_passing_tier(council, id) is not None
+    return [id] if is_passed or _is_readable_below(service, council, row) else []
 
 
 def _is_readable_below(service: VisitorView, council: Council, row: DecidedAnswer) -> bool:

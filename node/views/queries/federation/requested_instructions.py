@@ -10,6 +10,7 @@ from node.engine.councils.foreign_subjects import find_asking_council
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.documents.instruction_text import describe_instruction
 from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.federation.passed_words import find_passing_tier, read_whole_answer
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_certificate, is_decision_in_force
 from node.views.queries.ballots.turnout import count_needed_voters
@@ -49,11 +50,11 @@ def describe_instruct_effect(service: CouncilSource, effect: Instruct) -> str:
     parent = find_asking_council(service.councils, effect.parent, effect.ballot)
     ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
     instruction = apply_instruction({}, 0, effect.data()).get((effect.parent, effect.ballot))
-    return (
-        "something"
-        if parent is None or ballot is None or instruction is None
-        else describe_instruction(build_shown_question(PeopleNames(service, parent), ballot), instruction)
-    )
+    if parent is not None and ballot is not None and instruction is not None:
+        return describe_instruction(build_shown_question(PeopleNames(service, parent), ballot), instruction)
+    is_passed = parent is not None and find_passing_tier(parent, effect.ballot) is not None
+    word = read_whole_answer(instruction) if is_passed else None
+    return word or "something"
 
 
 def _list_from_motions(

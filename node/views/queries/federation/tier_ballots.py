@@ -16,11 +16,18 @@ from node.formats.parsing.opened_ballots import get_ballot_question
 from node.formats.parsing.pledges import PledgeRound
 from node.views.messages.failure_reasons import VOTE_ABOVE_ENDED
 from node.views.messages.federation.answer_title import compute_answer_deadline, read_tier_instruction
+from node.views.messages.federation.passed_words import read_passed_instruction
 from node.views.queries.ballots.ballot_states import Standing, find_standing
-from node.views.queries.federation.answer_ballots import map_choices
-from node.views.queries.federation.delegate_votes import list_delegate_votes
+from node.views.queries.federation.answer_tallies import (
+    TierBallot,
+    list_leading,
+    list_tier_voters,
+    map_tier_answers,
+    map_tier_votes,
+)
 from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
+from node.views.queries.federation.passed_questions import is_left_to_tellers
 from node.views.queries.federation.seats import find_seat
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
@@ -48,30 +55,6 @@ class InstructingBallot:
     def choices(self) -> tuple[Any, ...]:
         """All choices that its effect gives or allows."""
         return (*(choice for _, _, choice in self.effect.split), *self.effect.allowed)
-
-
-@dataclass(frozen=True)
-class TierBallot:
-    """The ballot on one answer. votes: `yes`, `no` or `abstain` for each member whose vote counts."""
-
-    ballot: Ballot
-    choice: Any
-    votes: dict[bytes, Any]
-    standing: Standing
-
-    @property
-    def supporters(self) -> set[bytes]:
-        """The members who give this answer."""
-        return {who for who, vote in self.votes.items() if vote == "yes"}
-
-    @property
-    def needed(self) -> int:
-        """How many members have to."""
-        return len(self.ballot.roll) // 2 + 1
-
-    def get_vote(self, choice: Any) -> str:
-        """Return the vote here that stands for an answer to the original question."""
-        return "yes" if choice == self.choice else "no"
 
 
 @dataclass(frozen=True)
@@ -167,7 +150,7 @@ class TierQuestion:
         for one in list_instructing_ballots(middle, self.above.id):
             effect = read_effect(one.body.effect)
             if isinstance(effect, Instruct) and effect.parent == self.origin.id:
-                votes = {} if one.body.hidden or one.secret else _map_votes(middle, one)
+                votes = {} if one.body.hidden or one.secret else map_tier_votes(middle, one)
                 standing = find_standing(service, middle, one)
                 found.append(InstructingBallot(one, effect, votes, standing, is_helper_ballot(service, middle, one)))
         return sorted(found, key=lambda one: (one.standing.end, one.ballot.id))
@@ -198,25 +181,15 @@ class TierQuestion:
     @cached_property
     def leading(self) -> list[TierBallot]:
         """The best supported ballot on each answer. Delegates who answer at the same time open several."""
-        choices = [one.choice for one in self.ballots]
-        return [one for index, one in enumerate(self.ballots) if one.choice not in choices[:index]]
+        return list_leading(self.ballots)
 
     def map_answers(self, until: int | None = None) -> dict[bytes, Any]:
-        """Map the middle tier's members to their answers. One who supports several has given none.
-
-        until: leave out the answers that were signed or changed later.
-        """
-        answers = dict[bytes, list[Any]]()
-        for one in self.leading:
-            later = {cast.voter for cast in one.ballot.casts.values() if until is not None and cast.time > until}
-            for who in one.supporters - later:
-                answers.setdefault(who, []).append(one.choice)
-        return {who: choices[0] for who, choices in answers.items() if len(choices) == 1}
+        """Map the middle tier's members to their answers. until: as for `map_tier_answers`."""
+        return map_tier_answers(self.leading, until)
 
     def list_answered(self) -> set[bytes]:
         """Return the members who have an answer, or have voted on all answers without supporting any."""
-        voters = [one.votes.keys() - one.supporters for one in self.leading]
-        return set(self.map_answers()) | (set.intersection(*voters) if voters else set())
+        return list_tier_voters(self.leading)
 
     def find_commune_answer(self, commune: Council) -> Any:
         """Return the one answer on which a member council has agreed, or None."""
@@ -265,13 +238,6 @@ def list_supporters(council: Council, ballot: bytes) -> frozenset[bytes]:
     return frozenset[bytes]().union(*(one.yes - one.unaware for one in proposed))
 
 
-def _map_votes(council: Council, ballot: Ballot) -> dict[bytes, Any]:
-    people = {who for who, member in ballot.roll.items() if member.seat is None}
-    votes: dict[bytes, Any] = {who: vote for who, vote in map_choices(council, ballot).items() if who in people}
-    votes.update((one.seat, one.counted.choice) for one in list_delegate_votes(council, ballot) if one.counted)
-    return votes
-
-
 def instructs_by_ballot(council: Council) -> bool:
     """Return whether a council's motion to instruct its delegate would wait for its member councils."""
     return council.head.refers and council.charter.behaviour.delegates_only_propose
@@ -292,6 +258,8 @@ def list_tier_questions(service: CouncilSource, home: Council, only: bytes | Non
             for above in filter(None, [origin.box.ballots.get(only)] if only else origin.box.running.values()):
                 if above.endorsing or above.drawn or above.body.hidden or is_helper_ballot(service, origin, above):
                     continue
+                if is_left_to_tellers(service, middle, above):
+                    continue  # See passed_questions.py.
                 # What one commune can give is no answer for the whole middle tier.
                 is_for_communes = shares_debate(origin) and not isinstance(
                     get_ballot_question(above.body, above.charter), PledgeRound
@@ -311,3 +279,10 @@ def find_original_question(service: CouncilSource, home: Council, ballot: Ballot
     effect = read_tier_instruction(service, service.councils[ballot.council], ballot)
     found = None if effect is None else find_tier_question(service, home, effect.ballot)
     return found if found and effect and found.origin.id == effect.parent else None
+
+
+def is_step_of_question(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
+    """Return whether a council's members answer a vote above in place of this ballot of their own."""
+    if read_passed_instruction(council, ballot) is not None:
+        return True
+    return find_original_question(service, council, ballot) is not None

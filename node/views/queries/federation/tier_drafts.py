@@ -10,9 +10,12 @@ from node.views.messages.people import PeopleNames
 from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.federation.answer_force import build_answer_force
+from node.views.queries.federation.answer_tallies import TierBallot
 from node.views.queries.federation.answer_windows import find_tier_window
+from node.views.queries.federation.passed_progress import describe_passed_force
+from node.views.queries.federation.passed_questions import PassedQuestion, find_passed_question
 from node.views.queries.federation.seats import find_seat
-from node.views.queries.federation.tier_ballots import TierBallot, TierQuestion, find_tier_question
+from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft, TierAnswerAsked, TierVotes
 from protocol.codec import encode
 from protocol.council.council import Council
@@ -28,6 +31,8 @@ def plan_tier_votes(
 
     can_insist: whether a member who repeats her commune's agreed choice among options instructs its delegate.
     """
+    if (passed := find_passed_question(local.service, home, id)) is not None and passed.has_vote:
+        return _plan_passed_votes(passed, asked)
     question = find_tier_question(local.service, home, id)
     choice = asked.choice
     if question is None:
@@ -63,6 +68,21 @@ def plan_tier_votes(
         choice in offered,
         describe_answer_force(force, PeopleNames(local.service, home).language),
     )
+
+
+def _plan_passed_votes(question: PassedQuestion, asked: TierAnswerAsked) -> TierVotes:
+    """Return a delegate's votes in the tellers' ballots. A commune's member has none: her instruction counts there."""
+    choice = asked.choice
+    question.check_answer(choice)
+    question.key_check.refuse_yes(choice)
+    me = Membership(parse_operation_id(asked.membership))
+    if question.is_by_vote and question.is_bound(me):
+        raise Refused("answer-no-vote", "Your council has given its own answer, so yours would not count.")
+    if me not in question.voters:
+        raise Refused("answer-no-vote", "You have no vote on this question, so your answer would not count.")
+    due = [one for one in question.running if question.is_by_vote and _needs_vote(one, me, choice)]
+    votes = {format_operation_id(one.ballot.id): one.get_vote(choice) for one in due}
+    return TierVotes(votes, [], offered=True, binds=describe_passed_force(question))
 
 
 def _needs_vote(helper: TierBallot, me: Membership, choice: Any) -> bool:

@@ -1,10 +1,13 @@
 """Which open votes above a council its members are asked about, and which they leave to the delegates."""
 
+from itertools import pairwise
+
 from node.engine.councils.representation import find_acting_person
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.federation.referrals import ballot_needs_endorsement
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
 from node.views.queries.federation.matters import is_bound_by
+from node.views.queries.federation.passed_questions import PassedQuestion
 from node.views.queries.federation.seat_votes import find_delegate_key
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion
@@ -70,3 +73,18 @@ def is_left_to_tier(home: Council, question: TierQuestion) -> bool:
     now = question.service.clock()
     middle = question.middle
     return has_present_delegate(home, middle, now) and has_present_delegate(middle, question.origin, now)
+
+
+def is_left_until_endorsement(question: PassedQuestion) -> bool:
+    """Do as `is_left_to_tier` for a passed vote at any depth. Members are asked if one of them proposes an answer.
+
+    They are also asked without the log of the council that asks, since no other shows that it would come back to them.
+    """
+    origin = question.way.origin
+    effect = None if question.original is None else read_effect(question.original.body.effect)
+    if question.is_by_vote or origin is None or effect is None or not ballot_needs_endorsement(origin, effect):
+        return False
+    if list_proposed_instructions(question.home, question.id):
+        return False
+    way = (question.home, *(tier.council for tier in question.way.tiers), origin)
+    return all(has_present_delegate(child, parent, question.service.clock()) for child, parent in pairwise(way))

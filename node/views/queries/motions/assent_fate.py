@@ -11,6 +11,7 @@ from node.engine.councils.history_index import list_entries
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.discussion.proposal_status import get_adoption, group_adoption_motions
+from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.last_answers import is_clearly_later
 from node.views.queries.motions.assent_history import (
     SignedAnswer,
@@ -159,6 +160,8 @@ def _list_end_reasons(service: CouncilSource, council: Council, motions: Sequenc
     """Return why the pending motions among these are of no use any more. It has None if members can still answer."""
     effect = get_effect(council, motions[0])
     pending = council.pending().motions
+    if isinstance(effect, Instruct) and (passed := find_passed_question(service, council, effect.ballot)):
+        return {None} if passed.running else set()
     if isinstance(effect, Instruct):
         parent = find_asking_council(service.councils, effect.parent, effect.ballot)
         ballot = None if parent is None else parent.box.ballots.get(effect.ballot)

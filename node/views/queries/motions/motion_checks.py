@@ -15,6 +15,7 @@ from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.discussion.proposal_status import is_reserved
 from node.views.queries.federation.mandates import list_retired_keys
 from node.views.queries.federation.parent_membership import find_prior_join_motion, list_join_motions
+from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.seats import list_applications
 from node.views.queries.motions.motions import build_motion_answer
 from node.views.queries.motions.obsolete_motions import find_obsolete_reason
@@ -102,6 +103,11 @@ def add_key_warnings(service: CouncilSource, council: Council, effect: object, p
 
 
 def _check_instruction(service: CouncilSource, council: Council, effect: Instruct) -> None:
+    passed = find_passed_question(service, council, effect.ballot)
+    if passed is not None and not passed.is_by_vote and passed.parent == effect.parent and passed.stops_at is None:
+        for choice in [*(choice for _, _, choice in effect.split), *effect.allowed]:
+            passed.check_answer(choice)
+        return
     parent = find_asking_council(service.councils, effect.parent, effect.ballot)
     if parent is None or (ballot := parent.box.ballots.get(effect.ballot)) is None:
         return  # Members can agree to an instruction before its ballot has reached their node.

@@ -21,6 +21,7 @@ from node.views.queries.discussion.comments import list_comments
 from node.views.queries.federation.deciding_delegates import name_deciding_federation
 from node.views.queries.federation.late_instructions import find_referral_failure
 from node.views.queries.federation.mandate_renewal import list_lost_mandates
+from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.motions.decision_status import describe_not_in_force, find_end_reason
 from node.views.queries.motions.group_seats import list_seat_warnings
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
@@ -100,7 +101,7 @@ def build_motion_answer(
     obsolete_reason = None
     if settled is None and pending is not None:
         obsolete_reason = find_superseded_reason(council, pending, service.clock()) or _find_late_instruction_reason(
-            service, effect
+            service, council, effect
         )
     prior_epoch = None if settled is None or lapsed else settled[0] - 1
     charter = council.charter if prior_epoch is None else council.charters[prior_epoch]
@@ -191,11 +192,14 @@ def _build_twin(service: CouncilSource, council: Council, names: PeopleNames, fa
     return Twin(format_operation_id(fact.id), names.person(fact.membership), fact.time, reason)
 
 
-def _find_late_instruction_reason(service: CouncilSource, effect: Effect) -> str | None:
+def _find_late_instruction_reason(service: CouncilSource, council: Council, effect: Effect) -> str | None:
     """Return why it is too late to decide how this council votes in a parent council's ballot. None if it is not.
 
     effect: the change that a motion proposes.
     """
+    passed = find_passed_question(service, council, effect.ballot) if isinstance(effect, Instruct) else None
+    if passed is not None and not passed.is_by_vote and all(one.ballot.certified for one in passed.ballots):
+        return "the council above has counted already"
     if (
         not isinstance(effect, Instruct)
         or (parent := find_asking_council(service.councils, effect.parent, effect.ballot)) is None

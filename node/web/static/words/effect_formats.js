@@ -205,12 +205,22 @@ export class EffectFormats {
   findErased = async () => (await this.find(this.effect.operation)) ?? { body: {} };
   findCharterTitle = async (digest) => (await this.attempt(() => this.records.findCharter(digest))) && wordCharterTitle();
   formatTitle = async (id) => quoteFound((await this.findTitle(id, this.find)) ?? (await this.findCharterTitle(id)), id);
-  formatParentTitle = async (id) => quoteFound(await this.findTitle(id, this.findForeign), id);
   formatWritten = (id) => this.attempt(async () => this.formatTime((await this.records.find(id)).time));
   formatBallotCommittee = async (id) => this.formatExact((await this.find(id))?.body.committee);
   formatIsTitle = async (index) => (await this.findErased()).body.title === index;
   formatIsText = async (index) => (await this.findErased()).body.text === index;
   formatTopic = async (id) => ((await this.formatIsTitle(this.effect.attachment)) ? null : this.formatProse(await this.findTitle(id, this.find)));
+
+  async formatParentTitle(id) {
+    const title = await this.findTitle(id, this.findForeign), copy = !title && (await this.attempt(() => this.findCarriedTitle(id)));
+    return copy ? gettext("%(title)s (a copy of its title)", { title: quoteLine(copy) }) : quoteFound(title, id);
+  }
+
+  // Tellers copy a vote from further up into a ballot on it (question_words.py). Nothing ties those words to the vote's id.
+  async findCarriedTitle(id) {
+    const naming = await this.records.findNaming?.(id), carrier = naming && (await this.records.findForeign(naming));
+    return carrier?.kind === "ballot.open" && isSame(carrier.body.effect?.ballot, id) ? readText(carrier, carrier.body.text)?.split("\n")[1] : null;
+  }
 
   async formatAuthor() {
     const { key } = await this.findErased();

@@ -4,7 +4,7 @@ from typing import Any
 
 from node.views.messages.json_data import is_same_effect
 from node.views.queries.federation.instructions import list_proposed_instructions
-from node.views.queries.motions.motion_drafts import build_instruction_plan
+from node.views.queries.motions.motion_drafts import build_instruction, build_instruction_plan
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.small_councils import default_rules
 from tests.support.federations.federation_ballots import FederationBallot
@@ -63,20 +63,20 @@ def test_two_motions_for_one_instruction_are_merged_into_one() -> None:
     (proposed,) = list_proposed_instructions(council, ballot.id)
     assert (len(proposed.yes), len(proposed.apart), proposed.needed) == (1, 1, 2)
     (alone,) = proposed.apart
-    answer = build_instruction_plan(council, above, ballot, alone, "no", "")
+    answer = build_instruction_plan(council, build_instruction(ballot, "no", ""), alone)
     assert (answer.assent, answer.effect, answer.back) == ([format_operation_id(proposed.motion.id)], None, [])
     # A member who answers later assents to both motions, and withdraws her own, different one.
     child.move(cyd, {**effect, "split": [[1, 1, "yes"]]})
-    answer = build_instruction_plan(council, above, ballot, members[2], "no", "Again.")
+    answer = build_instruction_plan(council, build_instruction(ballot, "no", "Again."), members[2])
     assert set(map(parse_operation_id, answer.assent)) == {first, second}
     assert (answer.effect, len(answer.back)) == (None, 1)
     child.assent(cyd, first)
     assert child.epoch() is not None
     # An instruction that is already in force needs no new motion, and the other motion for it is closed.
     assert list_proposed_instructions(council, ballot.id)[0].effect.split == [(1, 1, "yes")]
-    answer = build_instruction_plan(council, above, ballot, members[0], "no", "")
+    answer = build_instruction_plan(council, build_instruction(ballot, "no", ""), members[0])
     assert (answer.assent, answer.effect) == ([], None)
-    assert build_instruction_plan(council, above, ballot, members[0], "yes", "").assent
+    assert build_instruction_plan(council, build_instruction(ballot, "yes", ""), members[0]).assent
 
 
 def test_a_member_can_change_an_instruction_twice() -> None:
@@ -86,11 +86,11 @@ def test_a_member_can_change_an_instruction_twice() -> None:
     ballot, me = above.box.ballots[sitting.ballot], child.council.head.persons()[ada.key]
     effect = {"kind": "instruct", "parent": above.id, "ballot": ballot.id}
     first = child.move(ada, {**effect, "split": _NO})
-    answer = build_instruction_plan(council, above, ballot, me, "yes", "")
+    answer = build_instruction_plan(council, build_instruction(ballot, "yes", ""), me)
     (back,) = answer.back
     child.say(ada, "motion.withdraw", {"assent": parse_operation_id(back)}, (parse_operation_id(back),))
     child.move(ada, {**effect, "split": [[1, 1, "yes"]]})
-    answer = build_instruction_plan(council, above, ballot, me, "no", "")
+    answer = build_instruction_plan(council, build_instruction(ballot, "no", ""), me)
     assert (answer.assent, answer.effect, len(answer.back)) == ([format_operation_id(first)], None, 1)
 
 

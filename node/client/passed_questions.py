@@ -1,0 +1,43 @@
+"""Find and answer a yes-or-no vote that tellers pass down, whose own council's log need not be on the node."""
+
+from typing import TYPE_CHECKING
+
+from node.client.connection import Client
+from node.errors import Refused
+from node.views.schemas.asked import AskedItem, AskedLine
+from protocol.ids import parse_operation_id
+
+if TYPE_CHECKING:
+    from protocol.council.operations.seats import Instruct
+
+__all__ = ["build_passed_answer", "fetch_passed_item", "fetch_passed_lines"]
+
+
+def fetch_passed_lines(client: Client, council: str, query: str | None = None) -> list[AskedLine]:
+    """List the votes that tellers are passing on to a council. query: part of a title, or the start of an id."""
+    lines = client.get(f"/v1/councils/{council}/asked", list[AskedLine], what=query, passed="true")
+    return [one for one in lines if one.passed]  # A node of an earlier release lists everything.
+
+
+def fetch_passed_item(client: Client, council: str, ballot: str) -> AskedItem | None:
+    """Return the vote with this id if tellers have passed it on to a council, and otherwise None."""
+    try:
+        item = client.get(f"/v1/councils/{council}/asked/{ballot}", AskedItem)
+    except Refused as refused:
+        if refused.rule != "unknown-operation":
+            raise
+        return None
+    return item if item.id == ballot and item.passed is not None else None
+
+
+def build_passed_answer(item: AskedItem, choice: object) -> "Instruct":
+    """Return the one instruction that answers such a vote. Raise `Refused` if `choice` is none of its answers."""
+    from node.formats.parsing.choice import read_choice
+    from protocol.council.operations.seats import Instruct
+    from protocol.tellers.ballot_question import BallotQuestion
+
+    passed = item.passed
+    assert passed is not None
+    is_consent = not {"agree", "disagree", "block"}.isdisjoint(passed.choices)
+    word = read_choice(BallotQuestion("consent/1" if is_consent else "majority-simple/1"), choice)
+    return Instruct(parse_operation_id(passed.parent), parse_operation_id(item.id), [(1, 1, word)])

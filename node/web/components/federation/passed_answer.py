@@ -1,0 +1,48 @@
+"""How members and delegates answer a yes-or-no vote that tellers pass down."""
+
+from typing import NamedTuple
+
+from node.formats.texts.text_diff import MAX_TEXT_LENGTH
+from node.views.messages.federation.passed_progress import label_answer
+from node.views.queries.federation.member_answers import map_answers_to
+from node.views.queries.federation.passed_questions import PassedQuestion
+from node.web.components.ballots.ballot_form import BallotForm
+from node.web.visits import Visit
+from protocol.ids import format_operation_id
+
+
+class PassedView(NamedTuple):
+    """The values for passed_answer.html.
+
+    ballots: the ids of the tellers' ballots, separated by spaces, from which the phone checks what it signs.
+    own: the reader's answer in words, if she has given one.
+    is_bound: whether she is a delegate whose commune has answered.
+    """
+
+    ballots: str
+    form: BallotForm
+    choices: list[tuple[str, str]]
+    own: str | None
+    is_delegate: bool
+    is_bound: bool
+
+
+def build_passed_view(visit: Visit, question: PassedQuestion) -> PassedView:
+    """Return the form, which has no yes unless the page can show all that it would agree to."""
+    language = visit.names.language
+    if question.is_by_vote:
+        answers = question.map_answers()
+    else:
+        answers = map_answers_to(visit.service, visit.council, question.id, question.end)
+    choice = answers.get(visit.me)
+    own = choice if choice in question.choices else None
+    can_agree = question.words is not None and len(question.words.text) <= MAX_TEXT_LENGTH
+    form = BallotForm("answer", [], last=False, points=0, answer=own, nothing=False, can_agree=can_agree)
+    return PassedView(
+        ballots=" ".join(format_operation_id(one.ballot.id) for one in question.running),
+        form=form.with_key_check(question.key_check),
+        choices=[(one, label_answer(one, language)) for one in question.choices],
+        own=None if own is None else label_answer(own, language),
+        is_delegate=question.is_by_vote,
+        is_bound=question.is_by_vote and question.is_bound(visit.me),
+    )

@@ -1,0 +1,78 @@
+"""At a terminal and by the library, a member answers the top of four tiers with one instruction."""
+
+from contextlib import closing
+
+import pytest
+import trio
+from folkmoot import Refused
+
+from node.client.person import Person as KeyHolder
+from node.engine.councils.council_service import CouncilService
+from node.engine.home.keystore import Keystore, NodeKeys
+from node.engine.storage.store import Store
+from node.runtime.run import read_clock
+from protocol.ids import format_operation_id
+from tests.support.councils.small_councils import seed, wire
+from tests.support.federations.answering_towers import FERRY, TEXT, AnsweringTower
+from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, run_in_thread
+from tests.support.nodes.node_processes import NodeProcess
+from tests.walkthroughs.terminal import Step, Terminal
+
+pytestmark = pytest.mark.long
+
+
+def build_laptop(folder, logs):
+    """Return the home of a member, which has the lowest `logs` logs, and the tower."""
+    tower = AnsweringTower(folder.parent, 4, start=read_clock() - 86_400_000)
+    tower.open_vote()
+    trio.run(tower.pass_down)
+    member = tower.home.people[1]
+    listed = seed("node", tower.home.world.teller.name)
+    NodeProcess(folder, NodeKeys(listed, seed("teller", "elsewhere")))
+    home, seeds = Home(folder), iter([member.device_seed()])
+    keystore = Keystore(home.config.keys_dir, cost=CHEAP, entropy=lambda size: next(seeds, bytes(size)))
+    keystore.create("ben", PASSPHRASE.encode(), member.seed)
+    with closing(Store(home.config.database_path)) as store:
+        envelopes = [wire(one) for tier in tower.tiers[:logs] for one in tier.world.said]
+        trio.run(CouncilService(store, read_clock, bytes(32)).submit, envelopes)
+    return home, tower
+
+
+@pytest.mark.parametrize("logs", [2, 4])
+def test_each_way_of_answering_signs_one_instruction_that_names_the_vote(tmp_path, real_time_moot, logs):
+    folder = tmp_path / "laptop"
+    home, tower = build_laptop(folder, logs)
+    terminal = Terminal(folder, {"ben": PASSPHRASE}, warm=real_time_moot)
+    vote, council = format_operation_id(tower.vote), format_operation_id(tower.home.id)
+
+    def run(command, *shown):
+        terminal.run(Step(command, list(shown)))
+        return " ".join(terminal.screen.split())
+
+    with run_in_thread(folder):
+        holder = KeyHolder("ben", folder, passphrase=PASSPHRASE)
+        program = holder.at(council)
+
+        def list_answers():
+            motions = home.client().get(f"/v1/councils/{council}/motions", list)
+            effects = [one["effect"] for one in motions if one["kind"] == "instruct" and one["yes"]]
+            return [one["split"][0][2] for one in effects if one["ballot"] == tower.vote.hex()]
+
+        overview = run("moot")
+        assert ("Province asks us" in overview, "Do we give" in overview) == (True, False), overview
+        listed = run(f"moot ballot list -c {council}")
+        assert (listed.count(FERRY), "Do we give" in listed) == (1, False), listed
+        shown = run("moot show ferry")
+        assert all(one in shown for one in (FERRY, TEXT, "2 of us must give", "In District: no answers")), shown
+        assert ("cannot compare it" in shown) == (logs == 2)
+        walk = run("moot vote", "Your vote: abstain")
+        assert (TEXT in walk, list_answers()) == (True, ["abstain"]), walk
+        asked = run("moot vote ferry yes").partition("Sign this?")[0]
+        assert all(one in asked for one in ("Province asks for an answer by", TEXT, "2 of us must give")), asked
+        assert list_answers() == ["yes"]
+        assert f"'{FERRY}' in District with: no" in home.sign("mandate", "instruct", "ferry", "no", "-c", council).out
+        assert list_answers() == ["no"]
+        program.instruct(vote, "yes")
+        assert list_answers() == ["yes"]
+        with pytest.raises(Refused):
+            program.instruct(vote, "block")
