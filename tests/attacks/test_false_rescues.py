@@ -4,11 +4,13 @@ from random import Random
 
 import pytest
 
+from node.views.messages.federation.referrals import ballot_needs_endorsement
 from node.views.queries.federation.unasked_votes import is_endorsed_later
 from protocol.council.charter import FEDERATION_RULES, NEWEST_RULES
 from protocol.council.epoch.signatures import sign_replacement
 from protocol.council.federation.epochs_to_carry import build_seat_application
 from protocol.council.operation_outcomes import InsertedOperation
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.voting.endorsement import build_endorsement_question
 from protocol.log.operation import Content
 from tests.attacks.councils import new_tellers
@@ -369,3 +371,24 @@ def test_neither_a_lost_teller_nor_a_late_deadline_protects_a_relays_words(days,
         replace_lost_teller(valley)
     valley.move({"kind": "erase", "operation": relay, "attachment": 1}, range(3), relay)
     assert valley.council.erased(relay) == {1}
+
+
+def test_a_short_ballot_from_before_the_upgrade_takes_no_seat_and_is_shown_as_one_that_waits():
+    valley = Valley(5, NEWEST_RULES)
+    people = add_people_without_votes(valley)
+    valley.move(charter_change(valley.world, rules=[FEDERATION_RULES]), range(5))
+    (subject,) = valley.council.head.waiting()
+    valley.answer(valley.ask(subject), range(4))
+    valley.wait(4 * DAY + 12 * HOUR)
+    effect = sign_false_rescue(valley, valley.seats[0], valley.communes[0], people)
+    ballot = valley.council.box.ballots[start_vote(valley, effect, range(1, 5), 3 * DAY + HOUR)]
+    assert ballot.charter.rules == [NEWEST_RULES]
+    valley.wait(2 * DAY + 18 * HOUR)
+    assert valley.council.charter.rules == [FEDERATION_RULES]
+    assert ballot.id in valley.council.box.running
+    assert is_endorsed_later(valley.communes[0].council, valley.council, ballot)
+    assert ballot_needs_endorsement(valley.council, read_effect(effect), ballot)
+    assert not ballot_needs_endorsement(valley.council, read_effect(effect))
+    valley.wait(DAY)
+    assert not is_stolen(valley)
+    assert [one.effect for one in valley.council.head.pending.values()] == [read_effect(effect)]

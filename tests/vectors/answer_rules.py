@@ -6,7 +6,7 @@ from protocol.council.lapse_reasons import DECIDED_OTHERWISE, TOO_FEW_AGREED
 from tests.support.councils.restored_councils import carry_all, replace_teller
 from tests.support.councils.small_councils import Person, seed
 from tests.support.federations.federations import decide, submit_application
-from tests.vectors.door_cases import DOOR_RULES
+from tests.vectors.door_cases import DOOR_RULES, HALF
 from tests.vectors.rule_cases import ADA, MAJORITY, office_effect
 from tests.vectors.waiting_cases import WaitingCases, build_upward, found_commune
 
@@ -16,6 +16,7 @@ __all__ = [
     "answers_older_vector",
     "answers_tellers_vector",
     "answers_vector",
+    "rescues_charter_vector",
     "rescues_vector",
 ]
 
@@ -158,14 +159,22 @@ def answers_older_vector() -> dict[str, Any]:
 
     earlier = cases.ask(_build_answer("ferry"))
     thin = cases.ask(_build_answer("bridge"))
+    short = cases.ask(cases.lose_teller("barn"))
+    outdated = cases.ask(_build_answer("ferry", "no"))
     cases.answer(cases.refer(cases.amend(rules=[ANSWER_RULES])), **dict.fromkeys(_MOST, "yes"))
     cases.vote(thin, "yes")
     cases.expect("A.7: an epoch decides nothing after the charter that begins `folkmoot/8`", "charter")
     cases.expect("A.7: the door judges a ballot from before the change", TOO_FEW_AGREED)
     _count_seats(cases, earlier)
     cases.expect("A.7: no answer counts in a ballot from before the change", "decision")
-    _count_seats(cases, _open_as_teller(cases))
+    answer = _open_as_teller(cases)
+    cases.count(answer, [*(cases.tell(answer, name) for name in _MOST), *_cast_yes(cases, answer, ("well",))])
     cases.expect("A.7: an answer from before the change counts in a later ballot", "instruct")
+    _instruct(cases, outdated, ("mill",), split=[[1, 1, "yes"]])
+    cases.count(outdated, [cases.tell(outdated, "mill"), *_cast_yes(cases, outdated, ("barn", "well"))])
+    cases.expect("A.7: a ballot from before the change is not the councils' own answer", DECIDED_OTHERWISE)
+    cases.count(short, _cast_yes(cases, short, _COMMUNES))
+    cases.expect("A.7: a ballot from before the change accepts no rescue", "referred")
     return cases.vector("Answers and rescues under `folkmoot/7`, and after the change to `folkmoot/8` (15.6, A.7).")
 
 
@@ -233,3 +242,21 @@ def rescues_vector() -> dict[str, Any]:
     _pass_ballot(cases, early)
     cases.expect("15.6, rescues: the seat was granted after the opening", "referred")
     return _describe(cases, "Rescues (15.6)")
+
+
+def rescues_charter_vector() -> dict[str, Any]:
+    """Return the vector of ballots on rescues during which the charter gets an endorsement, or a longer notice."""
+    cases = WaitingCases.federate(*_COMMUNES, rules=[ANSWER_RULES], endorsement=None)
+    unwarned = cases.ask(cases.lose_teller("well"))
+    cases.carry(cases.amend(endorsement={"threshold": HALF, "notice": 0}))
+    cases.epoch()
+    _pass_ballot(cases, unwarned)
+    cases.expect("15.6, rescues: the ballot's charter has no endorsement", "referred")
+
+    warned = cases.ask(cases.lose_teller("weir"))
+    cases.answer(cases.refer(cases.amend(endorsement={"notice": 600})), mill="yes", barn="yes", well="yes")
+    cases.epoch()
+    assert cases.council.charter.endorsement.notice == 600
+    _pass_ballot(cases, warned)
+    cases.expect("15.6, rescues: the ballot keeps its notice", "believe")
+    return _describe(cases, "Rescues while the charter changes (15.6)")

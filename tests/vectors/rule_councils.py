@@ -9,6 +9,7 @@ from tests.vectors.answer_rules import (
     answers_older_vector,
     answers_tellers_vector,
     answers_vector,
+    rescues_charter_vector,
     rescues_vector,
 )
 from tests.vectors.decision_rules import decision_rules_vector
@@ -102,6 +103,7 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-answers-older": answers_older_vector,
     "rules-answers-tellers": answers_tellers_vector,
     "rules-rescues": rescues_vector,
+    "rules-rescues-charter": rescues_charter_vector,
     "limits-members": large_council_vector,
     "limits-promise": uncounted_ballot_vector,
     "limits-room": full_epoch_v1_vector,

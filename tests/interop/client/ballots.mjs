@@ -468,7 +468,7 @@ export class BallotBox {
   /** Return a decision with the parts that depend on its certificate. */
   complete(ballot, fact, { count, ...decision }, record) {
     const consent = consentOfBallot(ballot, count, this.council.epoch(fact.epoch).state.members);
-    return { ...this.present(ballot, fact, decision), consent, record: hash(record) };
+    return { ...this.present(ballot, fact, decision), consent, charter: ballot.charter, record: hash(record) };
   }
 
   /** From `folkmoot/4` on, an elected member who has left and returned holds the office under their current membership. */

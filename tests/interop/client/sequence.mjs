@@ -205,15 +205,16 @@ class Sequence {
    * Apply an effect. Only an assembly can change what an assembly decided (chapter 18.7).
    * by: "motion", "ballot" or "assembly".
    * opened: the epoch on which a ballot was opened.
+   * charter: that of this epoch.
    */
-  apply(by, effect, retracted, opened) {
+  apply(by, effect, retracted, opened, charter) {
     const { state, number } = this;
     const { kind, office } = effect;
     const thing = kind === "adopt" ? hex(effect.proposal) : kind === "office" ? `office ${office}` : null;
     const isHeld = kind === "adopt" || (by === "ballot" && (state.offices.get(office) ?? []).length > 0);
     if (by !== "assembly" && state.reserved.has(thing) && isHeld && state.charter.rules.includes(ASSEMBLY)) return { kind: "lapse", why: "only an assembly can change this" };
     if (by !== "assembly" && kind === "adopt" && isOnAgenda(state, thing, opened)) return { kind: "lapse", why: "only an assembly can change this" };
-    const result = lapsing(() => applyOrRefer(state, effect, { by, opened, cause: retracted.by }, () => apply(state, number, effect, retracted)));
+    const result = lapsing(() => applyOrRefer(state, effect, { by, opened, charter, cause: retracted.by }, () => apply(state, number, effect, retracted)));
     if (thing !== null && result.kind !== "lapse") state.reserved[by === "assembly" ? "add" : "delete"](thing);
     return result;
   }
@@ -371,7 +372,7 @@ class Sequence {
   }
 
   isAnswer(decision) {
-    return isEighth(this.previous.charter) && isCouncilsAnswer(decision);
+    return isEighth(this.previous.charter) && isEighth(decision.charter) && isCouncilsAnswer(decision);
   }
 
   /**
@@ -404,7 +405,7 @@ class Sequence {
       return { kind: "decision" };
     }
     if (!this.isAnswer(decision) && this.isLate(decision, effect)) return { kind: "lapse", why: "it was decided otherwise meanwhile" };
-    return this.apply(decision.item || decision.round ? "assembly" : "ballot", effect, this.seen(decision.announced ?? ballot, days > QUARTER_MS), opened);
+    return this.apply(decision.item || decision.round ? "assembly" : "ballot", effect, this.seen(decision.announced ?? ballot, days > QUARTER_MS), opened, decision.charter);
   }
 }
 

@@ -34,9 +34,10 @@ export const mustWait = (state, { kind, operation, suspended }, by) => {
   return kind !== "suspend" || suspended || seatsOf(state).some(({ seat }) => !seat[3]);
 };
 
-/** Whether the effect of a ballot that was opened on the epoch `opened` accepts a rescue. */
-const acceptsRescue = (state, { kind, seat, epoch }, opened) => {
+/** Whether the effect of a ballot that was opened on the epoch `opened`, under `charter`, accepts a rescue. */
+const acceptsRescue = (state, { kind, seat, epoch }, opened, charter) => {
   if (kind !== "believe" || !isEighth(state.charter) || !state.seats.has(hex(seat))) return false;
+  if (!isEighth(charter) || (charter.endorsement ?? null) === null) return false;
   const { link, roll } = state.carried.get(hex(seat))?.get(hex(epoch)) ?? {};
   const isNext = link?.members === true && same(link.previous, state.seats.get(hex(seat)).digest);
   return isNext && !roll.hasSeats && state.members.get(hex(seat)).since <= opened;
@@ -56,10 +57,10 @@ const refer = (state, effect, cause, rivals) => {
  * cause: the operation that decided it.
  * applyNow: applies it, and returns its entry.
  */
-export const applyOrRefer = (state, effect, { by, opened, cause }, applyNow) => {
+export const applyOrRefer = (state, effect, { by, opened, charter, cause }, applyNow) => {
   const isRival = ([, other]) => thingsOf(other.effect).some((thing) => decidedBy(effect).includes(thing));
   const rivals = sortedEntries(state.pending).filter(isRival).map(([subject]) => subject);
-  const isRescue = by !== "motion" && acceptsRescue(state, effect, opened);
+  const isRescue = by !== "motion" && charter !== undefined && acceptsRescue(state, effect, opened, charter);
   const entry = mustWait(state, effect, by) && !isRescue ? refer(state, effect, cause, rivals) : applyNow();
   if (entry.kind === "lapse" || rivals.length === 0) return entry;
   for (const subject of rivals) state.pending.delete(subject);

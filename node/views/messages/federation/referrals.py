@@ -19,6 +19,8 @@ from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.waiting_effects import has_to_wait
 from protocol.council.operations.kinds import Adopt, CharterChange, Elect, Move
 from protocol.council.operations.seats import Believe
+from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.ballot_terms import can_accept_rescues
 
 _OUTDATED_BALLOT: Final = (
     lapse_reasons.TOO_FEW_ASKED,
@@ -77,9 +79,15 @@ def needs_endorsement(council: Council, effect: ProposedEffect | DecidedEffect) 
     return has_to_wait(council.head, effect, by_ballot=False)
 
 
-def ballot_needs_endorsement(council: Council, effect: ProposedEffect | DecidedEffect) -> bool:
-    """Return whether the member councils are sure to be asked after the delegates' ballot on an effect."""
-    may_be_rescue = isinstance(effect, Believe) and may_ballot_accept(council, effect)
+def ballot_needs_endorsement(
+    council: Council, effect: ProposedEffect | DecidedEffect, ballot: Ballot | None = None
+) -> bool:
+    """Return whether the member councils are sure to be asked after the delegates' ballot on an effect.
+
+    ballot: None for one that would be opened now.
+    """
+    charter = council.charter if ballot is None else ballot.charter
+    may_be_rescue = isinstance(effect, Believe) and can_accept_rescues(charter) and may_ballot_accept(council, effect)
     return not may_be_rescue and needs_endorsement(council, effect)
 
 

@@ -292,7 +292,7 @@ class _Histories:
         effect = read_effect(ballot.body.effect)
         question = self._note(ballot.adopts or ballot.id, ballot.id)
         question.ballots.append(ballot)
-        question.needs_communes = effect is not None and ballot_needs_endorsement(council, effect)
+        question.needs_communes = effect is not None and ballot_needs_endorsement(council, effect, ballot)
         self._by_reason |= dict.fromkeys(ballot.certificates, question)
         settled = find_epoch_effect(council, ballot)
         if settled is not None and settled[1]["kind"] not in ("lapse", "decision"):

@@ -16,6 +16,7 @@ from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Believe
 from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.ballot_terms import can_accept_rescues
 
 
 class FalseRescue(NamedTuple):
@@ -32,7 +33,7 @@ class FalseRescue(NamedTuple):
 
 
 def list_belief_ballots(service: CouncilSource, parent: Council, seat: bytes) -> list[tuple[Ballot, Believe]]:
-    """List the undecided ballots on a seat's new tellers. Empty under rules in which no ballot accepts a rescue."""
+    """List the undecided ballots on a seat's new tellers. Only those whose charter lets them accept a rescue."""
     if not parent.charter.behaviour.ballots_accept_rescues:
         return []
     return [
@@ -40,6 +41,7 @@ def list_belief_ballots(service: CouncilSource, parent: Council, seat: bytes) ->
         for _, ballot in sorted(parent.box.running.items())
         if isinstance(effect := read_effect(ballot.body.effect), Believe)
         and effect.seat == seat
+        and can_accept_rescues(ballot.charter)
         and is_undecided(service, parent, ballot)
     ]
 

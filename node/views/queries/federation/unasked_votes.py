@@ -18,6 +18,7 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Adopt, CharterChange
 from protocol.council.operations.seats import Believe
 from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.ballot_terms import can_accept_rescues
 from protocol.ids import Membership
 
 
@@ -32,7 +33,7 @@ def is_endorsed_later(child: Council, parent: Council, ballot: Ballot) -> bool:
     if isinstance(effect, Adopt):
         return is_bound_by(child, parent.id, effect.matter)
     if isinstance(effect, Believe) and parent.charter.behaviour.ballots_accept_rescues:
-        return False  # The epoch that makes it a rescue can arrive at the last moment.
+        return not can_accept_rescues(ballot.charter)  # The epoch that makes it a rescue can arrive at the last moment.
     return isinstance(effect, CharterChange) or has_to_wait(parent.head, effect, by_ballot=True)
 
 
@@ -68,7 +69,7 @@ def is_left_to_tier(home: Council, question: TierQuestion) -> bool:
     They are asked now if a delegate on the way there is missing or away.
     """
     effect = read_effect(question.above.body.effect)
-    if effect is None or not ballot_needs_endorsement(question.origin, effect):
+    if effect is None or not ballot_needs_endorsement(question.origin, effect, question.above):
         return False
     now = question.service.clock()
     middle = question.middle
