@@ -10,7 +10,7 @@ from node.engine.councils.foreign_subjects import find_asking_council
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.documents.instruction_text import describe_instruction
 from node.views.messages.ballots.shown_question import build_shown_question
-from node.views.messages.federation.passed_words import find_passing_tier, read_whole_answer
+from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_certificate, is_decision_in_force
 from node.views.queries.ballots.turnout import count_needed_voters
@@ -52,9 +52,7 @@ def describe_instruct_effect(service: CouncilSource, effect: Instruct) -> str:
     instruction = apply_instruction({}, 0, effect.data()).get((effect.parent, effect.ballot))
     if parent is not None and ballot is not None and instruction is not None:
         return describe_instruction(build_shown_question(PeopleNames(service, parent), ballot), instruction)
-    is_passed = parent is not None and find_passing_tier(parent, effect.ballot) is not None
-    word = read_whole_answer(instruction) if is_passed else None
-    return word or "something"
+    return next((word for word in ANSWER_LABELS if effect.split == [(1, 1, word)]), "something")
 
 
 def _list_from_motions(
