@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from node.client.signer import AttachmentList, MemberSigner
 from node.errors import Refused
-from node.views.schemas.ballot_drafts import MOVED_DEADLINE, BallotAsked, BallotDraft
+from node.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked, BallotDraft
 from node.views.schemas.ballots import SettledAnswer
 
 if TYPE_CHECKING:
@@ -39,7 +39,7 @@ def open_ballot(signer: MemberSigner, asked: BallotAsked) -> str:
         if not wait_until_settled(signer, read_draft(draft)[0].committee):
             raise Refused("ballot-epoch", UNSETTLED)
         draft = draft_ballot(signer, asked)
-    for warning in (one for one in draft.warnings if one.startswith(MOVED_DEADLINE)):
+    for warning in (one for one in draft.warnings if one.startswith((MOVED_DEADLINE, STANDARD_WORDS))):
         logging.getLogger("folkmoot.program").warning("%s", warning)
     return sign_ballot(signer, draft)
 

@@ -154,3 +154,29 @@ def list_answer_deadlines(
         if due.parent == parent and now <= compute_last_opening(council, due.deadline):
             deadlines.add(due.deadline)
     return deadlines
+
+
+def needs_standard_words(councils: Mapping[bytes, Council], council: Council, effect: Instruct) -> bool:
+    """Return whether the councils' answers would count in a new ballot on `effect`, which then needs `TIER_TITLE`.
+
+    Only the parent's log is read, since tellers may have no other. If the question is not in it, the proposed choices
+    show whether it is a yes-or-no vote.
+    """
+    if not council.charter.behaviour.answers_follow_question or not council.head.seats:
+        return False
+    proposed = [effect]
+    if (parent := councils.get(effect.parent)) is not None:
+        if (question := parent.box.ballots.get(effect.ballot)) is not None:
+            return bool(list_whole_answers(question))
+        proposed += filter(None, map(read_instruction, list_instructing_ballots(parent, effect.ballot)))
+    choices = [choice for one in proposed for _, _, choice in one.split]
+    return any(isinstance(choice, str) for choice in (*choices, *effect.allowed))
+
+
+def may_name_proposal(councils: Mapping[bytes, Council], council: Council, effect: Instruct, now: int) -> bool:
+    """Return whether a ballot with the standard words may name a proposal, since no one could ask without one.
+
+    That is so if the charter requires supporters, and the tellers open no ballots on the question.
+    """
+    needs_supporters = council.charter.ballots.supporters > 1
+    return needs_supporters and not list_answer_deadlines(councils, council, effect.parent, effect.ballot, now)

@@ -11,11 +11,12 @@ from node.engine.councils.relayed_words import load_text, read_original
 from node.engine.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
-from protocol.log.operation import MAX_ATTACHMENT
 
 CHOICES_IN_FAVOUR: Final = ("yes", "agree")
-_MAX_SHEET_BYTES: Final = 1024 * 1024
-"""The room that a question's own words leave for the sheet. An effect is far smaller."""
+MAX_CARRIED_BYTES: Final = 32_768
+"""How much of a title or text is carried. It uses the storage of every teller below, and any delegate above can ask."""
+OMISSION_MARK: Final = " […]"
+"""Ends a title or text that was cut, or that lacks an annex: a version that the question pins and does not adopt."""
 
 
 class QuestionWords(NamedTuple):
@@ -31,9 +32,18 @@ class QuestionWords(NamedTuple):
     sheet: str
     text: str
 
+    @property
+    def is_incomplete(self) -> bool:
+        """Whether the title or the text was cut, or an annex is left out."""
+        return self.title.endswith(OMISSION_MARK) or self.text.endswith(OMISSION_MARK)
+
 
 class FoundWords(NamedTuple):
-    """words: None if a part was erased or is missing. is_arriving: whether a part has yet to be fetched."""
+    """What a node has of a question.
+
+    words: None if a part other than an annex was erased or is missing.
+    is_arriving: whether a part has yet to be fetched.
+    """
 
     words: QuestionWords | None = None
     is_arriving: bool = False
@@ -57,23 +67,53 @@ def read_carried_words(service: CouncilSource, ballot: Ballot) -> FoundWords:
 
 
 def read_own_words(service: CouncilSource, origin: Council, question: Ballot) -> FoundWords:
-    """Return the words of a question from the log of the council that asks, without the sheet."""
+    """Return the words of a question from the log of the council that asks, at full length and without the sheet."""
     body = question.body
     indexes = [body.title] if body.text is None else [body.title, body.text]
     loaded = [load_text(service, origin.id, question.id, index) for index in indexes]
     parts = [text for text, _ in loaded]
     is_arriving = any(is_missing for _, is_missing in loaded)
-    for version in dict.fromkeys(filter(None, (question.adopts, *body.pins))):
-        pinned = read_original(service, origin, version)
-        parts += [pinned.title, pinned.text]
-        is_arriving = is_arriving or pinned.is_arriving
+    if question.adopts is not None:
+        adopted = read_original(service, origin, question.adopts)
+        parts += [adopted.title, adopted.text]
+        is_arriving = is_arriving or adopted.is_arriving
     if None in parts:
         return FoundWords(is_arriving=is_arriving)
+    annexes = [read_original(service, origin, one) for one in dict.fromkeys(body.pins) if one != question.adopts]
+    annex_parts = [part for one in annexes for part in (one.title, one.text)]
+    is_arriving = any(one.is_arriving for one in annexes)
+    if not is_arriving:  # Tellers that lack different annexes still have to agree on the words.
+        parts += annex_parts
     title, *paragraphs = (part or "" for part in parts)
     text = "\n\n".join(filter(None, paragraphs))
+    if None in annex_parts:
+        text += OMISSION_MARK
     words = QuestionWords(" ".join(origin.charter.name.split()), " ".join(title.split()), "", text)
-    fits = len(format_words(words).encode()) <= MAX_ATTACHMENT - _MAX_SHEET_BYTES
-    return FoundWords(words if fits else None)
+    return FoundWords(words, is_arriving)
+
+
+def shorten_text(text: str) -> str:
+    """Return a text that fits `MAX_CARRIED_BYTES`, or else the whole characters that fit, and the mark."""
+    data = text.encode()
+    if len(data) <= MAX_CARRIED_BYTES:
+        return text
+    return data[:MAX_CARRIED_BYTES].decode(errors="ignore") + OMISSION_MARK
+
+
+def can_gain_words(service: CouncilSource, ballot: Ballot) -> bool:
+    """Return whether an answer ballot has no text, or one that lacks an annex and has room for it."""
+    if ballot.body.text is None:
+        return True
+    words = read_carried_words(service, ballot).words
+    return words is not None and words.text.endswith(OMISSION_MARK) and len(words.text.encode()) <= MAX_CARRIED_BYTES
+
+
+def adds_words(service: CouncilSource, words: QuestionWords | None, ballot: Ballot) -> bool:
+    """Return whether `words` have something that an answer ballot lacks, and so justify another."""
+    if words is None or not can_gain_words(service, ballot):
+        return False
+    carried = read_carried_words(service, ballot).words
+    return carried is None or len(words.text) > len(carried.text)
 
 
 def find_due_words(service: CouncilSource, due: DueAnswer) -> FoundWords:
@@ -85,6 +125,9 @@ def find_due_words(service: CouncilSource, due: DueAnswer) -> FoundWords:
         return FoundWords()
     parent = service.councils[due.parent]
     source = parent.box.ballots[due.source]
-    if read_tellers_answer(source) is None:
-        return read_own_words(service, parent, source)
-    return read_carried_words(service, source)
+    if read_tellers_answer(source) is not None:
+        return read_carried_words(service, source)
+    found = read_own_words(service, parent, source)
+    if (words := found.words) is None:
+        return found
+    return found._replace(words=words._replace(title=shorten_text(words.title), text=shorten_text(words.text)))

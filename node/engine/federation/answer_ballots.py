@@ -17,7 +17,7 @@ from node.engine.councils.passed_questions import (
     list_tellers_answers,
     read_instruction,
 )
-from node.engine.councils.question_words import FoundWords, find_due_words, format_words
+from node.engine.councils.question_words import FoundWords, adds_words, can_gain_words, find_due_words, format_words
 from node.engine.councils.submission_result import Accepted
 from node.engine.councils.visitor_view import VisitorView
 from node.engine.federation.teller_messages import TellerTask
@@ -39,10 +39,10 @@ _TEXT_INTERVAL: Final = 2.0
 
 
 class _Errand(NamedTuple):
-    """An answer ballot to open. has_words: whether the words that it has to carry are here."""
+    """An answer ballot to open. length: that of the question's text so far, or None without its words."""
 
     due: DueAnswer
-    has_words: bool
+    length: int | None
 
     @property
     def council(self) -> bytes:
@@ -51,6 +51,10 @@ class _Errand(NamedTuple):
     @property
     def subject(self) -> bytes:
         return self.due.question
+
+
+def _build_errand(due: DueAnswer, found: FoundWords) -> _Errand:
+    return _Errand(due, None if found.words is None else len(found.words.text))
 
 
 class AnswerBallots(TellerTask[_Errand]):
@@ -81,13 +85,17 @@ class AnswerBallots(TellerTask[_Errand]):
         """Return the errand for an answer ballot. None if it is too late, or if one is open that lacks nothing."""
         if council.head.forming or self._service.clock() >= compute_last_opening(council, due.deadline):
             return None
-        opened = [one for one in list_tellers_answers(council, due.question) if self._serves(one, due)]
-        if any(one.body.text is not None for one in opened):
+        if not all(can_gain_words(self._service, one) for one in self._list_opened(council, due)):
             return None
         found = find_due_words(self._service, due)
-        if opened and found.words is None and not found.is_arriving:
-            return None
-        return _Errand(due, has_words=found.words is not None)
+        return _build_errand(due, found) if found.is_arriving or self._is_needed(council, due, found) else None
+
+    def _list_opened(self, council: Council, due: DueAnswer) -> list[Ballot]:
+        return [one for one in list_tellers_answers(council, due.question) if self._serves(one, due)]
+
+    def _is_needed(self, council: Council, due: DueAnswer, found: FoundWords) -> bool:
+        """Return whether no ballot is open for `due`, or only ones that lack some of these words."""
+        return all(adds_words(self._service, found.words, one) for one in self._list_opened(council, due))
 
     def _serves(self, ballot: Ballot, due: DueAnswer) -> bool:
         """Return whether a ballot can stand for `due`. Another teller's has to be accepted first."""
@@ -104,20 +112,20 @@ class AnswerBallots(TellerTask[_Errand]):
         if self._find_errand(council, due) is None:
             return
         found = find_due_words(self._service, due)
-        if found.is_arriving and self._awaits_text(council, errand):
+        if found.is_arriving and self._awaits_text(council, errand, found):
             # The arrival of a text is no event.
             self._due_times[errand] = trio.current_time() + _TEXT_INTERVAL
             return
-        errand = errand._replace(has_words=found.words is not None)
+        errand = _build_errand(due, found)
         self._attempt_times[errand] = trio.current_time()
         # Schedule a retry, which is dropped if the ballot has been opened by then.
         self._due_times[errand] = self._compute_due_time(council, errand)
         await self._open_ballot(council, due, found)
 
-    def _awaits_text(self, council: Council, errand: _Errand) -> bool:
-        """Return whether to wait for missing words: a tenth of the spare time, or for ever once a ballot is open."""
+    def _awaits_text(self, council: Council, errand: _Errand, found: FoundWords) -> bool:
+        """Return whether to wait for missing words: a tenth of the spare time, or for ever if a ballot has the rest."""
         due = errand.due
-        if any(self._serves(one, due) for one in list_tellers_answers(council, due.question)):
+        if not self._is_needed(council, due, found):
             return True
         now = self._service.clock()
         patience = min(_TEXT_PATIENCE, (compute_last_opening(council, due.deadline) - now) // 10)

@@ -13,11 +13,13 @@ from node.engine.councils.passed_questions import (
     list_due_answers,
     list_running_about,
     list_tellers_answers,
+    may_name_proposal,
+    needs_standard_words,
     read_instruction,
 )
-from node.engine.councils.question_words import QuestionWords, find_due_words, read_carried_words
+from node.engine.councils.question_words import QuestionWords, adds_words, find_due_words, read_carried_words
 from node.engine.councils.relayed_words import load_text
-from node.engine.councils.visitor_view import VisitorView
+from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.formats.parsing.effect_sheet import parse_sheet
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
@@ -28,6 +30,38 @@ from protocol.council.voting.ballot import Ballot
 
 def check_answer_ballot(service: CouncilService, ballot: Ballot) -> bool | None:
     """Return whether a teller may accept a ballot that instructs, or None while the parent's log does not show that.
+
+    Beyond `check_answer_terms`, a member's ballot on a yes-or-no vote must have no words of her own. The councils'
+    answers would otherwise adopt or reject something that their members have never seen.
+    """
+    verdict = check_answer_terms(service, ballot)
+    if not verdict or ballot.opener is None:
+        return verdict
+    return not has_own_words(service, ballot)
+
+
+def has_own_words(service: CouncilService, ballot: Ballot) -> bool:
+    """Return whether a member's ballot needs the standard title, and has another, or has or names any other text."""
+    council = service.councils[ballot.council]
+    body = ballot.body
+    effect = read_instruction(ballot)
+    if effect is None or not needs_standard_words(service.councils, council, effect):
+        return False
+    if body.pins or (
+        body.proposal is not None and not may_name_proposal(service.councils, council, effect, service.clock())
+    ):
+        return True
+    return not _has_standard_title(service, ballot, attachments=1)
+
+
+def _has_standard_title(service: CouncilSource, ballot: Ballot, *, attachments: int) -> bool:
+    envelope = service.find_envelope(ballot.council, ballot.id)
+    title, _ = load_text(service, ballot.council, ballot.id, ballot.body.title)
+    return envelope is not None and len(envelope.operation.contents) == attachments and title == TIER_TITLE
+
+
+def check_answer_terms(service: CouncilService, ballot: Ballot) -> bool | None:
+    """Do as `check_answer_ballot`, without reading a member's words, so that her ballot need not be signed yet.
 
     Its question has to be open in the parent, or be answered by a running ballot there. Once tellers can open ballots
     on it, no other deadline than theirs is accepted. A teller's ballot also needs the question's words.
@@ -57,12 +91,9 @@ def _is_open_in(parent: Council, question: bytes) -> bool:
 
 def _check_tellers_ballot(view: VisitorView, council: Council, ballot: Ballot, effect: Instruct) -> bool | None:
     """Return whether a teller's ballot is one that is due, and has its words and nothing else."""
-    envelope = view.find_envelope(council.id, ballot.id)
-    title, _ = load_text(view, council.id, ballot.id, ballot.body.title)
-    attachments = 1 if ballot.body.text is None else 2
-    if envelope is None or len(envelope.operation.contents) != attachments or title != TIER_TITLE:
+    if not _has_standard_title(view, ballot, attachments=1 if ballot.body.text is None else 2):
         return False
-    if any(_has_precedence(other, ballot) for other in list_tellers_answers(council, effect.ballot)):
+    if any(_has_precedence(view, other, ballot) for other in list_tellers_answers(council, effect.ballot)):
         return False
     due = list_due_answers(view.councils, council, effect.ballot)
     verdicts = [
@@ -73,11 +104,13 @@ def _check_tellers_ballot(view: VisitorView, council: Council, ballot: Ballot, e
     return False if verdicts and None not in verdicts else None
 
 
-def _has_precedence(first: Ballot, second: Ballot) -> bool:
-    """Return whether an accepted ballot leaves no reason for another, which neither differs nor adds the words."""
+def _has_precedence(view: VisitorView, first: Ballot, second: Ballot) -> bool:
+    """Return whether an accepted ballot leaves no reason for another, which neither differs nor adds words."""
     is_same = (read_instruction(first), first.body.deadline) == (read_instruction(second), second.body.deadline)
-    adds_words = first.body.text is None and second.body.text is not None
-    return first is not second and first.accepted() and is_same and not adds_words
+    if first is second or not first.accepted() or not is_same:
+        return False
+    carried = read_carried_words(view, second)
+    return not carried.is_arriving and not adds_words(view, carried.words, first)
 
 
 def _check_words(view: VisitorView, ballot: Ballot, due: DueAnswer) -> bool | None:
@@ -87,14 +120,16 @@ def _check_words(view: VisitorView, ballot: Ballot, due: DueAnswer) -> bool | No
         # A teller also asks if the words have not reached it. One that has them declines, and then asks itself.
         return expected.words is None
     carried = read_carried_words(view, ballot)
-    if carried.is_arriving or expected.is_arriving:
-        return None
-    if carried.words is None or expected.words is None:
-        return False
+    if carried.words is not None and _is_copy(view, due, carried.words, expected.words):
+        return True
+    return None if carried.is_arriving or expected.is_arriving else False
+
+
+def _is_copy(view: VisitorView, due: DueAnswer, carried: QuestionWords, expected: QuestionWords | None) -> bool:
     if due.source != due.question:
-        return carried.words == expected.words
+        return carried == expected
     question = view.councils[due.parent].box.ballots[due.question]
-    return carried.words._replace(sheet="") == expected.words and _has_true_sheet(carried.words, question)
+    return carried._replace(sheet="") == expected and _has_true_sheet(carried, question)
 
 
 def _has_true_sheet(words: QuestionWords, question: Ballot) -> bool:

@@ -9,6 +9,7 @@ from node.views.schemas import Answer
 SHORT_NOTICE: Final = "Too few of the counting computers are connected."
 """The first sentence of the warning about a deadline that is close to the charter's minimum."""
 MOVED_DEADLINE: Final = "All votes here on this question from above have to end together."
+STANDARD_WORDS: Final = "The communes' answers count in this vote, so it gets the standard title, and no text of your own. To give reasons, write a comment."
 """The first sentence of the warning that a draft has another deadline than was asked for."""
 
 
@@ -19,7 +20,10 @@ class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True, omit_defaults
     membership: str
     """The member who will sign."""
     title: str = ""
-    """The question."""
+    """The question.
+
+    A federation's ballot on its answer to a yes-or-no vote above gets a standard title and no text, with a warning.
+    """
     text: str | None = None
     """An explanation below the title."""
     lasts: Annotated[int, msgspec.Meta(ge=0, le=1 << 40)] | None = None

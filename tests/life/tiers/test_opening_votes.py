@@ -15,7 +15,7 @@ import cli
 from node.api.app import build_application
 from node.api.server import open_listener, serve
 from node.api.token_auth import ensure_token
-from node.engine.councils.passed_questions import ANSWER_MARGIN_MS
+from node.engine.councils.passed_questions import ANSWER_MARGIN_MS, TIER_TITLE
 from node.engine.home.keystore import Keystore
 from node.engine.tellers.answer_checks import check_answer_ballot
 from node.errors import Refused
@@ -23,7 +23,7 @@ from node.views.queries.ballots.ballot_checks import find_obstacle
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.federation.instructions import list_proposed_instructions
 from node.views.queries.federation.vote_time import VoteTime, describe_short_vote, find_vote_time
-from node.views.schemas.ballot_drafts import MOVED_DEADLINE, BallotAsked
+from node.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked
 from protocol.codec import decode, encode
 from protocol.council.rules import FEDERATION_RULES
 from protocol.ids import format_operation_id
@@ -119,8 +119,11 @@ async def test_a_delegates_draft_gets_the_deadline_that_tellers_accept_until_it_
     vote = await pass_down(region, 8)
     north = region.north
     draft = draft_instruction(region, vote, 4)
+    assert (draft.texts, draft.warnings[-2]) == ([TIER_TITLE], STANDARD_WORDS)
     assert draft.warnings[-1].startswith(f"{MOVED_DEADLINE} So this vote ends in 6 days")
-    id = open_planned_ballot(north, north.list_acting()[0], decode(draft.body, 4096), {"needs": [], "texts": ["No?"]})
+    id = open_planned_ballot(
+        north, north.list_acting()[0], decode(draft.body, 4096), {"needs": [], "texts": draft.texts}
+    )
     await region.sync()
     copy = region.service.councils[north.council.id]
     assert check_answer_ballot(region.service, copy.box.ballots[id]) is True
@@ -187,7 +190,9 @@ async def test_a_script_that_asks_for_another_deadline_gets_the_accepted_one(reg
     delegate = north.list_acting()[0]
     words = ["mandate", "instruct", format_operation_id(vote), "no", "--in", "3d", "--dry-run", "-c", north.id]
     await use_api(region, delegate, lambda _: run_moot(*words))
-    assert MOVED_DEADLINE in capsys.readouterr().err
+    notes = " ".join(capsys.readouterr().err.split())
+    assert MOVED_DEADLINE in notes
+    assert STANDARD_WORDS in notes
 
 
 async def test_a_page_says_that_a_yes_is_also_an_answer_and_plans_it(region):

@@ -86,3 +86,7 @@ def endorse_without_answering():
 
 def accept_any_words():
     return patch.object(answer_checks, "_check_words", lambda view, ballot, due: True)
+
+
+def accept_any_title():
+    return patch.object(answer_checks, "has_own_words", lambda service, ballot: False)

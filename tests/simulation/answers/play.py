@@ -92,6 +92,7 @@ class _Play:
         self._old = old
         self._diary = Diary(story)
         self._start = tower.now
+        self._retitled = []
         self._question = tower.ask(story.hours * HOUR, question={"rule": story.rule})
         self._words = QuestionWords(tower.top.name, TITLE, "", TEXT)
 
@@ -108,6 +109,8 @@ class _Play:
         for tier in tower.tiers[:-1]:
             if tier.find_answer(self._old) or tier.find_answer(_INVENTED):
                 raise BrokenLaw("no question", f"{tier.name} has answered a question that no one is asking")
+        if story.rules == FEDERATION_RULES and any(tier.is_accepted(id) for tier, id in self._retitled):
+            raise BrokenLaw("words", "the communes' answers count under a title that a delegate has chosen")
         return Ending(self._diary.find_majority(story.top - 1), counted)
 
     async def _take(self, step, tier):
@@ -175,6 +178,9 @@ class _Play:
         opener = None if step.lie else step.voters[0]
         if step.about == "question":
             self._diary.note_support(step.tier, step.voters, step.choice)
+        if step.about == "question" and opener is not None:
+            effect = build_instruction(tier.parents[0], self._question, step.choice)
+            self._retitled.append((tier, tier.open(opener, usual, "Sell the hall?", effect=effect)))
         for effect in self._list_rival_effects(step, tier):
             ballot = tier.open(opener, deadline, TIER_TITLE, *texts, question={"rule": step.rule}, effect=effect)
             if ballot in tier.council.box.ballots:  # The rules refuse a deadline that has passed.

@@ -32,6 +32,7 @@ FAULTS = [
         "no minority",
     ),
     (planted_faults.forbid_a_text, Story((MOST_SAY_YES,)), "words"),
+    (planted_faults.accept_any_title, Story((MOST_SAY_YES, Rival(1, 0, (4,), "yes"))), "words"),
     (planted_faults.accept_only_the_parents_own_questions, FOUR_TIERS, "words"),
     (planted_faults.accept_any_question, Story((Rival(1, 0, (4,), "yes", about="old"),)), "no question"),
     (planted_faults.give_all_tiers_one_deadline, FOUR_TIERS, "guarantee"),

@@ -71,7 +71,7 @@ def _drop_long_texts(envelope):
     return Envelope(envelope.operation, select_inline_contents(envelope.contents))
 
 
-class _Witness(EarlyWitness):
+class Witness(EarlyWitness):
     """Knows when each operation arrived. hides_reports: claims that all reports of seats came too late."""
 
     def __init__(self, tier, *, hides_reports=False):
@@ -179,7 +179,7 @@ class Tier(Valley):
         self.tasks = []
         for teller in world.tellers[:3]:
             check = partial(check_with_parent, service)
-            self.tasks.append(TellerTasks(self.council, teller.seed, _Witness(self), check_relay=check))
+            self.tasks.append(TellerTasks(self.council, teller.seed, Witness(self), check_relay=check))
             answers = AnswerBallots(service, teller.seed, _TURN, service.faults)
             answers.write_sheet = partial(write_ballot_sheet, service)
             endorsements = EndorsementBallots(service, teller.seed, _TURN, service.faults)
@@ -187,7 +187,7 @@ class Tier(Valley):
             nursery.start_soon(answers.run)
             nursery.start_soon(endorsements.run)
         if self.liar == "hides reports":
-            self.tasks.append(TellerTasks(self.council, world.tellers[3].seed, _Witness(self, hides_reports=True)))
+            self.tasks.append(TellerTasks(self.council, world.tellers[3].seed, Witness(self, hides_reports=True)))
 
     # What people sign
 

@@ -1,15 +1,26 @@
 """The ballots by which tellers pass a yes-or-no vote down, and the other tellers' check of them."""
 
+from functools import partial
+
 import pytest
 from msgspec.structs import replace
 
 from node.engine.councils.passed_questions import TIER_TITLE, list_answer_deadlines
-from node.engine.councils.question_words import QuestionWords, format_words, read_carried_words
+from node.engine.councils.question_words import (
+    MAX_CARRIED_BYTES,
+    OMISSION_MARK,
+    QuestionWords,
+    format_words,
+    read_carried_words,
+)
 from node.engine.tellers.relayed_questions import check_with_parent
 from node.formats.parsing.effect_sheet import format_sheet, parse_sheet
 from node.views.messages.federation.waiting_details import write_ballot_sheet
+from node.views.queries.federation.requested_instructions import describe_instruct_effect
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_INLINE
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN
 from tests.support.councils.small_councils import attachment
@@ -19,6 +30,7 @@ from tests.support.federations.answering_tiers import (
     TEXT,
     TITLE,
     Tier,
+    Witness,
     build_instruction,
     found_tiers,
     run_tower,
@@ -30,6 +42,7 @@ pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
 WORDS = QuestionWords("Tier 1", TITLE, "", TEXT)
 LONG_TEXT = "A ferry. " * (MAX_INLINE // 8)
+CUT_TEXT = LONG_TEXT[:MAX_CARRIED_BYTES] + OMISSION_MARK
 FOUR = {"liar": "silent"}
 LASTS = 10 * DAY
 
@@ -70,6 +83,26 @@ def erase(tier, operation, index):
     tier.agree({"kind": "erase", "operation": operation, "attachment": index}, range(3), operation)
 
 
+class _NodeWithAttachment:
+    """Another teller's node: it has the same logs, and one more attachment."""
+
+    def __init__(self, service, place, content):
+        self._service = service
+        self._place = place
+        self._content = content
+
+    def __getattr__(self, name):
+        return getattr(self._service, name)
+
+    def find_attachment(self, *place):
+        return self._content if place == self._place else self._service.find_attachment(*place)
+
+
+def propose(tier, title, text):
+    contents = (attachment(title), attachment(text))
+    return tier.sign(tier.get_seed(0), "proposal.open", {"title": 0, "text": 1}, contents=contents)
+
+
 async def test_each_tier_gets_one_ballot_for_each_choice_with_the_words_and_an_earlier_deadline(run, mock_clock):
     async with run({}, FOUR, {}) as tower:
         end = tower.now + LASTS
@@ -79,7 +112,7 @@ async def test_each_tier_gets_one_ballot_for_each_choice_with_the_words_and_an_e
             assert list_choices(tier, question) == ["abstain", "agree", "block", "disagree"]
             assert len(tier.council.box.running) == 4
             assert {one.body.deadline for one in tier.list_answer_ballots(question)} == {end - distance * MARGIN}
-            assert list_words(tier, question) == [QuestionWords("Tier 2", TITLE, "", LONG_TEXT)]
+            assert list_words(tier, question) == [QuestionWords("Tier 2", TITLE, "", CUT_TEXT)]
 
 
 async def test_the_words_include_the_text_that_the_vote_would_adopt_and_its_effect(run, mock_clock):
@@ -107,8 +140,81 @@ async def test_a_teller_waits_an_hour_for_a_long_text_and_adds_it_if_it_comes_la
         assert not list_words(valley, question)
         valley.gets_long_texts = True
         await tower.wait()
-        assert list_words(valley, question) == [WORDS._replace(text=LONG_TEXT)]
+        assert list_words(valley, question) == [WORDS._replace(text=CUT_TEXT)]
         assert len(list_choices(valley, question)) == ballots
+
+
+async def test_a_long_title_and_a_long_annex_are_cut_between_characters_and_marked(run, mock_clock):
+    async with run({}, FOUR, {}) as tower:
+        top = tower.top
+        annex = propose(top, "Annex", "€" * MAX_CARRIED_BYTES)
+        title = "€" * MAX_CARRIED_BYTES
+        question = top.open(0, tower.now + LASTS, title, "Why", question=PLAIN, pins=[annex], needs=(annex,))
+        full = tower.ask(LASTS, "x" * MAX_CARRIED_BYTES)
+        await tower.wait(2 * HOUR)
+        for tier in tower.tiers[:2]:
+            (words,) = list_words(tier, question)
+            assert words.title == "€" * 10_922 + OMISSION_MARK
+            assert words.text == "Why\n\nAnnex\n\n" + "€" * 10_918 + OMISSION_MARK
+            assert words.is_incomplete
+            assert [one.is_incomplete for one in list_words(tier, full)] == [False]
+
+
+async def test_an_erased_annex_hides_neither_the_question_nor_another_annex(run, mock_clock):
+    async with run({}, {}) as tower:
+        valley, top = tower.tiers
+        pins = sorted([erased := propose(top, "Costs", "Nothing."), propose(top, "Rules", "No goats.")])
+        valley.is_cut_off = True
+        question = tower.ask(LASTS, pins=pins, needs=pins)
+        await tower.wait()
+        top.sign(top.get_seed(0), "talk.erase", {"operation": erased, "attachments": [1]}, (erased,))
+        valley.is_cut_off = False
+        await tower.wait(2 * HOUR)
+        (words,) = list_words(valley, question)
+        assert words.is_incomplete
+        assert words.text.startswith(TEXT)
+        assert "No goats." in words.text
+        assert "Nothing." not in words.text
+
+
+async def test_annexes_are_left_out_after_an_hour_and_added_when_all_have_arrived(run, mock_clock):
+    async with run({}, FOUR, {}) as tower:
+        valley, region, top = tower.tiers
+        region.gets_long_texts = False
+        pins = sorted([propose(top, "Costs", LONG_TEXT), propose(top, "Rules", "No goats.")])
+        question = tower.ask(LASTS, pins=pins, needs=pins)
+        await tower.wait(30 * MINUTE)
+        assert not list_words(region, question)
+        await tower.wait(2 * HOUR)
+        bare = WORDS._replace(origin="Tier 2", text=TEXT + OMISSION_MARK)
+        assert list_words(region, question) == list_words(valley, question) == [bare]
+        region.gets_long_texts = True
+        await tower.wait(2 * HOUR)
+        for tier in (region, valley):
+            (added,) = set(list_words(tier, question)) - {bare}
+            assert "Costs" in added.text
+
+
+@pytest.mark.parametrize("having", [0, 1, 2, 3])
+async def test_tellers_of_whom_only_some_have_an_annex_accept_a_ballot_with_the_words(run, mock_clock, having):
+    """The fourth teller is silent. Each of the others judges and opens by what has reached it."""
+    async with run(FOUR, {}) as tower:
+        valley, top = tower.tiers
+        valley.gets_long_texts = False
+        annex = propose(top, "Costs", LONG_TEXT)
+        question = tower.ask(LASTS, pins=[annex], needs=(annex,))
+        await tower.wait(0)
+        whole = WORDS._replace(text=f"{TEXT}\n\nCosts\n\n{LONG_TEXT}"[:MAX_CARRIED_BYTES] + OMISSION_MARK)
+        content = next(one for one in top.world.said if one.operation.id == annex).contents[1]
+        informed = _NodeWithAttachment(valley.service, (top.id, annex, 1), content)
+        for number, teller in enumerate(valley.world.tellers[:having]):
+            compare = partial(check_with_parent, informed)
+            witness = Witness(valley)
+            valley.tasks[number] = TellerTasks(valley.council, teller.seed, witness, check_relay=compare)
+        if having:
+            open_answer(valley, question, TIER_TITLE, format_words(whole))
+        await tower.wait(2 * HOUR)
+        assert list_words(valley, question) == [whole if having > 1 else WORDS._replace(text=TEXT + OMISSION_MARK)]
 
 
 async def test_a_question_whose_text_was_erased_is_passed_down_without_words(run, mock_clock):
@@ -143,8 +249,10 @@ async def test_tellers_wait_for_the_long_text_of_another_tellers_ballot_before_t
     async with run(FOUR, {}) as tower:
         valley = tower.tiers[0]
         valley.gets_long_texts = False
-        question = tower.ask(LASTS, LONG_TEXT)
-        ballot = open_answer(valley, question, TIER_TITLE, format_words(WORDS._replace(text=LONG_TEXT)))
+        question = tower.top.open(0, tower.now + LASTS, LONG_TEXT.strip(), LONG_TEXT, question=PLAIN)
+        words = format_words(WORDS._replace(title=CUT_TEXT, text=CUT_TEXT))
+        assert len(words) > MAX_INLINE
+        ballot = open_answer(valley, question, TIER_TITLE, words)
         await tower.wait(2 * MINUTE)
         assert check(valley, ballot) is None
         valley.gets_long_texts = True
@@ -318,6 +426,88 @@ async def test_a_delegate_cannot_put_her_own_reasons_into_the_federations_answer
         assert tower.count(question) == "yes"
         entries = [entry for link in valley.council.branch.links for entry in link.effects]
         assert [entry.get("why") for entry in entries if entry["kind"] == "instruct"] == [None]
+
+
+@pytest.mark.parametrize("lasts", [LASTS, 4 * DAY], ids=["with the tellers' ballots", "without"])
+async def test_the_communes_answers_count_under_no_words_of_a_delegate(run, mock_clock, lasts):
+    async with run({}, {}) as tower:
+        valley = tower.tiers[0]
+        question = tower.ask(lasts)
+        await tower.wait()
+        text = propose(valley, "Sell the hall", "For one coin.")
+        terms = {"by": 0, "shift": 0 if lasts == LASTS else DAY}
+        worded = [
+            open_answer(valley, question, "Sell the hall?", **terms),
+            open_answer(valley, question, "Keep the hall?", choice=[0], **terms),
+            open_answer(valley, question, TIER_TITLE, "And we sell the hall.", **terms),
+            open_answer(valley, question, pins=[text], needs=(text,), **terms),
+            open_answer(valley, question, proposal=text, needs=(text,), **terms),
+        ]
+        plain = open_answer(valley, question, **terms)
+        assert [check(valley, one) for one in worded] == [False] * len(worded)
+        await tower.wait()
+        assert [one for one in (*worded, plain) if valley.is_accepted(one)] == [plain]
+
+
+@pytest.mark.parametrize(("lasts", "is_allowed"), [(LASTS, False), (4 * DAY, True)])
+async def test_supporters_can_back_a_proposal_for_an_answer_if_tellers_do_not_ask(run, mock_clock, lasts, is_allowed):
+    async with run({"ballots": {"supporters": 2}}, {}) as tower:
+        valley = tower.tiers[0]
+        question = tower.ask(lasts)
+        await tower.wait()
+        text = propose(valley, "Let us answer", "Soon.")
+        support = valley.sign(valley.get_seed(1), "ballot.support", {"proposal": text}, (text,))
+        terms = {"proposal": text, "supports": [support], "needs": (text, support), "shift": DAY * is_allowed}
+        assert check(valley, open_answer(valley, question, by=0, **terms)) is is_allowed
+        assert check(valley, open_answer(valley, question, "Sell the hall?", by=0, **terms)) is False
+
+
+async def test_a_ballot_on_a_choice_among_options_keeps_its_own_words_in_every_tier(run, mock_clock):
+    async with run({}, {}, {}) as tower:
+        valley, region, _ = tower.tiers
+        question = tower.ask(LASTS, question={"rule": "approval/1", "options": ["Ferry", "Bridge"]})
+        await tower.wait()
+        above = open_answer(region, question, "The ferry?", "It is cheap.", by=0, choice=[0])
+        await tower.wait()
+        below = valley.open(0, tower.now + 5 * DAY, "The ferry?", effect=build_instruction(region, question, [0]))
+        await tower.wait()
+        assert (region.is_accepted(above), valley.is_accepted(below)) == (True, True)
+
+
+async def test_a_yes_or_no_vote_further_up_is_recognised_and_worded_without_its_log(run, mock_clock):
+    async with run({}, {}, {}) as tower:
+        valley, region, top = tower.tiers
+        question = tower.ask(LASTS)
+        await tower.wait()
+        assert top.id not in valley.service.councils
+        effects = [build_instruction(region, question, choice) for choice in ("yes", "no", [0])]
+        for effect in effects:
+            deadline = valley.list_answer_ballots(question)[0].body.deadline
+            assert check(valley, valley.open(0, deadline, "Sell the hall?", effect=effect)) is False
+        described = [describe_instruct_effect(valley.service, read_effect(one)) for one in effects]
+        assert described == ["yes", "no", "something"]
+
+
+async def test_classes_in_the_charter_apply_to_the_tellers_ballots(run, mock_clock):
+    async with run({}, {}) as tower:
+        valley = tower.tiers[0]
+        charter = valley.council.charter
+        classes = {
+            "by": "each",
+            "of": [{"name": "hill", "members": [format_operation_id(valley.seats[2])]}, {"name": "rest"}],
+        }
+        changed = charter.data() | {"ballots": charter.data()["ballots"] | {"classes": classes}}
+        valley.agree({"kind": "charter", "charter": changed, "replaces": charter.digest()}, range(3))
+        await tower.wait()
+        (asking,) = valley.council.box.running
+        answer(valley, asking, "yes", range(3))
+        await tower.wait(8 * DAY)
+        assert valley.council.charter.ballots.classes is not None
+        question = tower.ask(LASTS)
+        await tower.wait()
+        answer(valley, question, "yes")
+        await tower.wait(LASTS + DAY)
+        assert tower.count(question) is None
 
 
 async def test_a_teller_opens_no_ballot_for_a_council_that_is_no_parent(run, mock_clock):
