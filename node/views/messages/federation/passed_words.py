@@ -68,7 +68,8 @@ def read_passed_words(service: CouncilSource, way: WayUp, question: bytes) -> Qu
     if way.origin is not None:
         return read_own_words(service, way.origin, way.origin.box.ballots[question]).words
     copies = (read_carried_words(service, one).words for tier in reversed(way.tiers) for one in tier.ballots)
-    return next(filter(None, copies), None)
+    # A later copy can add an annex that was missing. Among equals, the one from the highest tier comes first.
+    return max(filter(None, copies), key=lambda words: len(words.text), default=None)
 
 
 def find_passed_title(service: CouncilSource, council: bytes, question: bytes) -> str | None:
