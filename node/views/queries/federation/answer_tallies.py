@@ -13,12 +13,17 @@ from protocol.council.voting.ballot import Ballot
 
 @dataclass(frozen=True)
 class TierBallot:
-    """The ballot on one answer. votes: `yes`, `no` or `abstain` for each member whose vote counts."""
+    """The ballot on one answer.
+
+    votes: `yes`, `no` or `abstain` for each member whose vote counts.
+    floor: how many of today's members have to support it, if the rules ask that. Some may have joined since it opened.
+    """
 
     ballot: Ballot
     choice: Any
     votes: dict[bytes, Any]
     standing: Standing
+    floor: int
 
     @property
     def supporters(self) -> set[bytes]:
@@ -28,7 +33,7 @@ class TierBallot:
     @property
     def needed(self) -> int:
         """How many members have to."""
-        return len(self.ballot.roll) // 2 + 1
+        return max(len(self.ballot.roll) // 2 + 1, self.floor)
 
     def get_vote(self, choice: Any) -> str:
         """Return the vote here that stands for an answer to the original question."""

@@ -23,8 +23,8 @@ from node.views.queries.federation.advised_choice import Advice, compute_advice,
 from node.views.queries.federation.councils_above import find_item_above
 from node.views.queries.federation.delegate_votes import list_delegate_votes
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
-from node.views.queries.federation.member_answers import map_member_answers
-from node.views.queries.federation.passed_questions import find_passed_question
+from node.views.queries.federation.member_answers import map_answers_to, map_member_answers
+from node.views.queries.federation.passed_questions import PassedQuestion, find_passed_question
 from node.views.queries.federation.seat_votes import SeatVotes
 from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.views.schemas.answer_totals import AnswerTotals, OptionTotal
@@ -40,10 +40,39 @@ def get_answer_totals(service: CouncilSource, council: Council, id: bytes) -> An
     """Return the totals for the ballot `id` above a council. Raise `Refused` if it is not for them, or has none."""
     item = find_item_above(service, council, id)
     if item is None or (ballot := item.council.box.ballots.get(id)) is None:
+        if (passed := find_passed_question(service, council, id)) is not None and passed.has_vote:
+            return build_passed_totals(passed)
         raise Refused("unknown-ballot", "No federation of this council has such a ballot on this node.")
     if (totals := build_answer_totals(service, council, ballot)) is None:
         raise Refused("no-totals", "There are no totals for approvals of a decision, lots, pledges or hidden votes.")
     return totals
+
+
+def build_passed_totals(passed: PassedQuestion) -> AnswerTotals:
+    """Total a council's answers to a vote that tellers pass down, which need not be here. Its delegate is left out."""
+    service = passed.service
+    home = passed.home
+    is_consent = not {"agree", "disagree", "block"}.isdisjoint(passed.choices)
+    question = BallotQuestion("consent/1" if is_consent else "majority-simple/1")
+    answers = passed.map_answers() if passed.is_by_vote else map_answers_to(service, home, passed.id, passed.end)
+    choices = [one for one in answers.values() if one in passed.choices]
+    advice = compute_advice(question, choices, passed.id)
+    totals = _build_totals(home, question, len(choices), advice)
+    totals = replace(totals, bound=read_whole_answer(passed.instruction) is not None)
+    return replace(totals, summary=describe_totals(totals, question, PeopleNames(service, home).language))
+
+
+def _build_totals(council: Council, question: BallotQuestion, answered: int, advice: Advice) -> AnswerTotals:
+    options = map(OptionTotal, get_rule(question).answers or question.options, advice.totals)
+    return AnswerTotals(
+        answered=answered,
+        measure=advice.measure,
+        options=sorted(options, key=lambda one: -one.total),
+        choice=advice.choice,
+        words=None if advice.choice is None else format_choice(question, advice.choice),
+        tied=advice.is_tied,
+        of_delegates=bool(council.head.seats),
+    )
 
 
 def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot) -> AnswerTotals | None:
@@ -69,23 +98,15 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
 
     answers = map_answers(end)
     answered, advice = _add_up(question, ballot, answers)
-    options = map(OptionTotal, get_rule(question).answers or question.options, advice.totals)
     is_bound, holder, cast = _find_vote(service, council, ballot)
     if passed is not None and not passed.is_by_vote and passed.has_vote:
         is_bound = read_whole_answer(passed.instruction) is not None
+        holder = passed.middle
+        cast = _find_tier_answer(passed, council)
     if tier is not None and tier.middle is not council:
         holder = tier.middle
         cast = _find_tier_answer(tier, council)
-    totals = AnswerTotals(
-        answered=answered,
-        measure=advice.measure,
-        options=sorted(options, key=lambda one: -one.total),
-        choice=advice.choice,
-        words=None if advice.choice is None else format_choice(question, advice.choice),
-        tied=advice.is_tied,
-        bound=is_bound,
-        of_delegates=bool(council.head.seats),
-    )
+    totals = replace(_build_totals(council, question, answered, advice), bound=is_bound)
     if cast is not None and (delegate := list_seat_delegates(holder, Membership(cast.voter)).get(cast.device)):
         before = map_answers(min(cast.time, end))
         # A middle tier's ballots only give each delegate's last answer, so the advice before a change is unknown.
@@ -121,7 +142,7 @@ def _find_vote(service: CouncilSource, council: Council, ballot: Ballot) -> tupl
     return is_bound, top, vote.own if is_bound else vote.counted
 
 
-def _find_tier_answer(tier: TierQuestion, commune: Council) -> CastVote | None:
+def _find_tier_answer(tier: TierQuestion | PassedQuestion, commune: Council) -> CastVote | None:
     """Return the yes by which a commune's delegate freely answered in the middle tier,
     with that answer as its choice.
     """

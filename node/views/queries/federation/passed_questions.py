@@ -37,6 +37,7 @@ from node.views.queries.federation.answer_tallies import TierBallot, list_leadin
 from node.views.queries.federation.councils_above import list_paths
 from node.views.queries.federation.instructions import latest_instruction, own_instruction
 from protocol.council.council import Council
+from protocol.council.epoch.door import count_needed_signatures
 from protocol.council.voting.ballot import Ballot
 from protocol.light_client.instruction import Instruction
 
@@ -121,8 +122,13 @@ class PassedQuestion:
         return tally_tier(self.service, self.way.tiers[0])
 
     @cached_property
+    def leading(self) -> list[TierBallot]:
+        """The best supported ballot on each answer."""
+        return list_leading(self.ballots)
+
+    @cached_property
     def running(self) -> list[TierBallot]:
-        """Those that take votes."""
+        """The ballots that take votes."""
         return [one for one in self.ballots if one.standing.takes_votes]
 
     @property
@@ -184,7 +190,7 @@ class PassedQuestion:
 
     def map_answers(self, until: int | None = None) -> dict[bytes, Any]:
         """Map the middle tier's members to their answers. until: as for `map_tier_answers`."""
-        return map_tier_answers(list_leading(self.ballots), until)
+        return map_tier_answers(self.leading, until)
 
     def check_answer(self, choice: object) -> None:
         """Raise `Refused` unless `home` can give this answer now."""
@@ -204,7 +210,9 @@ def tally_tier(service: CouncilSource, tier: PassingTier) -> list[TierBallot]:
         effect = read_tellers_answer(ballot)
         assert effect is not None
         votes = map_tier_votes(tier.council, ballot)
-        found.append(TierBallot(ballot, effect.split[0][2], votes, find_standing(service, tier.council, ballot)))
+        standing = find_standing(service, tier.council, ballot)
+        floor = count_needed_signatures(tier.council.head, effect)
+        found.append(TierBallot(ballot, effect.split[0][2], votes, standing, floor))
     return sorted(found, key=lambda one: (-len(one.supporters), one.ballot.id))
 
 

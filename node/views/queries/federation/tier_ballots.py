@@ -30,6 +30,7 @@ from node.views.queries.federation.instructions import list_proposed_instruction
 from node.views.queries.federation.passed_questions import is_left_to_tellers
 from node.views.queries.federation.seats import find_seat
 from protocol.council.council import Council
+from protocol.council.epoch.door import count_needed_signatures
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
@@ -165,7 +166,8 @@ class TierQuestion:
     def opened(self) -> list[TierBallot]:
         """All helper ballots, the best supported first."""
         helpers = (one for one in self.instructing if one.is_helper)
-        found = [TierBallot(one.ballot, one.choices[0], one.votes, one.standing) for one in helpers]
+        floor = count_needed_signatures(self.middle.head, Instruct(self.origin.id, self.above.id, []))
+        found = [TierBallot(one.ballot, one.choices[0], one.votes, one.standing, floor) for one in helpers]
         return sorted(found, key=lambda one: (-len(one.supporters), one.ballot.id))
 
     @cached_property

@@ -29,15 +29,22 @@ class TotalsView(NamedTuple):
 def build_totals_view(visit: Visit, council: Council, ballot: Ballot) -> TotalsView | None:
     """Return the totals of a council that the reader belongs to or represents. None unless they are advice."""
     totals = build_answer_totals(visit.service, council, ballot)
+    if totals is None:
+        return None
+    tier = find_tier_question(visit.service, council, ballot.id)
+    return view_totals(visit, totals, visit.names.council(ballot.council), is_voted_on=bool(tier and tier.ballots))
+
+
+def view_totals(visit: Visit, totals: AnswerTotals, origin: str, *, is_voted_on: bool) -> TotalsView | None:
+    """Return the chart for these totals. None unless they are advice."""
     language = visit.names.language
-    if totals is None or not totals.summary:
+    if not totals.summary:
         return None
     is_people = totals.measure in ("answers", "first places")
     whole = totals.answered if is_people else max(1, *(one.total for one in totals.options))
     rows = [(translate_choice(one.name, language), one.total, 100 * one.total // whole) for one in totals.options]
-    tier = find_tier_question(visit.service, council, ballot.id)
     caption = language.gettext(MEASURE_LABELS[totals.measure])
-    return TotalsView(totals, caption, rows, bool(tier and tier.ballots), visit.names.council(ballot.council))
+    return TotalsView(totals, caption, rows, is_voted_on, origin)
 
 
 def build_delegate_totals(visit: Visit, ballot: Ballot) -> TotalsView | None:

@@ -4,9 +4,12 @@ from typing import NamedTuple
 
 from node.formats.texts.text_diff import MAX_TEXT_LENGTH
 from node.views.messages.federation.passed_progress import label_answer
+from node.views.queries.federation.answer_totals import build_passed_totals
 from node.views.queries.federation.member_answers import map_answers_to
-from node.views.queries.federation.passed_questions import PassedQuestion
+from node.views.queries.federation.passed_questions import PassedQuestion, find_passed_question
 from node.web.components.ballots.ballot_form import BallotForm
+from node.web.components.federation.answer_totals import TotalsView, view_totals
+from node.web.delegate_roles import find_represented_council
 from node.web.visits import Visit
 from protocol.ids import format_operation_id
 
@@ -17,6 +20,8 @@ class PassedView(NamedTuple):
     ballots: the ids of the tellers' ballots, separated by spaces, from which the phone checks what it signs.
     own: the reader's answer in words, if she has given one.
     is_bound: whether she is a delegate whose commune has answered.
+    advice: for a delegate, the answers in the council that she represents, while they do not bind her.
+    commune: the name of that council.
     """
 
     ballots: str
@@ -25,6 +30,8 @@ class PassedView(NamedTuple):
     own: str | None
     is_delegate: bool
     is_bound: bool
+    advice: TotalsView | None
+    commune: str
 
 
 def build_passed_view(visit: Visit, question: PassedQuestion) -> PassedView:
@@ -37,7 +44,12 @@ def build_passed_view(visit: Visit, question: PassedQuestion) -> PassedView:
     choice = answers.get(visit.me)
     own = choice if choice in question.choices else None
     can_agree = question.words is not None and len(question.words.text) <= MAX_TEXT_LENGTH
-    form = BallotForm("answer", [], last=False, points=0, answer=own, nothing=False, can_agree=can_agree)
+    below = find_represented_council(visit) if question.is_by_vote else None
+    advice = None if below is None else _build_advice(below, question.id)
+    filled = own
+    if own is None and advice is not None:
+        filled = advice.totals.choice
+    form = BallotForm("answer", [], last=False, points=0, answer=filled, nothing=False, can_agree=can_agree)
     return PassedView(
         ballots=" ".join(format_operation_id(one.ballot.id) for one in question.running),
         form=form.with_key_check(question.key_check),
@@ -45,4 +57,13 @@ def build_passed_view(visit: Visit, question: PassedQuestion) -> PassedView:
         own=None if own is None else label_answer(own, language),
         is_delegate=question.is_by_vote,
         is_bound=question.is_by_vote and question.is_bound(visit.me),
+        advice=advice,
+        commune="" if below is None else visit.names.council(below.council.id),
     )
+
+
+def _build_advice(below: Visit, id: bytes) -> TotalsView | None:
+    question = find_passed_question(below.service, below.council, id)
+    if question is None or not question.has_vote:
+        return None
+    return view_totals(below, build_passed_totals(question), question.asker, is_voted_on=True)
