@@ -258,7 +258,7 @@ class Tier(Valley):
         """Fetch, carry, report and sign all that is due. Return whether anything has changed since the last call."""
         await self._fetch()
         for child, seat in zip(self.communes, self.seats, strict=True):
-            if child.council.head.number > self.council.head.seats[seat].number:
+            if seat in self.council.head.seats and child.council.head.number > self.council.head.seats[seat].number:
                 self.world.clock = self.clock()
                 carry_all(self.world, child, seat)
         self._note_arrivals()

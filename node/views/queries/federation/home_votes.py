@@ -6,6 +6,7 @@ from node.engine.councils.foreign_subjects import find_asking_council
 from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.federation.answer_title import compute_answer_deadline
+from node.views.messages.federation.passed_words import find_passing_tier
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing, takes_votes
 from node.views.queries.federation.answer_ballots import list_answer_ballots
@@ -86,12 +87,21 @@ def _find_overrun(service: CouncilSource, terms: OpenBallot, deadline: int) -> _
     effect = read_effect(terms.effect)
     if not isinstance(effect, Instruct) or terms.endorses is not None:
         return None
-    asker = find_asking_council(service.councils, effect.parent, effect.ballot)
-    if asker is None or (above := asker.box.ballots.get(effect.ballot)) is None:
+    if (above := _find_counting_ballot(service, effect)) is None:
         return None
+    asker = service.councils[above.council]
     standing = find_standing(service, asker, above)
     is_direct = asker.id == effect.parent
     end = standing.end if is_direct else min(standing.end, compute_answer_deadline(above))
     if standing.takes_votes and service.earliest_clock() < end:
         return None if deadline < end else _Overrun("running", effect.parent, end)
     return _Overrun("may continue" if is_direct and standing.may_continue else "over", effect.parent, end)
+
+
+def _find_counting_ballot(service: CouncilSource, effect: Instruct) -> Ballot | None:
+    """Return the parent's last ballot on a vote that its tellers pass down, or else the vote itself if it is here."""
+    parent = service.councils.get(effect.parent)
+    if parent is not None and (tier := find_passing_tier(parent, effect.ballot)) is not None:
+        return max(tier.ballots, key=lambda one: one.current.deadline)
+    asker = find_asking_council(service.councils, effect.parent, effect.ballot)
+    return None if asker is None else asker.box.ballots.get(effect.ballot)

@@ -3,16 +3,32 @@
 from node.engine.councils.relayed_words import find_instructed_ballot
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.failure_reasons import VOTE_ABOVE_ENDED
+from node.views.messages.federation.passed_words import follow_question
 from node.views.messages.federation.referrals import Referral
 from node.views.queries.ballots.voting_time import has_stopped
 from protocol.council.council import Council
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
 
 
 def find_vote_end(service: CouncilSource, effect: object) -> int | None:
-    """Return when the vote that an instruction answers ends (ms), or 0 if it has stopped. None for other effects."""
-    if (above := find_instructed_ballot(service.councils, effect)) is None:
+    """Return when the vote that an instruction answers ends (ms), or 0 if it has stopped. None for other effects.
+
+    A vote that tellers pass down ends, for those below, with the first tier above them that takes no more answers.
+    """
+    if (above := find_instructed_ballot(service.councils, effect)) is not None:
+        return _get_end(above)
+    if not isinstance(effect, Instruct) or effect.parent not in service.councils:
         return None
-    return 0 if has_stopped(above) else above.current.deadline
+    way = follow_question(service.councils, service.councils[effect.parent], effect.ballot)
+    ends = [max(map(_get_end, tier.ballots)) for tier in way.tiers]
+    if way.origin is not None:
+        ends.append(_get_end(way.origin.box.ballots[effect.ballot]))
+    return min(ends, default=None)
+
+
+def _get_end(ballot: Ballot) -> int:
+    return 0 if has_stopped(ballot) else ballot.current.deadline
 
 
 def comes_too_late(service: CouncilSource, effect: object) -> bool:

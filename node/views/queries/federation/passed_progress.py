@@ -75,7 +75,9 @@ def _build_standing(question: PassedQuestion, tier: PassingTier, ours: str | Non
         return TierStanding(name, "answered", told)
     ballots = tally_tier(question.service, tier)
     best = ballots[0]
-    if all(one.ballot.certified for one in ballots) and len(best.supporters) < best.needed:
+    # A majority can still lapse, as when one of its councils has left.
+    may_win = len(best.supporters) >= best.needed and best.ballot.id not in council.head.decided
+    if all(one.ballot.certified for one in ballots) and not may_win:
         return TierStanding(name, "no answer")
     if not any(one.standing.takes_votes for one in ballots):
         return TierStanding(name, "counting")

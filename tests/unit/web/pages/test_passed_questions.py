@@ -5,13 +5,18 @@ import pytest
 from node.engine.councils.passed_questions import ANSWER_MARGIN_MS, TIER_RULE, TIER_TITLE
 from node.engine.councils.visitor_view import VisitorView
 from node.views.pending.inbox import list_inbox_items
+from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.asked import build_report, fetch_asked, fetch_asked_lines
 from node.views.queries.federation.federation_warnings import build_federation_margins
+from node.views.queries.federation.home_votes import find_end_above
 from node.views.queries.federation.report_exchange import ReportExchange, write_report
+from protocol.council.operations.ballots import OpenBallot
 from protocol.ids import format_operation_id
+from protocol.tellers.ballot_question import BallotQuestion
 from tests.support.councils.small_councils import attachment
 from tests.support.federations.answering_towers import FERRY, TEXT, AnsweringTower
 from tests.support.federations.delegate_federations import read_part
+from tests.support.federations.towers import set_clocks
 from tests.support.pages.tier_pages import deliver, get_path, list_forms, open_hall
 from tests.unit.web.pages.test_asked import address
 from tests.vectors.council_histories import run_tellers
@@ -213,3 +218,46 @@ async def test_members_are_told_of_a_tier_that_their_answer_does_not_bind(tmp_pa
             assert words in read_part(await hall.page(who, path))
         (margin,) = build_federation_margins(hall.hall.local, hall.node.service.councils[tower.home.id])
         assert margin.advice_only.startswith(words)
+
+
+def give_advice(tower, choice):
+    """Let one member answer, which is too few to decide."""
+    effect = {"kind": "instruct", "parent": tower.tiers[1].id, "ballot": tower.vote, "split": [[1, 1, choice]]}
+    tower.home.world.move(tower.home.people[1], effect)
+
+
+@pytest.mark.parametrize("logs", [2, 3])
+async def test_answers_below_a_majority_advise_the_delegate_and_fill_in_her_form(tmp_path, logs):
+    tower = await build_asking(tmp_path, 3)
+    district, delegate = tower.tiers[1], tower.home.people[0]
+    give_advice(tower, "no")
+    async with open_hall(tmp_path / "hall", tower.tiers[:logs]) as hall:
+        page = await hall.page(delegate, get_path(district) + address(tower.vote))
+        assert read_part(page).index("One of us answered. Our advice: No.") < read_part(page).index("How should we")
+        assert 'value="no" required checked' in page
+        service = hall.node.service
+        assert get_answer_totals(service, service.councils[tower.home.id], tower.vote).choice == "no"
+
+
+async def test_a_member_hears_that_her_delegate_answered_against_the_advice(tmp_path):
+    tower = await build_asking(tmp_path, 3)
+    district, delegate = tower.tiers[1], tower.home.people[0]
+    give_advice(tower, "no")
+    district.world.clock = set_clocks(tower.tiers) + 60_000
+    for ballot in tower.list_ballots(1):
+        vote = "yes" if ballot.body.effect["split"][0][2] == "yes" else "no"
+        body = {"ballot": ballot.id, "revision": 0, "choice": vote}
+        district.world.say(delegate, "ballot.cast", body, (ballot.id,), device=5)
+    who, _ = get_member(tower)
+    async with open_hall(tmp_path / "hall", tower.tiers) as hall:
+        assert "did not follow our advice" in read_part(await hall.page(who))
+
+
+@pytest.mark.parametrize("logs", [2, 4])
+async def test_a_commune_is_warned_of_an_own_vote_that_ends_after_its_federations(tmp_path, logs):
+    tower = await build_asking(tmp_path, 4)
+    effect = {"kind": "instruct", "parent": tower.tiers[1].id, "ballot": tower.vote, "split": [[1, 1, "no"]]}
+    end = tower.list_ballots(1)[0].body.deadline
+    terms = OpenBallot(tower.home.world.council.head.digest, BallotQuestion(TIER_RULE), 0, end, effect=effect)
+    async with open_hall(tmp_path / "hall", tower.tiers[:logs]) as hall:
+        assert [find_end_above(hall.node.service, terms, end + shift) for shift in (-1, 1)] == [None, end]
