@@ -8,7 +8,7 @@ from folkmoot import Refused
 
 from node.client.person import Person as KeyHolder
 from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import Keystore, NodeKeys
+from node.engine.home.keystore import Keystore, NodeKeys, Secrets
 from node.engine.storage.store import Store
 from node.runtime.run import read_clock
 from protocol.ids import format_operation_id
@@ -21,12 +21,15 @@ from tests.walkthroughs.terminal import Step, Terminal
 pytestmark = pytest.mark.long
 
 
-def build_laptop(folder, logs):
-    """Return the home of a member, which has the lowest `logs` logs, and the tower."""
+def build_laptop(folder, logs, *, is_delegate=False):
+    """Return the home of a member, which has the lowest `logs` logs, and the tower. A delegate is advised no."""
     tower = AnsweringTower(folder.parent, 4, start=read_clock() - 86_400_000)
     tower.open_vote()
     trio.run(tower.pass_down)
-    member = tower.home.people[1]
+    member = tower.home.people[0 if is_delegate else 1]
+    if is_delegate:
+        effect = {"kind": "instruct", "parent": tower.tiers[1].id, "ballot": tower.vote, "split": [[1, 1, "no"]]}
+        tower.home.world.move(tower.home.people[1], effect)
     listed = seed("node", tower.home.world.teller.name)
     NodeProcess(folder, NodeKeys(listed, seed("teller", "elsewhere")))
     home, seeds = Home(folder), iter([member.device_seed()])
@@ -76,3 +79,16 @@ def test_each_way_of_answering_signs_one_instruction_that_names_the_vote(tmp_pat
         assert list_answers() == ["yes"]
         with pytest.raises(Refused):
             program.instruct(vote, "block")
+
+
+def test_a_delegate_is_shown_her_communes_advice_and_answers_by_her_votes(tmp_path, monkeypatch):
+    folder = tmp_path / "laptop"
+    home, tower = build_laptop(folder, 2, is_delegate=True)
+    # The tower's mandate names a key that was not derived from her words.
+    monkeypatch.setattr(Secrets, "delegate_seed", lambda *_: tower.home.people[0].device_seed(5))
+    district = format_operation_id(tower.tiers[1].id)
+    with run_in_thread(folder):
+        result = home.sign("mandate", "instruct", "--vote", "ferry", "no", "-c", district)
+        assert "One of us answered. Our advice: No." in result.err
+        item = home.client().get(f"/v1/councils/{district}/asked/{format_operation_id(tower.vote)}", dict)
+        assert item["passed"]["tiers"][0]["choice"] == "no"
