@@ -129,11 +129,7 @@ class Tier(Valley):
         """Seat new communes, and then these tiers. old_question: the id of a vote that all communes once answered."""
         world = self.world
         for number in range(communes):
-            name = f"{self.name} commune {number}"
-            charter = small_charter(name, durations={"notice": 0, "discussion": 0})
-            commune = QuorumWorld(Person(name), charter, (Teller(name),))
-            commune.move(commune.founder, {"kind": "join", "parent": self.id})
-            decide(commune, [commune.founder], build_mandate(commune, world, commune.founder))
+            commune = self._found_commune(number)
             if old_question is not None:
                 decide(commune, [commune.founder], build_instruction(self, old_question, "yes"))
             self.communes.append(commune)
@@ -150,6 +146,22 @@ class Tier(Valley):
             leave(world, world.founder)
             world.epoch()
         assert len(self.council.head.seats) == len(self.communes)
+
+    def _found_commune(self, number):
+        name = f"{self.name} commune {number}"
+        charter = small_charter(name, durations={"notice": 0, "discussion": 0})
+        commune = QuorumWorld(Person(name), charter, (Teller(name),))
+        commune.move(commune.founder, {"kind": "join", "parent": self.id})
+        decide(commune, [commune.founder], build_mandate(commune, self.world, commune.founder))
+        return commune
+
+    def seat_newcomer(self):
+        """Seat one more commune. The founder has to be a member still."""
+        commune = self._found_commune(len(self.communes))
+        self.world.clock = self.clock()
+        self._seat_all([commune], range(len(self.communes)))
+        self.communes.append(commune)
+        self.delegates.append((commune.founder, DELEGATE))
 
     def _seat_all(self, children, communes):
         seats = [submit_application(self.world, self.world.founder, child) for child in children]
@@ -258,7 +270,7 @@ class Tier(Valley):
         """Fetch, carry, report and sign all that is due. Return whether anything has changed since the last call."""
         await self._fetch()
         for child, seat in zip(self.communes, self.seats, strict=True):
-            if seat in self.council.head.seats and child.council.head.number > self.council.head.seats[seat].number:
+            if child.council.head.number > self.council.head.seats[seat].number:
                 self.world.clock = self.clock()
                 carry_all(self.world, child, seat)
         self._note_arrivals()

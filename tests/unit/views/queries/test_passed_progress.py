@@ -16,15 +16,17 @@ def find_question(tier, id):
     return find_passed_question(tier.service, tier.council, id)
 
 
-async def test_a_majority_that_lapses_is_not_shown_as_waiting_for_its_count(tmp_path, mock_clock):
-    async with run_tower(tmp_path, seat_tiers(found_tiers({}, {}))) as tower:
+async def test_a_newcomer_raises_the_majority_and_the_lapse_is_shown(tmp_path, mock_clock):
+    async with run_tower(tmp_path, seat_tiers(found_tiers({}, {}), communes=2, founder_stays=True)) as tower:
         valley = tower.tiers[0]
         id = tower.ask(LASTS)
         await tower.wait()
         for number in (0, 1):
             valley.decide_in_commune(number, build_instruction(valley, id, "no"))
         await tower.wait()
-        valley.decide_in_commune(1, {"kind": "part", "parent": valley.id})
+        valley.seat_newcomer()
+        tower.now = max(tower.now, valley.world.clock)
+        assert list_tier_standings(find_question(valley, id))[0].needed == 3
         await tower.wait(LASTS - MARGIN + HOUR)
         assert valley.find_answer(id) is None
         assert list_tier_standings(find_question(valley, id))[0].state == "no answer"
