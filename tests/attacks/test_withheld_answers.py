@@ -88,6 +88,20 @@ def test_one_delegate_cannot_make_motions_expire_by_repeating_the_vote():
     assert valley.council.head.offices
 
 
+def test_questions_that_get_no_answer_make_no_motion_expire():
+    vote = Vote(communes=3, durations={"notice": 0, "motion_epochs": 2})
+    valley = vote.valley
+    vote.answer("yes", [0])
+    motion = valley.move({"kind": "office", "office": "treasurer", "members": [valley.seats[0]]}, [0])
+    for choice in ("yes", "no", "abstain"):
+        ballot = valley.open(vote.now + HOUR, effect=valley.instruction(vote.question, choice))
+        valley.wait(2 * HOUR)
+        assert valley.council.box.ballots[ballot].certified
+    valley.world.assent(valley.communes[1].founder, motion, device=DELEGATE)
+    valley.wait()
+    assert valley.council.head.offices
+
+
 def test_a_teller_opens_no_other_ballot():
     vote = Vote(communes=2)
     valley = vote.valley

@@ -35,11 +35,11 @@ class AnsweringTower:
         for tier in self.tiers[1:]:
             tier.bring(0)
 
-    def open_vote(self, days=9, rule="majority-simple/1", needs=(), **more):
+    def open_vote(self, days=9, rule="majority-simple/1", needs=(), text=TEXT, **more):
         world = self.top.world
         terms = {"epoch": world.council.head.digest, "question": {"rule": rule}, "title": 0, "text": 1, **more}
         terms["deadline"] = set_clocks(self.tiers) + days * DAY
-        self.vote = world.say(world.founder, "ballot.open", terms, needs, texts=(FERRY, TEXT))
+        self.vote = world.say(world.founder, "ballot.open", terms, needs, texts=(FERRY, text))
         run_tellers(world, self.top.tellers, 0, "teller.accept")
 
     def list_ballots(self, place):

@@ -15,6 +15,7 @@ from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
 COPY_NOTE: Final = gettext_noop("This is a copy that was passed on. Our computer cannot compare it with the original.")
+INCOMPLETE_NOTE: Final = gettext_noop("Part of the wording is missing here. Ask your delegate for the whole text.")
 MISSING_NOTE: Final = gettext_noop("You cannot say yes, because the wording has not arrived yet, or was deleted.")
 
 

@@ -16,7 +16,13 @@ from node.formats.documents.instruction_text import describe_instruction
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.federation.answer_force import describe_answer_force
 from node.views.messages.federation.passed_words import read_whole_answer
-from node.views.messages.federation.relay_notes import COPY_NOTE, MISSING_NOTE, RelayNotes, build_relay_notes
+from node.views.messages.federation.relay_notes import (
+    COPY_NOTE,
+    INCOMPLETE_NOTE,
+    MISSING_NOTE,
+    RelayNotes,
+    build_relay_notes,
+)
 from node.views.messages.federation.waiting_details import describe_asked_effect
 from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet
 from node.views.messages.people import PeopleNames
@@ -170,7 +176,11 @@ async def _build_passed(question: PassedQuestion) -> AskedItem:
     item = await _build_answer(service, question.home, question.id)
     if item is None or item.id != line.id:
         item = _build_bare(line, on=line.id)
-    is_copy = words is not None and question.original is None
+    cautions = []
+    if words is not None and question.original is None:
+        cautions.append(language.gettext(COPY_NOTE))
+    if words is not None and words.is_incomplete:
+        cautions.append(language.gettext(INCOMPLETE_NOTE))
     return replace(
         item,
         title=line.title or item.title,
@@ -180,7 +190,7 @@ async def _build_passed(question: PassedQuestion) -> AskedItem:
         asks=question.has_vote,
         instruction=read_whole_answer(question.instruction),
         origin=question.asker,
-        caution=language.gettext(COPY_NOTE) if is_copy else None,
+        caution=" ".join(cautions) or None,
         missing=language.gettext(MISSING_NOTE) if words is None else None,
         passed=build_passed_vote(question, has_result=False),
     )

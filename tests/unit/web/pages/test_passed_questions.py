@@ -261,3 +261,12 @@ async def test_a_commune_is_warned_of_an_own_vote_that_ends_after_its_federation
     terms = OpenBallot(tower.home.world.council.head.digest, BallotQuestion(TIER_RULE), 0, end, effect=effect)
     async with open_hall(tmp_path / "hall", tower.tiers[:logs]) as hall:
         assert [find_end_above(hall.node.service, terms, end + shift) for shift in (-1, 1)] == [None, end]
+
+
+@pytest.mark.parametrize("logs", [2, 3])
+async def test_members_are_told_if_their_copy_of_a_long_text_was_cut(tmp_path, logs):
+    tower = await build_asking(tmp_path, 3, text="A long story. " * 3000 + "The end.")
+    who, _ = get_member(tower)
+    async with open_hall(tmp_path / "hall", tower.tiers[:logs]) as hall:
+        words = read_part(await hall.page(who, address(tower.vote)))
+    assert ("Part of the wording is missing" in words, "The end." in words) == (logs == 2, logs == 3)
