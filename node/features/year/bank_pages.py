@@ -201,7 +201,10 @@ def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
         ],
         warnings=words.describe_place(comparison, language),
         opening=comparison.opening,
-        told=words.describe_statement(comparison, language, format_day),
+        told=[
+            *words.describe_statement(comparison, language, format_day),
+            *words.describe_missing_opening(comparison, language),
+        ],
         day=today(reader.now, language.zone).isoformat(),
         twice=[_build_duplicate(visit, entry) for entries in comparison.twice for entry in entries[1:]],
         homes=[

@@ -54,6 +54,21 @@ async def test_a_duplicate_entry_counts_once_after_the_correction(tmp_path: Path
 
 
 @pytest.mark.trio
+async def test_the_page_says_that_an_account_has_no_opening_balance(tmp_path: Path) -> None:
+    world = World(named=True)
+    async with open_pages(tmp_path / "hall", world) as house:
+
+        async def is_told() -> bool:
+            await house.hears()
+            _, preview = await house.press(ADA, "/year/bank", encode([MAY, "EUR", "bank"]))
+            return any("no opening balance" in sentence for sentence in preview["told"])
+
+        assert await is_told()
+        write_entry(world, ADA, (("place", "bank"), -5000), (None, 5000), unit="EUR", heading="count", day="2027-05-03")
+        assert not await is_told()
+
+
+@pytest.mark.trio
 async def test_dollar_sign_is_read_as_the_currency_of_the_accounts(tmp_path: Path) -> None:
     world = World(named=True)
     june = b"Date,Description,Amount,Balance\n13/06/2026,Insurance,-$30.00,$970.00\n14/06/2026,Novak,$50.00,$1020.00\n"
