@@ -1,12 +1,12 @@
 """Find the currency that a council or a member usually uses."""
 
 from collections import Counter
-from itertools import chain
-from typing import Final
+from typing import Final, NamedTuple
 
-from node.features.accounts.corrected_entries_queries import cached_by_standing_entry
-from node.features.accounts.derived_values import cached_sum
+from node.features.accounts.corrected_entries_queries import cached_by_standing_entry, is_in_transit
+from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from protocol.council.accounting.accounts import PLACE_ACCOUNT
+from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
@@ -16,48 +16,64 @@ _MIN_ENTRIES: Final = 3
 """The number of accounting entries that a member must have written before their own usual currency counts."""
 
 
+class _Use(NamedTuple):
+    """Who used a currency in an accounting entry, and for which places where money is kept."""
+
+    unit: str
+    author: bytes
+    places: tuple[bytes, ...]
+
+
 def find_usual_currency(council: Council, me: bytes | None = None, place: bytes | None = None) -> str | None:
     """Return the currency to assume where none is given, or None if there are no accounting entries yet.
 
     It is the currency that the member uses most, so that one bill on a holiday does not change it. Members with few
-    entries get the currency that is most common in all entries. Entries that were undone are ignored.
+    entries get the currency that is most common in all entries. Entries that were undone are ignored. So are other
+    members' entries that have changed no balance yet, unless the accounts have nothing else.
 
     me: the member's membership; None to count the entries of all members.
     place: a place where money is kept, such as the bank. If it has any entries, only those count.
     """
-    at_place = None if place is None else _count_currencies(_count_by_place(council), place)
-    own = _count_currencies(_count_by_author(council), me)
-    counts = at_place or (own if own.total() >= _MIN_ENTRIES else _count_currencies(_count_by_author(council)))
-    return max(counts, key=counts.__getitem__) if counts else None
+    uses = Counter[_Use]()
+    unconfirmed = Counter[_Use]()
+    for (use, is_waiting), count in _count_uses(council).items():
+        if is_waiting and use.author != me:
+            unconfirmed[use] += count
+        else:
+            uses[use] += count
+    units = _count_currencies(uses or unconfirmed, me, place)
+    return max(units, key=units.__getitem__, default=None)
 
 
-def _count_currencies(counts: Counter[tuple[bytes, str]], owner: bytes | None = None) -> Counter[str]:
-    """Return the number of accounting entries in each currency.
-
-    counts: (author or place, currency) -> number of entries.
-    owner: the author or place to count, or None for all.
-    """
-    units = Counter[str]()
-    for (name, unit), count in counts.items():
-        if owner in (None, name):
-            units[unit] += count
-    return units
+def _count_currencies(uses: Counter[_Use], me: bytes | None, place: bytes | None) -> Counter[str]:
+    """Return the number of entries in each currency: those at the place, or else the member's own, or else all."""
+    at_place = Counter[str]()
+    own = Counter[str]()
+    everyone = Counter[str]()
+    for use, count in uses.items():
+        everyone[use.unit] += count
+        if use.author == me:
+            own[use.unit] += count
+        if place in use.places:
+            at_place[use.unit] += count
+    return at_place or (own if own.total() >= _MIN_ENTRIES else everyone)
 
 
 @cached_by_standing_entry
-def _find_entry_currency(entry: SignedEntry[Entry]) -> tuple[bytes, str] | None:
-    return (entry.author, entry.body.unit) if is_money(entry.body.unit) else None
+def _find_use(entry: SignedEntry[Entry]) -> tuple[bytes, _Use] | None:
+    if not is_money(entry.body.unit):
+        return None
+    places = tuple(name for kind, name, _ in entry.body.lines if kind == PLACE_ACCOUNT)
+    return entry.id, _Use(entry.body.unit, entry.author, places)
 
 
-@cached_by_standing_entry
-def _list_place_currencies(entry: SignedEntry[Entry]) -> list[tuple[bytes, str]] | None:
-    places = {name for kind, name, _ in entry.body.lines if kind == PLACE_ACCOUNT}
-    return [(name, entry.body.unit) for name in places] or None
+@cached_by_entry
+def _select_waiting(book: Book, entry: SignedEntry[Entry]) -> bytes | None:
+    return None if book.counts(entry.id) or is_in_transit(book, entry) else entry.id
 
 
-_count_by_author = cached_sum(_find_entry_currency)(Counter)
-
-
-@cached_sum(_list_place_currencies)
-def _count_by_place(per_entry: list[list[tuple[bytes, str]]]) -> Counter[tuple[bytes, str]]:
-    return Counter(chain.from_iterable(per_entry))
+@cached_sum(_find_use, _select_waiting)
+def _count_uses(uses: list[tuple[bytes, _Use]], waiting: list[bytes]) -> Counter[tuple[_Use, bool]]:
+    """Return the number of entries for each use, apart for those that have changed no balance yet (True)."""
+    waiting_ids = set(waiting)
+    return Counter((use, id in waiting_ids) for id, use in uses)

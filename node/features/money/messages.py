@@ -194,10 +194,8 @@ def describe_entry_state(answer: PartAnswer, reader: Reader) -> str:
             )
         return language.gettext("%(name)s has since said this was wrong.", name=payee_name)
     match answer.state:
-        case "back" if answer.author.membership == reader.me:
-            return language.gettext("You undid this.")
-        case "back":
-            return language.gettext("%(name)s undid this.", name=answer.author.name)
+        case "back":  # Someone other than its author may have written the correction.
+            return language.gettext("This was undone and no longer counts.")
         case "no" if is_payee:
             return language.gettext("You said this was wrong.")
         case "no":

@@ -13,7 +13,7 @@ EntryState = Literal["counts", "waits", "no", "back", "gone"]
 """The state of an entry about money that one member gave another.
 
 `counts`: it was confirmed; `waits`: the person who received the money has not confirmed it; `no`: they deny it; `back`:
-its author has undone it; `gone`: they have left, so no one can confirm it any more.
+it was withdrawn or undone; `gone`: they have left, so no one can confirm it any more.
 """
 
 
@@ -40,8 +40,8 @@ class PartAnswer(Answer, frozen=True, omit_defaults=True):
     paid: int | None
     """The full amount of the bill of which the entry is a share. Null if there is none."""
     state: EntryState
-    """`waits`: the person who received the money has not confirmed it; `no`: they deny it; `back`: its author has
-    undone it; `gone`: they have left, so no one can confirm it any more.
+    """`waits`: the person who received the money has not confirmed it; `no`: they deny it; `back`: it was withdrawn
+    or undone; `gone`: they have left, so no one can confirm it any more.
     """
     late_no: bool
     """True if the person who received the money denied it after confirming it. It still counts."""

@@ -234,7 +234,7 @@ async def test_a_mistaken_payment_is_undone_with_the_payers_agreement(house: Pag
     await house.hears()
     page = plain_page_text(await house.page(ADA, "/money"))
     assert "You owe no one anything" in page
-    assert "You undid this." in page
+    assert "This was undone and no longer counts." in page
 
 
 async def test_departed_members_are_not_waited_for(house: PageClient) -> None:

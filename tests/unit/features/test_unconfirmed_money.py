@@ -2,6 +2,7 @@
 
 import pytest
 
+from node.features.accounts.currency_queries import find_usual_currency
 from node.features.money.debts_queries import list_settlement_payments
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership, remove
@@ -81,3 +82,38 @@ async def test_undo_confirms_a_waiting_reversal_unless_another_one_counts(house:
 
 async def test_the_file_chooser_offers_ofx_and_qif(house: PageClient) -> None:
     assert ".ofx,.qfx,.qif" in await house.page(ADA, "/year/bank")
+
+
+async def test_only_its_author_is_offered_the_currency_of_an_unconfirmed_entry(house: PageClient) -> None:
+    world = house.world
+    record_payment(house, ADA, BEN, ADA, 500)
+    claims = [record_payment(house, CYD, CYD, DOV, 100, unit="CHF") for _ in range(3)]
+    write_entry(world, CYD, (("place", "till"), -700), (CYD, 700), unit="CHF")
+    for place in (None, b"till"):
+        offered = [find_usual_currency(world.council, membership(world, who), place) for who in (BEN, CYD)]
+        assert offered == ["EUR", "CHF"]
+        assert find_usual_currency(world.council, place=place) == "EUR"
+    confirm_entries(world, DOV, *claims)
+    assert find_usual_currency(world.council, membership(world, BEN)) == "CHF"
+
+
+async def test_the_first_entry_gives_the_currency_before_it_is_confirmed(house: PageClient) -> None:
+    record_payment(house, CYD, CYD, DOV, 100, unit="CHF")
+    assert find_usual_currency(house.world.council, membership(house.world, BEN)) == "CHF"
+
+
+async def test_a_payment_on_its_way_gives_the_currency_of_its_bank_account(house: PageClient) -> None:
+    """Otherwise a file that names no currency would be read in another one the next time, and be recorded again."""
+    record_payment(house, ADA, BEN, ADA, 500)
+    write_entry(house.world, ADA, (("place", "bank"), 900), (BEN, -900), unit="CHF")
+    assert find_usual_currency(house.world.council, place=b"bank") == "CHF"
+
+
+async def test_an_entry_that_another_member_undid_does_not_name_its_author(house: PageClient) -> None:
+    payment = record_payment(house, ADA, BEN, ADA, 1500)
+    record_payment(house, BEN, ADA, BEN, 1500, on=payment)
+    await house.hears()
+    for reader in (ADA, BEN):
+        page = plain_page_text(await house.page(reader, "/money"))
+        assert "This was undone and no longer counts." in page
+        assert "undid this" not in page
