@@ -10,8 +10,6 @@ from protocol.ids import parse_operation_id
 if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
 
-__all__ = ["build_passed_answer", "fetch_passed_item", "fetch_passed_lines"]
-
 
 def fetch_passed_lines(client: Client, council: str, query: str | None = None) -> list[AskedLine]:
     """List the votes that tellers are passing on to a council. query: part of a title, or the start of an id."""
