@@ -61,6 +61,14 @@ def test_a_refund_by_transfer_counts_once(tmp_path: Path, browser: Browser, warm
         press_button(page, "Record it")
         expect(page.get_by_text("both the bank and our accounts show -€12.50.")).to_be_visible()
 
+        preview_file(
+            page,
+            "Date,Own account,Name,Amount,Original amount\n2025-05-02,700111,Hosting,-18.40,20.00 USD\n"
+            "14-May-5,700111,Waterworks,-31.25,\n2025-05-19,700222,Maria Novak,50.00,\n",
+        )
+        for notice in ("count as one here: 700111, 700222", "Line 3 is left out", "USD was taken from another column"):
+            expect(page.get_by_text(notice)).to_be_visible()
+
         page.get_by_text("Several accounts, or another currency?").click()
         page.get_by_label("What do we call this account?").fill("bnak")
         preview(page, lines[:1], -1250)

@@ -202,6 +202,7 @@ def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
         warnings=words.describe_place(comparison, language),
         opening=comparison.opening,
         told=[
+            *words.describe_notices(comparison, language),
             *words.describe_statement(comparison, language, format_day),
             *words.describe_missing_opening(comparison, language),
         ],

@@ -19,7 +19,7 @@ ANOTHER: Final = "another"
 _SHORT_MARK: Final = slice(8)
 
 
-def check_place(statement: BankAnswer, *, is_named: bool, write: bool, can_ask: bool) -> None:
+def check_place(statement: BankAnswer, *, is_named: bool, write: bool, is_script: bool) -> None:
     """Warn before a file starts a further bank account. Raise `Refused` if recording it looks like a slip.
 
     is_named: whether the user gave `--place`.
@@ -27,10 +27,24 @@ def check_place(statement: BankAnswer, *, is_named: bool, write: bool, can_ask: 
     warnings = [clean_text(sentence) for sentence in words.describe_place(statement, terminal_language())]
     if not warnings:
         return
-    if write and (not is_named or (statement.others and statement.resembles is not None)):
+    # A script repeats names that someone chose, such as `fund A` and `fund B`, so a similar name is no slip there.
+    is_suspect = statement.resembles is not None and not (is_script and statement.name_only)
+    if write and (not is_named or (statement.others and is_suspect)):
         advice = "Name the file's account with --place. If it really is a new account, add --new-place."
         raise Refused("bank-place", " ".join([*warnings, advice]))
-    confirm(warnings, "Is this the right account?" if can_ask else None)
+    confirm(warnings, "Is this the right account?" if write and not is_script else None)
+
+
+def check_default_place(statement: BankAnswer, place: str, *, can_ask: bool) -> None:
+    """Say which of several bank accounts a file goes to without `--place`. Raise `Refused` if the user rejects it."""
+    if not statement.banks:
+        return
+    names = clean_text(", ".join(statement.banks))
+    confirm(
+        [f"We have several bank accounts: {names}. Without --place, this file goes to '{place}'."],
+        f"Is this the account '{place}'?" if can_ask else None,
+        refusal="Nothing was recorded. Name the file's account with --place.",
+    )
 
 
 def collect_answers(

@@ -100,8 +100,10 @@ def test_older_lines_wait_for_the_balance_before_them(ana: Treasury) -> None:
     assert ana.places() == {"bank": 159200}
 
 
-@pytest.mark.parametrize(("kind", "place"), [("csv-plain", "bnak"), ("camt", "current")])
-def test_a_wrong_name_starts_no_further_account(kind: str, place: str) -> None:
+@pytest.mark.parametrize(("kind", "place"), [("csv-plain", "bnak"), ("camt", "bnak"), ("camt", "current")])
+def test_a_wrong_name_starts_no_further_account(kind: str, place: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Without a balance, the name is the only evidence. That stops a person at a terminal, but not a script."""
+    monkeypatch.setattr("node.features.year.bank_command.is_at_terminal", lambda *_, **__: kind == "csv-plain")
     desk = new_desk()
     bring(desk, "camt", JANUARY, 100000)
     bring(desk, kind, FEBRUARY, 136900, place=place)

@@ -14,7 +14,13 @@ from typing import Final
 from zipfile import ZipFile
 
 from node.formats.file_formats.accounts.bank_headings import COLUMN_HEADINGS
-from node.formats.file_formats.accounts.bank_statement import Payment, PaymentBatch, Statement, add_closing_balance
+from node.formats.file_formats.accounts.bank_statement import (
+    Payment,
+    PaymentBatch,
+    Statement,
+    add_closing_balance,
+    join_notices,
+)
 from node.formats.file_formats.accounts.cut_files import COMPARED_ROWS, check_last_row
 from node.formats.file_formats.accounts.qif import is_qif, qif_rows
 from node.formats.file_formats.accounts.unknown_tables import read_tables, split_by_delimiter
@@ -241,6 +247,7 @@ def join_statements(statements: Sequence[Statement]) -> Statement:
         any(statement.has_uncertain_encoding for statement in statements),
         balance=max(balances, key=lambda balance: balance.day, default=None),
         missing=sum(statement.missing for statement in statements),
+        notices=join_notices([statement.notices for statement in statements]),
         batches=batches,
     )
     return add_closing_balance(joined, stated) if stated else joined

@@ -14,6 +14,7 @@ from node.formats.file_formats.accounts.bank_statement import (
     StatedBalance,
     Statement,
     add_closing_balance,
+    note_accounts,
     to_smallest_unit,
 )
 from node.formats.file_formats.spreadsheets.amounts import AmountReader
@@ -52,14 +53,19 @@ def read_camt(data: bytes) -> Statement:
                 PaymentBatch(sum(payment.amount for payment in parts), range(len(payments), len(payments) + len(parts)))
             )
         payments += parts
+    notices = note_accounts(_read_account(part) for tag in ("Stmt", "Rpt", "Ntfctn") for part in root.iter(tag))
     return add_closing_balance(
-        Statement(payments, len(entries) - len(booked), batches=batches), list(_list_balances(root))
+        Statement(payments, len(entries) - len(booked), notices=notices, batches=batches), list(_list_balances(root))
     )
+
+
+def _read_account(statement: Element) -> str:
+    return _read_text(statement, "Acct/Id/IBAN") or _read_text(statement, "Acct/Id/Othr/Id")
 
 
 def _list_balances(root: Element) -> Iterator[StatedBalance]:
     for statement in (*root.iter("Stmt"), *root.iter("Rpt")):
-        account = _read_text(statement, "Acct/Id/IBAN") or _read_text(statement, "Acct/Id/Othr/Id")
+        account = _read_account(statement)
         for element in statement.iter("Bal"):
             is_closing = _IS_CLOSING_BALANCE.get(_read_text(element, "Tp/CdOrPrtry/Cd"))
             balance = _read_balance(element)

@@ -13,6 +13,7 @@ from node.formats.file_formats.accounts.bank_statement import (
     StatedBalance,
     Statement,
     add_closing_balance,
+    note_accounts,
     to_smallest_unit,
 )
 from node.formats.file_formats.accounts.cut_files import raise_cut_file, share_cents_format
@@ -81,7 +82,7 @@ def read_mt940(lines: Sequence[str], default_currency: str | None = None) -> Sta
     statement = add_closing_balance(Statement([payment for payment in payments if payment.amount]), balances)
     if statement.missing and lines[-1].startswith(":62") and not share_cents_format(lines[-1:]):
         raise_cut_file()  # The closing balance has lost digits.
-    return statement
+    return statement._replace(notices=note_accounts("".join(text.split()) for _, tag, text in fields if tag == "25"))
 
 
 def _is_cut(fields: Sequence[tuple[int, str, str]], lines: Sequence[str]) -> bool:

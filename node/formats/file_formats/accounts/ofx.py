@@ -13,6 +13,7 @@ from node.formats.file_formats.accounts.bank_statement import (
     StatedBalance,
     Statement,
     add_closing_balance,
+    note_accounts,
     to_smallest_unit,
 )
 from node.formats.file_formats.accounts.cut_files import raise_cut_file
@@ -67,8 +68,10 @@ def read_ofx(lines: Sequence[str], default_currency: str | None) -> Statement:
             payment._replace(amount=-payment.amount) if kind in _OUTGOING_TYPES else payment
             for payment, kind in zip(payments, kinds, strict=True)
         ]
+    notices = note_accounts(record.account for record in records)
     return add_closing_balance(
-        Statement(payments, sum(record.name == "STMTTRNP" for record in records)), _list_balances(records)
+        Statement(payments, sum(record.name == "STMTTRNP" for record in records), notices=notices),
+        _list_balances(records),
     )
 
 

@@ -91,6 +91,8 @@ class PaymentGrid:
     day_columns: Sequence[int]
     month_first: bool
     point: str
+    other_rows: Sequence[Row]
+    """The rows up to the headings, and the later ones that have no date."""
     blank_columns: frozenset[int]
     """Columns without any amount, such as those for incoming payments if there were none this month."""
     is_account: bool
@@ -342,6 +344,7 @@ class _GridReader:
             day_columns=day_columns,
             month_first=self._month_first,
             point=self._point,
+            other_rows=other_rows,
             blank_columns=blank_columns,
             is_account=any(f" {word} " in f" {above} " for word in ACCOUNT_WORDS),
             is_card=any(f" {card} " in all_text for card in CARD_WORDS)

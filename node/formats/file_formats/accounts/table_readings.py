@@ -58,6 +58,7 @@ class ConfirmedLayout(NamedTuple):
     pending: the number of rows without a balance.
     is_weak: whether the match may be a coincidence, or leaves some rows unexplained. The layout is then only suggested
         to the user as the first choice.
+    accounts: the cells that name the accounts or currencies, if the balances add up only for each of them apart.
     """
 
     layout: AmountLayout
@@ -66,6 +67,7 @@ class ConfirmedLayout(NamedTuple):
     closing: int
     pending: int = 0
     is_weak: bool = False
+    accounts: tuple[str, ...] = ()
 
 
 def compute_amounts(grid: PaymentGrid, layout: AmountLayout) -> list[int]:
@@ -274,10 +276,13 @@ def _prove_by_running_balance(
     rows = _list_balance_rows(grid, balance_column)
     balances = _list_closing_balances(grid.figures[balance_column], values, before)
     closing = None
-    for parts in ([rows], *_group_by_account(grid, rows)):
+    accounts: tuple[str, ...] = ()
+    for groups in ({"": rows}, *_group_by_account(grid, rows)):
+        parts = list(groups.values())
         ends = [_find_last_balance(grid, part, values, balances) for part in parts]
         if all(end is not None for end in ends):
             closing = _add_closing_balances(grid, parts, [end for end in ends if end is not None])
+            accounts = tuple(filter(None, groups))
             break
     others = [
         column for column in grid.figures if column not in (layout.amount, layout.outgoing, layout.fee, balance_column)
@@ -301,7 +306,9 @@ def _prove_by_running_balance(
     is_weak = has_few_digits or is_unsigned or is_circular or len({grid.days[row] for row in rows}) == 1
     if before and is_weak:
         return None
-    return ConfirmedLayout(layout, payment_rows, tuple(values[row] for row in payment_rows), closing, pending, is_weak)
+    return ConfirmedLayout(
+        layout, payment_rows, tuple(values[row] for row in payment_rows), closing, pending, is_weak, accounts
+    )
 
 
 def _list_closing_balances(balances: Sequence[int], amounts: Sequence[int], before: bool) -> Sequence[int]:
@@ -338,7 +345,7 @@ def _find_last_balance(
     return end if starts and closes else None
 
 
-def _group_by_account(grid: PaymentGrid, rows: Sequence[int]) -> Iterator[list[list[int]]]:
+def _group_by_account(grid: PaymentGrid, rows: Sequence[int]) -> Iterator[dict[str, list[int]]]:
     """Yield the indexes in `rows` grouped by bank account or currency, once for each column that seems to name one.
 
     Yields nothing if the table covers a single account.
@@ -352,7 +359,27 @@ def _group_by_account(grid: PaymentGrid, rows: Sequence[int]) -> Iterator[list[l
             and 1 < len(groups) <= max(2, len(rows) // 3)
             and all(map(_ACCOUNT_OR_CURRENCY.fullmatch, groups))
         ):
-            yield list(groups.values())
+            yield groups
+
+
+def list_accounts_by_balances(grid: PaymentGrid, layout: AmountLayout) -> tuple[str, ...]:
+    """Return the accounts or currencies of a table whose running balances add up for each, but not for all together.
+
+    Unlike a proof, this allows accounts whose rows alternate, or that have only one.
+    """
+    values = compute_amounts(grid, layout)
+
+    def count_beginnings(rows: Sequence[int], balances: Sequence[int]) -> int:
+        before = Counter(balances[row] - values[row] for row in rows)
+        return (before - Counter(balances[row] for row in rows)).total()
+
+    for column, balances in grid.figures.items():
+        rows = _list_balance_rows(grid, column) if grid.has_heading(column, "after") else []
+        if len(rows) > 2 and count_beginnings(rows, balances) > 1:
+            for groups in _group_by_account(grid, rows):
+                if all(count_beginnings(part, balances) <= 1 for part in groups.values()):
+                    return tuple(groups)
+    return ()
 
 
 def _add_closing_balances(grid: PaymentGrid, groups: Sequence[Sequence[int]], balances: Sequence[int]) -> int:
@@ -407,7 +434,8 @@ def _prove_by_edge_rows(grid: PaymentGrid, layout: AmountLayout) -> ConfirmedLay
     """
     values = compute_amounts(grid, layout)
     all_rows = list(range(len(values)))
-    for parts in ([all_rows], *_group_by_account(grid, all_rows)):
+    for groups in ({"": all_rows}, *_group_by_account(grid, all_rows)):
+        parts = list(groups.values())
         ends = [_split_edge_rows(grid, part, values) for part in parts]
         if all(end is not None for end in ends):
             payment_rows = sorted(index for end in ends if end is not None for index in end[0] if values[index])
@@ -421,6 +449,7 @@ def _prove_by_edge_rows(grid: PaymentGrid, layout: AmountLayout) -> ConfirmedLay
                     tuple(values[index] for index in payment_rows),
                     closing,
                     is_weak=not is_labeled,
+                    accounts=tuple(filter(None, groups)),
                 )
     return None
 

@@ -1,0 +1,62 @@
+"""Find what a treasurer has to be told about a bank's table: the accounts in it, and payments without a date."""
+
+from collections.abc import Sequence
+from typing import Final
+
+from node.formats.file_formats.accounts.bank_headings import AMBIGUOUS_TOTAL_WORDS, NON_PAYMENT_WORDS, is_balance
+from node.formats.file_formats.accounts.payment_grid import PaymentGrid, is_amount
+from node.formats.file_formats.accounts.table_readings import AmountLayout
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
+from protocol.council.units import is_money
+
+_OWN_ACCOUNT_HEADINGS: Final = parse_phrases(
+    "own account | my account | auftragskonto | iban auftragskonto | auftraggeberkonto | eigenes konto | iban bban"
+)
+"""Headings of the account that a row is from. Below `Account number` or `IBAN`, some banks name the other side."""
+_MAX_ROW_TEXT: Final = 80
+
+
+def list_own_accounts(grid: PaymentGrid, proven: Sequence[str]) -> tuple[str, ...]:
+    """Return the accounts that a table covers, as far as its headings or balances show them.
+
+    proven: the accounts or currencies that have balances of their own. Currencies are kept apart anyway.
+    """
+    cells = [cell for cell in proven if not is_money(cell)]
+    for column, heading in enumerate(grid.header):
+        if not cells and normalize_words(heading) in _OWN_ACCOUNT_HEADINGS:
+            cells = [row[column] for _, row in grid.rows if column < len(row) and row[column]]
+    return tuple(dict.fromkeys(cells))
+
+
+def list_undated_rows(grid: PaymentGrid, layout: AmountLayout) -> tuple[tuple[int, str], ...]:
+    """Return the line and the beginning of each row that has an amount but no readable date, except for totals."""
+    columns = [column for column in (layout.amount, layout.outgoing) if column is not None]
+    # The only incoming or outgoing payment may be the one without a date.
+    columns += [
+        column for column in grid.blank_columns if any(grid.has_heading(column, kind) for kind in ("in", "out"))
+    ]
+    headings_line = next((line for line, row in grid.other_rows if row is grid.header), None)
+    undated = []
+    for line, row in grid.other_rows:
+        if headings_line is None:
+            is_in_table = line > grid.rows[0][0] or (len(row) == len(grid.rows[0][1]) and _has_day_digits(grid, row))
+        else:
+            is_in_table = line > headings_line or (line == headings_line and _has_day_digits(grid, row))
+        has_amount = any(is_amount(row[column]) for column in columns if column < len(row))
+        if is_in_table and has_amount and not _is_total(grid, row):
+            undated.append((line, " | ".join(filter(None, row))[:_MAX_ROW_TEXT]))
+    return tuple(undated)
+
+
+def _has_day_digits(grid: PaymentGrid, row: Sequence[str]) -> bool:
+    return any(any(map(str.isdecimal, row[column])) for column in grid.day_columns if column < len(row))
+
+
+def _is_total(grid: PaymentGrid, row: Sequence[str]) -> bool:
+    """Return whether a row without a date is labelled as a total or a balance, or holds nothing but amounts."""
+    cells = [normalize_words(cell) for cell in row]
+    labels = {cell for cell in cells if cell in NON_PAYMENT_WORDS or is_balance(cell)}
+    if _has_day_digits(grid, row):  # Beside something like a date, `Total` can be a name.
+        return bool(labels - AMBIGUOUS_TOTAL_WORDS)
+    has_label = bool(labels) or any(cell.partition(" ")[0] in AMBIGUOUS_TOTAL_WORDS for cell in cells)
+    return has_label or not any(cell for column, cell in enumerate(cells) if column not in grid.figures)

@@ -1,0 +1,188 @@
+"""Tests: an import says what it merged, left out or guessed, and a script can start the accounts that it names."""
+
+import io
+import re
+from zipfile import ZipFile
+
+import pytest
+
+from node.errors import Refused
+from node.features.accounts.schemas import BankCurrencyAnswer
+from tests.support.accounts.bank_files import FORMATS, Line, write_statement
+from tests.support.accounts.desks import NOVAK, POWER, WATER, Desk, bring, new_desk, places
+
+INTEREST = Line("2025-04-30", 100, "Interest")
+LATER_POWER = write_statement("camt", [POWER], 96900)
+DATED = "02-May-25,-12.10,Seed shop\n15-May-25,50.00,Maria Novak\n19-May-25,-80.00,Timber yard\n"
+
+
+def record(desk: Desk, data: bytes, *options: str) -> None:
+    payers = {line.who for line in desk.compare(data, "bank").lines}
+    desk.write(data, *(f"--is={who}=ours:" for who in payers), *options)
+
+
+def read_notes(capsys: pytest.CaptureFixture[str]) -> str:
+    return " ".join(capsys.readouterr().err.split())
+
+
+def pack(*files: bytes) -> bytes:
+    with ZipFile(packed := io.BytesIO(), "w") as archive:
+        for number, data in enumerate(files):
+            archive.writestr(str(number), data)
+    return packed.getvalue()
+
+
+def write_two(kind: str, second_number: str) -> bytes:
+    layout = "camt" if kind == "zip" else kind
+    first = write_statement(layout, [WATER], 100000, "700111")
+    second = write_statement(layout, [INTEREST], 96900, second_number)
+    if kind == "zip":
+        return pack(first, second)
+    return re.sub(rb"</BkToCstmrStmt></Document>\s*<Document><BkToCstmrStmt>|</OFX>\s*<OFX>", b"", first + second)
+
+
+@pytest.mark.parametrize("kind", ["camt", "mt940", "ofx", "zip"])
+def test_several_accounts_in_a_file_are_named(kind: str, capsys: pytest.CaptureFixture[str]) -> None:
+    desk = new_desk()
+    assert desk.compare(write_two(kind, "700111"), "bank").merged == []
+    record(desk, write_two(kind, "700222"))
+    assert re.search("several bank accounts.*700111.*700222.*one file for each", read_notes(capsys))
+    assert list(places(desk)) == ["bank"]
+
+
+@pytest.mark.parametrize(
+    ("heading", "balances", "merged"),
+    [
+        ("Account", ("150.25", "901.17", "118.50", "903.55"), ["700111", "700222"]),
+        ("Account", ("150.25", "901.17", "118.50", ""), ["700111", "700222"]),
+        ("Account", ("150.25", "151.42", "119.67", "122.05"), []),  # One balance: these are the payers' accounts.
+        ("Auftragskonto", ("",) * 4, ["700111", "700222"]),
+        ("Account", ("",) * 4, []),
+    ],
+)
+def test_a_table_shows_its_accounts_by_balances_or_heading(heading: str, balances: tuple, merged: list) -> None:
+    rows = ["02,700111,Novak,50.25", "13,700222,Interest,1.17", "14,700111,Water,-31.75", "20,700222,Interest,2.38"]
+    lines = [f"2025-05-{row},{balance}\n" for row, balance in zip(rows, balances, strict=True)]
+    text = f"Date,{heading},Name,Amount,Balance\n{''.join(lines)}"
+    assert new_desk().compare(text.encode(), "bank").merged == merged
+
+
+def test_the_balances_of_accounts_that_follow_each_other_show_them() -> None:
+    rows = [
+        f"2025-05-1{day},{number},Payer {day},10.25,{start + 10.25 * day:.2f}\n"
+        for number, start in (("700111", 100), ("700222", 900))
+        for day in range(1, 4)
+    ]
+    text = f"Date,Account,Name,Amount,Balance\n{''.join(rows)}"
+    assert new_desk().compare(text.encode(), "bank").merged == ["700111", "700222"]
+
+
+def test_each_row_with_an_unreadable_date_is_named(capsys: pytest.CaptureFixture[str]) -> None:
+    desk = new_desk()
+    data = f"Date,Amount,Name\n14-May-5,-31.25,Waterworks\n{DATED},-7.00,Bakery\n20-May-5,-9.00,Total\n".encode()
+    record(desk, data)
+    assert re.findall(r"Line (\d) is left out", notes := read_notes(capsys)) == ["2", "6", "7"]
+    assert "14-May-5 | -31.25 | Waterworks" in notes
+    assert places(desk) == {"bank": -4210}
+    assert desk.compare(pack(data), "bank").undated == desk.compare(data, "bank").undated
+
+
+@pytest.mark.parametrize(
+    ("text", "lines"),
+    [
+        (f"14-May-5,-31.25,Waterworks\n{DATED}", [1]),
+        (f"14-May-5,-31,Waterworks\n{DATED}", [1]),
+        ("Date,Name,Debit,Credit\n02-May-25,Shop,12.10,\n14-May-5,Novak,,50.00\n19-May-25,Yard,80.00,\n", [3]),
+        (f"Limit 2025,500.00,\nDate,Amount,Name\nOpening balance,100.00,\n{DATED}Total,-42.10,\n,-42.10,\n", []),
+        (f"Date,Amount,Name\n{DATED},-92.10,Total debits\nBalance on 31.05.2025,57.90,\n", []),
+    ],
+)
+def test_only_rows_that_look_like_payments_are_named(text: str, lines: list[int]) -> None:
+    assert [row.line for row in new_desk().compare(text.encode(), "bank").undated] == lines
+
+
+@pytest.mark.parametrize(
+    ("headings", "cells", "sources"),
+    [
+        ("Amount,Original amount", ("20.00 USD", ""), [("USD", "Original amount")]),
+        ("Amount,Original amount", ("$20.00", ""), [("USD", "Original amount")]),
+        ("Amount,Original currency", ("USD", "USD"), [("USD", "Original currency")]),
+        ("Amount,Balance CHF", ("981.60", "1031.60"), [("CHF", "Balance CHF")]),
+        ("Amount (EUR),Original amount", ("20.00 USD", ""), []),
+        ("Amount ($),Balance ($)", ("981.60", "1031.60"), []),
+        ("Amount,Currency", ("USD", "USD"), []),
+        ("Amount,Balance", ("981.60", "1031.60"), []),
+    ],
+)
+def test_a_currency_from_another_column_is_named(
+    headings: str, cells: tuple[str, str], sources: list, capsys: pytest.CaptureFixture[str]
+) -> None:
+    desk = new_desk()
+    record(
+        desk, f"Date,Name,{headings}\n2025-05-02,Host,-18.40,{cells[0]}\n2025-05-14,Novak,50.00,{cells[1]}\n".encode()
+    )
+    assert desk.answers[0].currency_from == [BankCurrencyAnswer(*source) for source in sources]
+    assert re.findall("The currency (...) was taken from another column, “(.*?)”", read_notes(capsys)) == sources
+
+
+@pytest.mark.parametrize("kind", FORMATS)
+def test_an_ordinary_file_gets_no_notice(kind: str, capsys: pytest.CaptureFixture[str]) -> None:
+    desk = new_desk()
+    record(desk, write_statement(kind, [WATER, NOVAK], 100000), "--before=1000")
+    record(desk, write_statement(kind, [WATER, NOVAK, POWER], 100000))
+    assert read_notes(capsys) == ""
+
+
+@pytest.fixture
+def two_accounts() -> Desk:
+    desk = new_desk()
+    bring(desk, "camt", [WATER], 100000)
+    bring(desk, "camt", [INTEREST], 500000, "--new-place", place="savings")
+    return desk
+
+
+@pytest.mark.parametrize("options", [(), ("--yes",), ("--place=bank",)])
+def test_a_script_is_told_the_default_account(
+    two_accounts: Desk, options: tuple[str, ...], capsys: pytest.CaptureFixture[str]
+) -> None:
+    record(two_accounts, LATER_POWER, *options)
+    assert ("bank, savings. Without --place" in read_notes(capsys)) == ("--place=bank" not in options)
+    assert places(two_accounts) == {"bank": 92500, "savings": 500100}
+    assert two_accounts.answers[-1].others == []  # Otherwise the commands of 0.5.0 refuse.
+
+
+class Terminal(io.StringIO):
+    def isatty(self) -> bool:
+        return True
+
+
+def test_a_terminal_asks_about_the_default_account(two_accounts: Desk, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("sys.stdin", Terminal("n\ny\n"))
+    monkeypatch.setattr("sys.stderr", screen := Terminal())
+    with pytest.raises(Refused, match="--place"):
+        record(two_accounts, LATER_POWER)
+    assert "Is this the account 'bank'?" in screen.getvalue()
+    assert places(two_accounts)["bank"] == 96900
+    record(two_accounts, LATER_POWER)
+    assert places(two_accounts)["bank"] == 92500
+
+
+def test_a_script_is_only_warned_about_a_similar_name(capsys: pytest.CaptureFixture[str]) -> None:
+    desk = new_desk()
+    bring(desk, "camt", [WATER], 100000, place="fund A")
+    record(desk, write_statement("camt", [INTEREST], 500000), "--place=fund B")
+    assert "may belong to the account “fund A”" in read_notes(capsys)
+    assert places(desk)["fund b"] == 500100
+
+
+@pytest.mark.parametrize(
+    "data",
+    [write_statement("csv-plain", [WATER, NOVAK]), write_statement("camt", [POWER], 101900)],
+    ids=["shared lines", "equal balance"],
+)
+def test_a_similar_name_does_not_hide_the_evidence_for_another_account(data: bytes) -> None:
+    desk = new_desk()
+    bring(desk, "camt", [INTEREST], 500000, place="fund A")
+    bring(desk, "camt", [WATER, NOVAK], 100000, place="savings")
+    with pytest.raises(Refused, match="may belong to the account “savings”"):
+        desk.write(data, "--place=fund B")
