@@ -5,10 +5,11 @@ question about it.
 from datetime import date, timedelta
 from random import Random
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.formats.file_formats.accounts.bank_file import read_bank_file
+from node.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
 from protocol.errors import Malformed
 
 AMOUNTS = (31000, 31000, 41000, 27550, 5000, 10000, -300, -999, -5000, -8890, -10000, -20925)
@@ -85,3 +86,35 @@ def test_a_table_is_read_correctly_or_its_meaning_is_asked_for(seed: int) -> Non
     except Malformed:
         return
     assert statement.choices or [(one.day, one.amount) for one in statement.payments] == expected, text
+
+
+PAYMENTS = st.lists(
+    st.tuples(st.sampled_from(["Anna", "Ben"]), st.sampled_from(["50.00", "-9.99"]), st.sampled_from(["Verified", ""])),
+    min_size=1,
+    max_size=6,
+)
+
+
+@given(PAYMENTS)
+def test_a_status_is_never_the_payer_and_recorded_lines_keep_their_hashes(rows: list[tuple[str, str, str]]) -> None:
+    text = "Date,Name,Amount,Counterparty Status\n" + "".join(f"2026-05-14,{','.join(row)}\n" for row in rows)
+    payments = read_bank_file(text.encode(), "EUR").payments
+    assert all(one.who == name for one, (name, _, status) in zip(payments, rows, strict=True) if status)
+    # Under this heading, the column is read as version 0.5.0 read the statuses.
+    misread = read_bank_file(text.replace(" Status", "").encode(), "EUR").payments
+    recorded = [mark for _, mark in mark_payments(misread)]
+    assert [mark for _, mark in mark_payments(payments, recorded)] == recorded
+    assert len({mark for _, mark in mark_payments(payments)}) == len(rows)
+
+
+@given(st.lists(st.sampled_from(["IN", "OUT", "NEUTRAL"]), min_size=1, max_size=8))
+def test_money_that_stays_in_the_account_is_never_offered_as_a_payment(directions: list[str]) -> None:
+    rows = [f"2026-05-{13 + day},{word},Anna,{day + 1}.50\n" for day, word in enumerate(["OUT", *directions])]
+    data = "".join(["Date,Direction,Name,Amount\n", *rows]).encode()
+    if "NEUTRAL" in directions:
+        with pytest.raises(Malformed, match="NEUTRAL"):
+            read_bank_file(data, "EUR")
+    else:
+        statement = read_bank_file(data, "EUR")
+        readings = [[one.amount > 0 for one in reading.payments] for reading in statement.choices or [statement]]
+        assert [False, *(word == "IN" for word in directions)] in readings

@@ -349,7 +349,11 @@ class BankBook:
         entry = None if one.entry is None else self._council.book.entry(parse_operation_id(one.entry))
         waits = entry is not None and not self._council.book.counts(entry.id)
         return BankLineAnswer(
-            **one.payment._asdict(),
+            day=one.payment.day,
+            unit=one.payment.unit,
+            amount=one.payment.amount,
+            who=one.payment.who,
+            text=one.payment.text,
             mark=one.mark.hex(),
             entry=one.entry,
             waits=waits,

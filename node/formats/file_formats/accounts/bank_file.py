@@ -6,7 +6,7 @@ It supports the tables of banks in many countries, and the formats CAMT.053, MT9
 import re
 import unicodedata
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from datetime import date
 from hashlib import sha256
 from io import BytesIO
@@ -168,16 +168,28 @@ def _count_known_headings(statement: Statement) -> int:
     )
 
 
-def mark_payments(payments: Iterable[Payment]) -> Iterator[tuple[Payment, bytes]]:
+def mark_payments(payments: Iterable[Payment], imported: Container[bytes] = ()) -> Iterator[tuple[Payment, bytes]]:
     """Yield each payment with a hash that identifies it.
 
     The same payment has the same hash in every file. Two equal payments in one file have different ones.
+
+    imported: the hashes in the accounts. A payment that was recorded with a misread payer keeps the hash that it has.
     """
-    seen = Counter[Payment]()
-    for payment in payments:
-        normalized = payment._replace(who=_remove_marks(payment.who), text=_remove_marks(payment.text))
+    seen = Counter[tuple[str | int, ...]]()
+
+    def compute_mark(payment: Payment, who: str, text: str, label: str = "folkmoot bank line") -> bytes:
+        normalized = (label, payment.day, payment.unit, payment.amount, _remove_marks(who), _remove_marks(text))
         seen[normalized] += 1
-        yield payment, sha256(encode(["folkmoot bank line", *normalized, seen[normalized]])).digest()
+        return sha256(encode([*normalized, seen[normalized]])).digest()
+
+    for payment in payments:
+        if payment.misread_as is None:
+            yield payment, compute_mark(payment, payment.who, payment.text)
+            continue
+        former = compute_mark(payment, *payment.misread_as)
+        # The label keeps a corrected line from taking the hash of an equal one that was never misread.
+        mark = compute_mark(payment, payment.who, payment.text, "folkmoot corrected bank line")
+        yield payment, former if former in imported and mark not in imported else mark
 
 
 def _remove_marks(text: str) -> str:

@@ -259,6 +259,14 @@ def find_side(heading: str) -> str | None:
     return None
 
 
+_STATUS_WORDS: Final = parse_phrases("statut | estado | stato | durum | durumu | stav")
+
+
+def is_status_heading(heading: str) -> bool:
+    """Return whether a column's heading, such as `Counterparty Status` or `Buchungsstatus`, announces statuses."""
+    return any(word.endswith("status") or word in _STATUS_WORDS for word in normalize_words(heading).split())
+
+
 _BALANCE_NOUNS: Final = parse_phrases("""
     saldo | solde | balance | kontostand | tagessaldo | anfangssaldo | endsaldo | schlusssaldo | bakiye | bakiyesi | zůstatek | egyenleg | kontosaldo
 """)

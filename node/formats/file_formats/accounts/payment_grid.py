@@ -229,6 +229,12 @@ def is_amount(cell: str) -> bool:
     return any(parser.amount(cell, point) for point in ",.")
 
 
+def is_day(cell: str) -> bool:
+    """Return whether a cell can be read as a date, with the day or the month first."""
+    parser = _CellParser()
+    return any(parser.day(cell, month_first) for month_first in (False, True))
+
+
 class _CellParser:
     """Parses the cells of a bank's table as dates or as amounts of money.
 

@@ -28,6 +28,9 @@ ERROR_TEXTS: Final = {
         "The file seems to be cut off before its end. Download it from your bank again. If it is a CSV or QIF file and nothing is missing, add an empty line at its end."
     ),
     "bank.day": gettext_noop("“%(cell)s” is not a date. Correct it."),
+    "bank.direction": gettext_noop(
+        "“%(cell)s” cannot be read as money that came in or went out. Use the word that other rows have for that, or delete the row if the money stayed in this account. If you have imported this file before, undo those entries first."
+    ),
     "bank.empty": gettext_noop("There are no payments in this file. Choose a longer period at your bank."),
     "bank.headings": gettext_noop(
         "There is no column for the dates, or none for the amounts. Download the payments from your bank again, as CSV or CAMT.053."
@@ -35,6 +38,12 @@ ERROR_TEXTS: Final = {
     "bank.mt940": _DAMAGED,
     "bank.pdf": gettext_noop(
         "A PDF cannot be read here. Download the same payments from your bank as CSV, CAMT.053 or OFX."
+    ),
+    "bank.sections": gettext_noop(
+        "The column headings change here. Save each part in a file of its own, with its headings. If you have imported this file before, undo those entries first."
+    ),
+    "bank.signs": gettext_noop(
+        "Only some rows say whether money came in or went out, as “%(cell)s” does here. Put a minus before each amount that went out. If you have imported this file before, undo those entries first."
     ),
     "bank.unit": _MISSING_CURRENCY,
     "bank.zip": gettext_noop(
