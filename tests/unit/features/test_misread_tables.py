@@ -103,6 +103,20 @@ def test_similar_files_are_refused_too(rows: str, rule: str) -> None:
         ("Date,Type,Debit,Credit|14.05.25,Debit,1.50,|15.05.25,Credit,,2.50|16.05.25,Fee,3.50,", [-150, 250, -350]),
         ("Date,Name,House,Amount|14.05.25,Ada,A,1.50|15.05.25,Ben,B,2.50|16.05.25,Cy,E,3.50", [150, 250, 350]),
         ("Date,Title,Name,Amount|14.05.25,Dr,Ada,1.50|15.05.25,,Ben,2.50", [150, 250]),
+        ("Date,Name,Title,Amount|14.05.25,Ada,Dr,1.50|15.05.25,Ben,,2.50", [150, 250]),
+        ("Date,Method,Amount|14.05.25,Credit,1.50|15.05.25,Debit,2.50|16.05.25,Cash,3.50", [150, 250, 350]),
+        ("Date,Type,Amount|14.05.25,Credit,+1.50|15.05.25,Debit,+2.50|16.05.25,Interest,+3.50", [150, 250, 350]),
+        ("Date,Type,Debit,Credit|14.05.25,Credit,1.50,|15.05.25,Debit,2.50,|16.05.25,Fee,3.50,", [-150, -250, -350]),
+        (
+            "Pending|Date,Description,Amount|20.05.25,Shop,-9.00||Date,Value date,Name,Memo,Reference,Type,Amount"
+            "|14.05.25,14.05.25,Ada,a,r,t,-1.50|15.05.25,15.05.25,Ben,b,r,t,2.50",
+            [-150, 250],
+        ),
+        (
+            "Date,Name,Memo,Amount|14.05.25,Ada,a,-1.50|15.05.25,Ben,b,2.50"
+            "||Standing orders|Payee,Amount,Due|Water,30.00,01.06.25",
+            [-150, 250],
+        ),
         (
             "Date,Total amount|31.05.25,1.00||Date,Name,Memo,Amount|14.05.25,Ada,a,-1.50|15.05.25,Ben,b,2.50",
             [-150, 250],
@@ -120,3 +134,9 @@ def test_the_advice_of_each_refusal_leads_to_the_right_amounts() -> None:
     assert list_amounts(with_signs.replace(b"yard,", b"yard,-")) == [-1210, -3125, -8000, 5000]
     first, heading, second = get_file("changing headings").partition(b"Bought")
     assert list_amounts(first) + list_amounts(heading + second) == [5000, -3125, -8000]
+
+
+def test_another_column_can_give_the_direction_that_a_type_lacks() -> None:
+    data = b"Date,Type,Amount,Flag\n14.05.25,Credit,1.50,x\n15.05.25,Debit,2.50,y\n16.05.25,Fee,3.50,y\n"
+    readings = read_bank_file(data, "EUR").choices
+    assert [150, -250, -350] in [[one.amount for one in reading.payments] for reading in readings]

@@ -3,13 +3,14 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import pairwise
 from typing import Final
 
-from node.formats.file_formats.accounts.bank_headings import INCOMING_WORDS, OUTGOING_WORDS
+from node.formats.file_formats.accounts.bank_headings import INCOMING_WORDS, OUTGOING_WORDS, PENDING_WORDS
 from node.formats.file_formats.accounts.payment_grid import PaymentGrid, is_amount, is_day
 from node.formats.file_formats.accounts.table_readings import AmountLayout, is_incoming_word
 from node.formats.file_formats.spreadsheets.text_tables import Row
-from node.formats.file_formats.spreadsheets.word_matching import normalize_words
+from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
 from node.support.text_files import raise_file_error, shorten_text
 
 _NEUTRAL: Final = "neutral"
@@ -17,6 +18,14 @@ _NEUTRAL: Final = "neutral"
 _LIST_LETTERS: Final = frozenset({"a", "b"})
 """Directions in Turkish, which elsewhere number houses or groups."""
 _LONE_MARKS: Final = ({"", "cr"}, {"", "dr"})
+_OTHER_HEADINGS: Final = parse_phrases(
+    "title | titel | salutation | anrede | method | payment method | paid by | card type | zahlungsart | zahlungsweise"
+)
+"""Headings below which `Dr` is a doctor, and `Credit` or `Debit` a way to pay."""
+_UNBOOKED_WORDS: Final = PENDING_WORDS | parse_phrases(
+    "scheduled | upcoming | standing orders | next date | next payment | vorgemerkte | daueraufträge"
+)
+"""Words in the title or headings of a part that lists payments which are not booked."""
 _AMOUNT_KINDS: Final = ("amount", "in", "out")
 _TEXT_KINDS: Final = ("who", "payer", "payee", "called", "text", "more")
 
@@ -29,16 +38,24 @@ def check_directions(grid: PaymentGrid, layout: AmountLayout) -> None:
     amounts = grid.figures[layout.amount]
     if layout.outgoing is not None or min(amounts) < 0:
         return
+    if grid.has_heading(layout.amount, "in") != grid.has_heading(layout.amount, "out") and grid.blank_columns:
+        return  # Separate columns give the direction, although one of them is empty in this file.
+    if all(row[layout.amount].startswith("+") for _, row in grid.rows if layout.amount < len(row)):
+        return
     sign = layout.sign
     if sign is not None and _NEUTRAL not in grid.signs[sign] and is_incoming_word(grid.signs[sign], layout.plus):
         return
     for column in range(max(len(row) for _, row in grid.rows)):
         if column in grid.figures or column in grid.day_columns:
             continue
+        if column < len(grid.header) and normalize_words(grid.header[column]) in _OTHER_HEADINGS:
+            continue
         cells = [(line, row[column] if column < len(row) else "") for line, row in grid.rows]
         words = [normalize_words(cell) or cell for _, cell in cells]
         paid = {word for word, amount in zip(words, amounts, strict=True) if amount}
         third = _find_third_direction(words)
+        if third != _NEUTRAL and any(_agrees_with(signs, words) for signs in grid.signs.values()):
+            continue
         if third == "" or (paid in _LONE_MARKS and abs(column - layout.amount) == 1):
             line, cell = next((line, cell) for line, cell in cells if cell)
             raise_file_error(
@@ -55,6 +72,13 @@ def check_directions(grid: PaymentGrid, layout: AmountLayout) -> None:
                 f"'{shorten_text(cell)}' cannot be read as money that came in or went out. Use the word that other rows have for that, or delete the row if the money stayed in this account. If you have imported this file before, undo those entries first.",
                 cell,
             )
+
+
+def _agrees_with(signs: Sequence[str], words: Sequence[str]) -> bool:
+    """Return whether `signs` has one value wherever `words` says in, and another wherever it says out."""
+    incoming = {sign for sign, word in zip(signs, words, strict=True) if word in INCOMING_WORDS}
+    outgoing = {sign for sign, word in zip(signs, words, strict=True) if word in OUTGOING_WORDS}
+    return len(incoming) == len(outgoing) == 1 and incoming != outgoing
 
 
 def _find_third_direction(words: Sequence[str]) -> str | None:
@@ -85,10 +109,15 @@ def check_sections(rows: Sequence[Row], grid: PaymentGrid) -> None:
     if change is None:
         return
     read_kinds = {column: _list_kinds(grid, column) for column in grid.figures if not grid.has_heading(column, "after")}
+    titles = {line: above for (_, above), (line, _) in pairwise(rows) if sum(map(bool, above)) == 1}
     own_kinds = dict[int, list[str]]()
+    is_unbooked = False
     for line, row in rows:
         if line in headers:
             own_kinds = dict(_list_amount_columns(replace(grid, header=row)))
+            is_unbooked = _announces_unbooked([*titles.get(line, ()), *row])
+            continue
+        if is_unbooked and line not in read_rows:
             continue
         read = dict(enumerate(read_rows.get(line, ())))
         for cell, kinds in ((row[column], kinds) for column, kinds in own_kinds.items() if column < len(row)):
@@ -99,6 +128,10 @@ def check_sections(rows: Sequence[Row], grid: PaymentGrid) -> None:
                     "bank.sections",
                     "the column headings change here. Save each part in a file of its own, with its headings. If you have imported this file before, undo those entries first.",
                 )
+
+
+def _announces_unbooked(cells: Sequence[str]) -> bool:
+    return any(f" {phrase} " in f" {normalize_words(cell)} " for cell in cells for phrase in _UNBOOKED_WORDS)
 
 
 def _is_header(grid: PaymentGrid) -> bool:
