@@ -171,3 +171,8 @@ def test_money_that_was_missing_at_a_count_stays_in_the_report_of_a_closed_year(
     world.epoch()
     assert world.council.book.periods()
     assert sum_flows(desk) == (30000, 28000)
+
+
+def test_a_pound_sign_does_not_overrule_the_currency_column() -> None:
+    table = "Date,Name,Amount,Currency\n2025-05-14,Ada,-£1.50,GIP\n2025-05-15,Ben,£2.50,GIP\n"
+    assert {payment.unit for payment in read_bank_file(table.encode(), "EUR").payments} == {"GIP"}
