@@ -9,6 +9,7 @@ from node.features.year.queries import get_period_sums
 from node.formats.file_formats.accounts.bank_file import read_bank_file
 from node.views.messages.people import PeopleNames
 from protocol.council.accounting.closed_periods import compute_balances_digest
+from protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.accounts.desks import ADA, POWER, WATER, Desk, bring, new_desk, places, type_cash
 from tests.vectors.council_histories import decide
@@ -176,3 +177,24 @@ def test_money_that_was_missing_at_a_count_stays_in_the_report_of_a_closed_year(
 def test_a_pound_sign_does_not_overrule_the_currency_column() -> None:
     table = "Date,Name,Amount,Currency\n2025-05-14,Ada,-£1.50,GIP\n2025-05-15,Ben,£2.50,GIP\n"
     assert {payment.unit for payment in read_bank_file(table.encode(), "EUR").payments} == {"GIP"}
+
+
+def test_a_deposit_that_is_counted_next_year_hides_no_missing_cash() -> None:
+    desk = new_desk()
+    for day, found in (("2025-01-01", 50000), ("2025-06-30", -5000), ("2026-01-02", -30000)):
+        type_cash(desk, day, found, heading="count")
+    bring(desk, "camt", [DEPOSIT._replace(day="2025-12-30")], 100000)
+    assert sum_flows(desk) == (30000, 5000)
+    assert sum_flows(desk, until="2026-12-31") == (0, 5000)
+
+
+@pytest.mark.parametrize("undone", ["count", "deposit"])
+def test_undoing_a_count_or_its_deposit_hides_no_missing_cash(undone: str) -> None:
+    desk = new_desk()
+    type_cash(desk, "2025-01-01", 50000, heading="count")
+    type_cash(desk, "2025-01-31", -5000, heading="count")
+    count = type_cash(desk, "2025-02-28", -30000, heading="count")
+    bring(desk, "camt", [DEPOSIT], 100000)
+    (deposit,) = (format_operation_id(entry.id) for entry in desk.world.council.book.entries() if entry.body.mark)
+    desk.undo(count if undone == "count" else deposit)
+    assert sum_flows(desk) == ((30000, 5000) if undone == "count" else (0, 35000))
