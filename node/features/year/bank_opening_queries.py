@@ -11,7 +11,7 @@ from node.features.accounts.opening_balances import is_opening_balance
 from node.features.accounts.period_totals import reverse_lines
 from node.features.accounts.schemas import BankOpeningAnswer
 from node.features.year.bank_book_queries import BankBook, sum_moved
-from node.formats.file_formats.accounts.bank_statement import Balance, Payment, Statement
+from node.formats.file_formats.accounts.bank_statement import Balance, Payment, Statement, find_closing_day
 from protocol.ids import format_operation_id
 
 
@@ -55,6 +55,7 @@ def plan_opening(book: BankBook, statement: Statement, new: Sequence[Payment], m
     day = min(entry.body.day for entry in openings)
     ends_at_opening = statement.balance == Balance(day, unit, amount)
     last = max(payment.day for payment in statement.payments)
+    last = min(last, find_closing_day(statement) or last)  # A later value date reaches into the next statement.
     lacks_payments = any(entry.body.mark and first < entry.body.day < last for entry in entries) and not matched
     # A file with none of its period's recorded payments is another account's, and so is its balance.
     is_foreign = stated is not None and lacks_payments

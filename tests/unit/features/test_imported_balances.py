@@ -198,3 +198,18 @@ def test_undoing_a_count_or_its_deposit_hides_no_missing_cash(undone: str) -> No
     (deposit,) = (format_operation_id(entry.id) for entry in desk.world.council.book.entries() if entry.body.mark)
     desk.undo(count if undone == "count" else deposit)
     assert sum_flows(desk) == ((30000, 5000) if undone == "count" else (0, 35000))
+
+
+@pytest.mark.parametrize("order", [(0, 1), (1, 0)])
+def test_a_later_value_date_does_not_reach_into_the_next_statement(order: tuple[int, int]) -> None:
+    files = [
+        b":20:MAY\n:25:1001\n:60F:C250501EUR1000,00\n:61:250505C50,00NTRFNONREF\n:86:Maria Novak\n"
+        b":61:250603C400,00NCHKNONREF\n:86:cheque\n:62F:C250530EUR1450,00\n-\n",
+        b":20:JUNE\n:25:1001\n:60F:C250530EUR1450,00\n:61:250602D30,00NTRFNONREF\n:86:Waterworks\n"
+        b":61:250610C70,00NTRFNONREF\n:86:Otto Ohm\n:62F:C250630EUR1490,00\n-\n",
+    ]
+    desk = new_desk()
+    for index in order:
+        import_all(desk, files[index])
+    assert places(desk) == {"bank": 149000}
+    assert [desk.compare(data, "bank").book for data in files] == [145000, 149000]
