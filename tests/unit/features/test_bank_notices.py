@@ -9,7 +9,7 @@ import pytest
 from node.errors import Refused
 from node.features.accounts.schemas import BankCurrencyAnswer
 from tests.support.accounts.bank_files import FORMATS, Line, write_statement
-from tests.support.accounts.desks import NOVAK, POWER, WATER, Desk, bring, new_desk, places
+from tests.support.accounts.desks import NOVAK, POWER, WATER, Desk, bring, new_desk, places, type_cash
 
 INTEREST = Line("2025-04-30", 100, "Interest")
 LATER_POWER = write_statement("camt", [POWER], 96900)
@@ -165,6 +165,15 @@ def test_a_terminal_asks_about_the_default_account(two_accounts: Desk, monkeypat
     assert places(two_accounts)["bank"] == 96900
     record(two_accounts, LATER_POWER)
     assert places(two_accounts)["bank"] == 92500
+
+
+def test_a_dry_run_at_a_terminal_does_not_fail_over_a_question(monkeypatch: pytest.MonkeyPatch) -> None:
+    desk = new_desk()
+    type_cash(desk, "2025-04-18", 2000, text="cake sale")
+    monkeypatch.setattr("sys.stdin", Terminal())
+    monkeypatch.setattr("sys.stderr", screen := Terminal())
+    record(desk, write_statement("csv-plain", [Line("2025-04-19", 2000, "Lena Berg")]), "--dry-run")
+    assert "Left open" in screen.getvalue()
 
 
 def test_a_script_is_only_warned_about_a_similar_name(capsys: pytest.CaptureFixture[str]) -> None:
