@@ -70,33 +70,48 @@ def describe_source(source: Source, known: int, changed: int, language: Language
     if known:
         notes.append(
             language.ngettext(
-                "%(number)s text is in the archive already.", "%(number)s texts are in the archive already.", known, number=language.number(known)
+                "%(number)s text is in the archive already.",
+                "%(number)s texts are in the archive already.",
+                known,
+                number=language.number(known),
             )
-        )  # fmt: skip
+        )
     if changed:
         notes.append(
             language.ngettext(
-                "%(number)s text has changed since, and replaces the earlier copy.", "%(number)s texts have changed since, and replace the earlier copies.", changed, number=language.number(changed)
+                "%(number)s text has changed since, and replaces the earlier copy.",
+                "%(number)s texts have changed since, and replace the earlier copies.",
+                changed,
+                number=language.number(changed),
             )
-        )  # fmt: skip
+        )
     if left["deleted"]:
         notes.append(
             language.ngettext(
-                "%(number)s text had been deleted there, and is left out.", "%(number)s texts had been deleted there, and are left out.", left["deleted"], number=language.number(left["deleted"])
+                "%(number)s text had been deleted there, and is left out.",
+                "%(number)s texts had been deleted there, and are left out.",
+                left["deleted"],
+                number=language.number(left["deleted"]),
             )
-        )  # fmt: skip
+        )
     if left["files"]:
         notes.append(
             language.ngettext(
-                "%(number)s attached file is not in the export, so the archive gets only its name. Download it from Loomio if you still need it.", "%(number)s attached files are not in the export, so the archive gets only their names. Download them from Loomio if you still need them.", left["files"], number=language.number(left["files"])
+                "%(number)s attached file is not in the export, so the archive gets only its name. Download it from Loomio if you still need it.",
+                "%(number)s attached files are not in the export, so the archive gets only their names. Download them from Loomio if you still need them.",
+                left["files"],
+                number=language.number(left["files"]),
             )
-        )  # fmt: skip
+        )
     if left["lost"]:
         notes.append(
             language.ngettext(
-                "%(number)s comment belongs to no discussion in the file, and is left out.", "%(number)s comments belong to no discussion in the file, and are left out.", left["lost"], number=language.number(left["lost"])
+                "%(number)s comment belongs to no discussion in the file, and is left out.",
+                "%(number)s comments belong to no discussion in the file, and are left out.",
+                left["lost"],
+                number=language.number(left["lost"]),
             )
-        )  # fmt: skip
+        )
     if source.is_privacy_unknown:
         notes.append(
             language.gettext(

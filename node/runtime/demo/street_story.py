@@ -63,10 +63,8 @@ class StreetStory:
         offer = hall.moot("node", "teller", nonce)["offer"]
         options = ("--template", "working-group", "--min", "4", "--max", "24", "--reason", "a demonstration")
         terms = ("--notice", "0", "--discussion", "0", "--grace", "1s")
-        founded = ana.moot(
-            "council", "found", "--name", "Mill Street", "--purpose", "Our street decides together", *options, *terms,
-            "--nonce", nonce, "--teller", offer,
-        )  # fmt: skip
+        identity = ["--name", "Mill Street", "--purpose", "Our street decides together"]
+        founded = ana.moot("council", "found", *identity, *options, *terms, "--nonce", nonce, "--teller", offer)
         self.council = founded["council"]
         self._narrate("Ana founds the council 'Mill Street'. The hall's node counts its votes, but has no one's keys.")
 

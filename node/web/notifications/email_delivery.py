@@ -269,8 +269,10 @@ class MailServer:
                 self.error = _describe_smtp_error(error)
                 log.warning(
                     "The mail server does not accept email (%s). Check mail_server and mail_from in settings.toml, and restart the node. "
-                    "Otherwise, the next attempt is in %d hours.", error, self._pause_seconds / 3600,
-                )  # fmt: skip
+                    "Otherwise, the next attempt is in %d hours.",
+                    error,
+                    self._pause_seconds / 3600,
+                )
                 raise Refused("mail-server", "The mail server does not accept this email.") from error
             self._pause_seconds = 0.0
             self.error = ""

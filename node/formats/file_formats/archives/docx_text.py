@@ -28,7 +28,8 @@ def read_docx(parts: Mapping[str, bytes]) -> str:
     document, styles, numbering, footnotes, endnotes = (parse_xml(parts.get(name, b"")) for name in DOCX_PARTS)
     reader = _DocxReader(styles, numbering)
     text = reader.read_children(document, TextStyle()) + "\n"
-    notes = {(kind, note.get("id")): note for kind, part in (("footnote", footnotes), ("endnote", endnotes)) for note in part.walk(kind)}  # fmt: skip
+    note_parts = {"footnote": footnotes, "endnote": endnotes}
+    notes = {(kind, note.get("id")): note for kind, part in note_parts.items() for note in part.walk(kind)}
     for key, number in list(reader.notes.items()):
         text += f"[{number}] {reader.read_children(notes.get(key, Element()), TextStyle()).strip()}\n"
     return finish_text(text)

@@ -352,7 +352,14 @@ class _ThreadBuilder:
             files.setdefault((get_text(record, "model_type"), get_text(record, "model_id")), {})[
                 get_text(record, "title")
             ] = None
-        for table, kind in (("discussions", "Discussion"), ("comments", "Comment"), ("polls", "Poll"), ("outcomes", "Outcome"), ("stances", "Stance")):  # fmt: skip
+        kinds = {
+            "discussions": "Discussion",
+            "comments": "Comment",
+            "polls": "Poll",
+            "outcomes": "Outcome",
+            "stances": "Stance",
+        }
+        for table, kind in kinds.items():
             for record in self._records.get(table, ()):
                 attached = record.get("attachments")
                 for file in attached if isinstance(attached, list) else ():

@@ -40,7 +40,8 @@ class LoomioPoll:
         self._is_open = bool(poll.get("closing_at") and not poll.get("closed_at"))
         self._options = sorted(options, key=lambda option: (get_number(option, "priority"), get_number(option, "id")))
         custom = poll.get("custom_fields")
-        zone = _find_zone(get_text(custom if isinstance(custom, dict) else {}, "time_zone") or get_text(author, "time_zone"))  # fmt: skip
+        own_zone = get_text(custom if isinstance(custom, dict) else {}, "time_zone")
+        zone = _find_zone(own_zone or get_text(author, "time_zone"))
         self._names = {get_id(option): _format_option(option, zone) for option in self._options}
         hides = get_text(poll, "hide_results") not in ("", "off", "0") or poll.get("hide_results_until_closed")
         self.hides_votes = bool(hides and not poll.get("closed_at"))

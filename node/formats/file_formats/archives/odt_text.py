@@ -211,7 +211,10 @@ class _OdtReader:
 
     def _find_list(self, element: Element) -> _List:
         """Return the counters of an outermost list: new ones, or those of the list that it continues."""
-        name = element.get("style-name") or self._resolve_style("paragraph", next(element.walk("p"), Element())).get("list-style-name", "")  # fmt: skip
+        name = element.get("style-name")
+        if not name:
+            first_paragraph = next(element.walk("p"), Element())
+            name = self._resolve_style("paragraph", first_paragraph).get("list-style-name", "")
         earlier = self._lists_by_id.get(element.get("continue-list")) if element.get("continue-list") else None
         if earlier is None and element.get("continue-numbering") == "true":
             earlier = self._lists_by_style.get(name)

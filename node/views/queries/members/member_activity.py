@@ -48,7 +48,11 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
     """
     talk = council.talk
     ballots = council.box.ballots
-    times = {item.id: item.versions[item.id].time for item in talk.proposals.values() if item.author == membership and item.id in item.versions and not item.withdrawn}  # fmt: skip
+    times = {
+        item.id: item.versions[item.id].time
+        for item in talk.proposals.values()
+        if item.author == membership and item.id in item.versions and not item.withdrawn
+    }
     times |= {
         ballot.id: signed_at(service, council, ballot.id)
         for ballot in ballots.values()
