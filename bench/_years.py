@@ -46,11 +46,10 @@ from protocol.keys import (
 from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
 from protocol.secret_ballots.threshold_encryption import seal_vote
 from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
-from protocol.time_units import DAY_MS
+from protocol.time_units import DAY_MS, HOUR_MS
 
 __all__ = ["HALL", "Commune", "device_seed", "store_commune"]
 
-_HOUR: Final = 3_600_000
 _COMMENT_TEXT: Final = "Larch lasts as long as oak if we oil it once a year, and I can do that on a Saturday. "
 _TITLE: Final = "House rules"
 _APP: Final = b"<!doctype html><title>Cakes</title><p>Who bakes?</p>"
@@ -315,7 +314,7 @@ class Commune:
 
     def _vote(self, proposal: bytes | None, *, secret: bool = False, adopt: bool = False, voters: int = 30) -> None:
         self._step += 1
-        council, deadline = self.council, self._now + _HOUR
+        council, deadline = self.council, self._now + HOUR_MS
         question = {"rule": "majority-simple/1"}
         body: dict[str, Any] = {"epoch": council.head.digest, "question": question, "title": 0, "deadline": deadline}
         needs: list[bytes] = []
@@ -431,7 +430,7 @@ class Commune:
                 (call,),
                 f"We talked about larch for the {number}. time.",
             )
-        hold = {"on": call, "begun": start, "ended": start + 2 * _HOUR, "people": [20, 0]}
+        hold = {"on": call, "begun": start, "ended": start + 2 * HOUR_MS, "people": [20, 0]}
         held = self._say(caller, "meet.hold", hold, (call,))
         minutes_digest = compute_minutes_digest(self.council.meetings.meeting(call).notes)
         for n in self._rng.sample(list(self._memberships), 3):

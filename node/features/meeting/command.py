@@ -24,10 +24,10 @@ from node.features.meeting.session_command import begin, confirm, end, note
 from node.features.meeting.sheet_command import build_agenda_sheet
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.formats.parsing.dates import today
+from protocol.time_units import HOUR_MS
 
 _DEFAULT_START: Final = (19, 0)
 """The start time if someone names only a day."""
-_HOUR_MS: Final = 3_600_000
 
 
 @click.group("meeting", short_help="Call a meeting, see its agenda, and take the minutes.")
@@ -65,7 +65,7 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
     """
     signer = unlock_signer(caller, members_only=True)
     at = parse_typed_time(None, when, now_ms(), hour=_DEFAULT_START)
-    if at < now_ms() - _HOUR_MS:
+    if at < now_ms() - HOUR_MS:
         raise Refused("meeting-over", "That time has passed. Name one in the future.")
     moved_id = None if instead is None else pick_meeting(signer.client, signer.council.council, instead).meeting
     _confirm_same_start(caller, list_meetings(signer.client, signer.council.council), at, moved_id)

@@ -31,9 +31,9 @@ from node.views.pending.feature import (
 from node.views.queries.news_times import get_arrival
 from protocol.council.household.meetings import Meeting
 from protocol.ids import format_operation_id
+from protocol.time_units import HOUR_MS
 
-_HOUR: Final = 3_600_000
-_ASK_DURATION: Final = 48 * _HOUR
+_ASK_DURATION: Final = 48 * HOUR_MS
 """How long members are asked whether a meeting took place if no start was recorded, in ms.
 
 This computer may have been off that evening.
@@ -140,7 +140,7 @@ def _find_item_kind(snapshot: CouncilSnapshot, meeting: Meeting) -> str | None:
         return None
     if meeting.off:
         return "uncalled"
-    if snapshot.has_passed(meeting.at - _HOUR):
+    if snapshot.has_passed(meeting.at - HOUR_MS):
         return "meeting"
     return (
         "today"

@@ -4,7 +4,7 @@ import secrets
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Final
+from typing import Any
 
 from node.client import Client
 from node.client.enrolment import build_founding, build_request, build_teller, get_node_proofs, submit_founding
@@ -19,8 +19,7 @@ from protocol.council.operations.kinds import EnrolDevice, enrolment_message
 from protocol.ids import format_did_key, format_operation_id, parse_did_key, parse_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, derive_public_key, sign
 from protocol.log.operation import Content, Draft, Envelope
-
-HOUR_MS: Final = 3_600_000
+from protocol.time_units import HOUR_MS
 
 
 @dataclass(frozen=True)

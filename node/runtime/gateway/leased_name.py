@@ -20,9 +20,9 @@ from node.runtime.gateway.dns_records import is_pointing_here as led_here
 from node.runtime.gateway.lease import NameLease
 from node.runtime.gateway.phone_connection import PhoneConnection, PhoneListener
 from node.support import private_files
+from protocol.time_units import HOUR_SECONDS
 
 log: Final = logging.getLogger("folkmoot.gate")
-_HOUR: Final = 3600.0
 _CHECK_SECONDS: Final = 600.0
 """Seconds after which the certificate's renewal date is compared with the clock again.
 
@@ -125,7 +125,7 @@ class LeasedName:
                 log.warning("%s", refused.message)
                 # Halls that failed at the same time must not all retry at the same time. The retry delay that is
                 # saved on disk adds an hour.
-                with trio.move_on_after(_HOUR * random()):
+                with trio.move_on_after(HOUR_SECONDS * random()):
                     await ensured.wait()
 
     async def is_pointing_here(self) -> bool:

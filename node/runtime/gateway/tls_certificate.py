@@ -27,12 +27,11 @@ from node.runtime.gateway.acme_client import AcmeClient, CertificateKey
 from node.runtime.gateway.renewal_info import get_certificate_id, get_requested_renewal, load_certificate
 from node.runtime.gateway.tls_client_hello import ACME_PROTOCOL
 from node.support import private_files
-from protocol.time_units import DAY_SECONDS
+from protocol.time_units import DAY_SECONDS, HOUR_SECONDS
 
 _CAA_RECORD_FILE: Final = "certificate.caa"
 _ACME_EXTENSION_ID: Final = x509.ObjectIdentifier("1.3.6.1.5.5.7.1.31")
-_HOUR: Final = 3600.0
-_RENEWAL_PAUSE_SECONDS: Final = 48 * _HOUR
+_RENEWAL_PAUSE_SECONDS: Final = 48 * HOUR_SECONDS
 """The pause after each new certificate, in seconds, while the current one can still be used."""
 _WEEK: Final = 7 * float(DAY_SECONDS)
 _MAX_CERTIFICATES_PER_WEEK: Final = 4
@@ -103,9 +102,9 @@ def get_wait_seconds(folder: Path, name: str, *, by_hand: bool = False, now: flo
     if len(requests.came) >= _MAX_CERTIFICATES_PER_WEEK:
         until.append(requests.came[-_MAX_CERTIFICATES_PER_WEEK] + _WEEK)
     if not by_hand and requests.asked and requests.asked[-1:] != requests.came[-1:]:
-        until.append(requests.asked[-1] + _HOUR)
+        until.append(requests.asked[-1] + HOUR_SECONDS)
     if len(requests.asked) >= _MAX_REQUESTS_PER_HOUR:
-        until.append(requests.asked[-_MAX_REQUESTS_PER_HOUR] + _HOUR)
+        until.append(requests.asked[-_MAX_REQUESTS_PER_HOUR] + HOUR_SECONDS)
     return max(until) - now
 
 

@@ -22,9 +22,9 @@ from node.engine.transport.public_dial import (
 )
 from node.runtime.run import Node
 from node.support.peer_addresses import is_public_ip, unwrap_ip
+from protocol.time_units import HOUR_MS
 
 _FACT_NAME: Final = "outgoing connections"
-_HOUR: Final = 3_600_000
 _MAX_TRIALS: Final = 60
 """How many addresses that have not worked yet are tried in an hour. As many again are reserved for tellers."""
 _MAX_TRIALS_PER_OWNER: Final = 12
@@ -131,7 +131,7 @@ class OutgoingConnections:
     def _count_attempt(self, peer: bytes, address: str) -> None:
         """Count an attempt at an address that has not worked yet. Raise `OSError` if it exceeds a limit."""
         now = self._node.service.clock()
-        trials = {key: trial for key, trial in self._record.trials.items() if abs(now - trial.since) < _HOUR}
+        trials = {key: trial for key, trial in self._record.trials.items() if abs(now - trial.since) < HOUR_MS}
         owner, is_teller = self._find_owner(peer)
         trial = trials.setdefault(peer.hex() + address, _Trial(now, owner.hex()))
         if trial.attempts:

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from typing import Final
 
 from node.errors import Refused
+from protocol.time_units import HOUR_SECONDS
 
 CLIENT_TOKEN_PREFIX: Final = "~"
 """The first character of a client token, which a gateway sends in place of an IP address."""
-_HOUR: Final = 3600
 _MAX_PER_ADDRESS: Final = 10
 """The maximum number of wrong codes per hour from one IP address."""
 _MAX_PER_CLIENT_TOKEN: Final = 50
@@ -48,7 +48,7 @@ class AttemptLimit:
         digits: the typed code.
         """
         now = self._steady()
-        if now - self._window_start >= _HOUR:
+        if now - self._window_start >= HOUR_SECONDS:
             self._window_start = now
             self._failures.clear()
             self._stale_cookies.clear()

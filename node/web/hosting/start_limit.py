@@ -6,8 +6,8 @@ from collections.abc import Callable
 from typing import Final
 
 from node.errors import Refused
+from protocol.time_units import HOUR_SECONDS
 
-_HOUR: Final = 3600
 _MAX_STARTS: Final = 20
 """The maximum number of councils that can be started in an hour from one connection.
 
@@ -29,7 +29,7 @@ class StartLimit:
     def count_start(self, client: str) -> None:
         """Record that a client starts a council. Raise `Refused` if it has reached its limit for this hour."""
         now = self._steady()
-        if now - self._window_start >= _HOUR:
+        if now - self._window_start >= HOUR_SECONDS:
             self._window_start = now
             self._counts.clear()
         if self._counts[client] >= _MAX_STARTS:

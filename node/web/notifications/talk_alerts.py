@@ -26,9 +26,8 @@ from node.web.notifications.alert_state import AlertProgress, AlertSettings
 from node.web.notifications.feeds import plain_line
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id
-from protocol.time_units import DAY_MS
+from protocol.time_units import DAY_MS, HOUR_MS
 
-HOUR_MS: Final = 3_600_000
 _SENDER_PAUSE_MS: Final = 600_000
 _WEEK_MS: Final = 7 * DAY_MS
 _MORNING = 7

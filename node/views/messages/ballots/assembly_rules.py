@@ -7,7 +7,7 @@ from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.status import SHARES_NOTE
 from protocol.council.assembly.charter_rules import AssemblyRules, MajoritySettings
 from protocol.council.council import Council
-from protocol.time_units import DAY_SECONDS
+from protocol.time_units import DAY_SECONDS, HOUR_SECONDS
 
 _MORE_THAN_HALF: Final = {
     "decided": gettext_noop("more than half of the votes"),
@@ -31,7 +31,6 @@ _ALL: Final = {
 }
 """What a majority refers to -> the phrase for it."""
 _MINUTE: Final = 60  # s
-_HOUR: Final = 60 * _MINUTE
 
 
 def describe_majority(settings: MajoritySettings, language: Language) -> str:
@@ -62,8 +61,8 @@ def format_span(seconds: int, language: Language) -> str:
     if seconds >= DAY_SECONDS and not seconds % DAY_SECONDS:
         days = seconds // DAY_SECONDS
         return language.ngettext("%(days)s day", "%(days)s days", days, days=days)
-    if seconds >= _HOUR and not seconds % _HOUR:
-        hours = seconds // _HOUR
+    if seconds >= HOUR_SECONDS and not seconds % HOUR_SECONDS:
+        hours = seconds // HOUR_SECONDS
         return language.ngettext("%(number)s hour", "%(number)s hours", hours, number=hours)
     minutes = -(-seconds // _MINUTE)
     return language.ngettext("%(number)s minute", "%(number)s minutes", minutes, number=minutes)

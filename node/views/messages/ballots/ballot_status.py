@@ -26,9 +26,8 @@ from node.views.schemas.ballots import BallotAnswer, BallotLine, ResultLine, Vot
 from node.views.schemas.fates import LastAnswer
 from node.views.schemas.votes import CastAnswer
 from protocol.council import lapse_reasons
-from protocol.time_units import DAY_MS
+from protocol.time_units import DAY_MS, HOUR_MS
 
-_HOUR: Final = 3_600_000
 _WEEK: Final = 7 * DAY_MS
 _RESULT_DELAY_MS: Final = 300_000
 """The time after the end of a ballot during which its result is still expected at any moment, in ms."""
@@ -115,7 +114,7 @@ def is_running(ballot: BallotLine, now: int) -> bool:
 
 def _describe_unsent_vote(ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusText:
     language = reader.language
-    if ballot.deadline - reader.now < _HOUR:
+    if ballot.deadline - reader.now < HOUR_MS:
         # Name the hour rather than the time left, because the page may have been opened long before.
         text = language.gettext(
             "Your answer has not reached the server yet, and voting ends at %(hour)s. Go somewhere with a connection.",
