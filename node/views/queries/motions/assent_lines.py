@@ -66,32 +66,51 @@ def _list_answer_sentences(
     def list_names(answers: Iterable[SignedAnswer]) -> list[str]:
         return sorted({name(get_effect(council, one.motion)) for one in answers if one.agrees})
 
-    standing = list_names(found.standing)
-    decided = found.decided and name(found.decided.effect)
+    decided = name(found.decided.effect) if found.decided else None
     if found.fate == "instructed":
         ours = " ".join(council.charter.name.split())
         yield language.gettext("%(council)s decided “%(answer)s”. That counts instead.", council=ours, answer=decided)
     elif not found.is_noted:
         answers = list_names(found.last[:1]) or list_names([found.used] if found.used else [])
-        text = _ANSWER_TEXTS["counted" if found.used and not found.standing else found.fate]
-        yield language.gettext(text, answer=answers[0]) if answers else language.gettext(_WITHDRAWN)
+        yield _describe_plain_answer(found, answers, language)
     else:
-        if found.fate == "crossed" and (found.is_asked or found.used):
-            yield language.gettext(_ELSEWHERE)
-        if found.used:
-            yield language.gettext(
-                "We decided “%(answer)s”, and your “%(answer)s” helped to decide it.", answer=decided
-            )
-        if len(standing) > 1:
-            yield language.gettext("For now, each of these counts: %(answers)s.", answers=language.join_parts(standing))
-        elif standing and decided:
-            yield language.gettext("Your “%(answer)s” counts towards changing our answer.", answer=standing[0])
-        elif standing:
-            text = gettext_noop("For now, “%(answer)s” counts.") if found.is_asked else _ANSWER_TEXTS["confirmed"]
-            yield language.gettext(text, answer=standing[0])
-        for answer in list_names(found.last):
-            if answer not in (*standing, decided):
-                yield language.gettext(_ANSWER_TEXTS["void"], answer=answer)
-        counting = {one.choice for one in (*found.standing, found.used) if one}
-        if any(not one.agrees and one.choice in counting for one in found.last):
-            yield language.gettext("Your withdrawal does not count.")
+        standing = list_names(found.standing)
+        yield from _list_counting_sentences(found, standing, decided, language)
+        void = [answer for answer in list_names(found.last) if answer not in (*standing, decided)]
+        yield from _list_void_sentences(found, void, language)
+
+
+def _describe_plain_answer(found: AssentFate, answers: list[str], language: Language) -> str:
+    """Return the sentence about an answer that needs no note. Without `answers`, she has withdrawn it."""
+    text = _ANSWER_TEXTS["counted" if found.used and not found.standing else found.fate]
+    return language.gettext(text, answer=answers[0]) if answers else language.gettext(_WITHDRAWN)
+
+
+def _list_counting_sentences(
+    found: AssentFate, standing: list[str], decided: str | None, language: Language
+) -> Iterable[str]:
+    """Say which of her answers were counted, and which count now.
+
+    standing: the names of her answers that count now.
+    decided: the name of the answer that the council has decided, if any.
+    """
+    if found.fate == "crossed" and (found.is_asked or found.used):
+        yield language.gettext(_ELSEWHERE)
+    if found.used:
+        yield language.gettext("We decided “%(answer)s”, and your “%(answer)s” helped to decide it.", answer=decided)
+    if len(standing) > 1:
+        yield language.gettext("For now, each of these counts: %(answers)s.", answers=language.join_parts(standing))
+    elif standing and decided:
+        yield language.gettext("Your “%(answer)s” counts towards changing our answer.", answer=standing[0])
+    elif standing:
+        text = gettext_noop("For now, “%(answer)s” counts.") if found.is_asked else _ANSWER_TEXTS["confirmed"]
+        yield language.gettext(text, answer=standing[0])
+
+
+def _list_void_sentences(found: AssentFate, void: list[str], language: Language) -> Iterable[str]:
+    """Say that the answers named in `void` do not count, nor does a withdrawal of an answer that still counts."""
+    for answer in void:
+        yield language.gettext(_ANSWER_TEXTS["void"], answer=answer)
+    counting = {one.choice for one in (*found.standing, found.used) if one}
+    if any(not one.agrees and one.choice in counting for one in found.last):
+        yield language.gettext("Your withdrawal does not count.")
