@@ -10,7 +10,7 @@ from node.views.queries.discussion.alternatives import carries_data
 from node.views.queries.members.early_decisions import describe_early_decisions
 from node.web.auth.invitation_codes import InvitationCode
 from node.web.hooks import FormDefaults
-from node.web.visits import AccessDenied, Visit
+from node.web.visits import AccessDenied, Visit, get_visit
 from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id
 
@@ -99,7 +99,7 @@ def list_successor_notices(visit: Visit) -> Iterator[tuple[str, str, str]]:
 
 def get_old_council(visit: Visit, id: str) -> Council:
     """Return a council of the reader, or one in which this council has a seat. Raises `AccessDenied` for others."""
-    return find_own_federation(visit, parse_operation_id(id)) or visit.hall.get_visit(visit.browser, id).council
+    return find_own_federation(visit, parse_operation_id(id)) or get_visit(visit.hall, visit.browser, id).council
 
 
 def find_own_federation(visit: Visit, id: bytes) -> Council | None:

@@ -21,7 +21,7 @@ from node.web.components.federation.commune_invitation import (
 )
 from node.web.components.successors import find_own_federation
 from node.web.operations import submit_from_browser
-from node.web.visits import AccessDenied, Visit, VisitDependency
+from node.web.visits import AccessDenied, Visit, VisitDependency, get_visit
 from protocol.council.charter import FEDERATION_NOTICE, create_charter, parse_charter
 from protocol.council.rules import choose_rules
 from protocol.ids import format_operation_id, parse_operation_id
@@ -96,7 +96,7 @@ async def submit_founding(visit: VisitDependency, body: RawBody, old: FromQuery[
         raise AccessDenied
     await store_founding(visit, body, predecessor)
     founded = format_operation_id(operation.id)
-    parent_visit = visit.hall.get_visit(visit.browser, founded)
+    parent_visit = get_visit(visit.hall, visit.browser, founded)
     invitation = format_invitation(parent_visit, build_council_address(parent_visit).text(), visit.names.language)
     address, message = parse_seat_invitation(invitation)
     return FoundedCouncil(founded, message, format_join_reason(address, message))

@@ -5,7 +5,7 @@ import trio
 
 from node.engine.councils import reading_passes, relayed_words
 from node.views.queries.federation import member_answers, upward_proposals
-from node.web import visits
+from node.web import hall as web_hall
 from protocol.council.federation import seat_votes
 from tests.life.tiers.laws import LAWS
 from tests.life.tiers.stories import play_story
@@ -66,7 +66,7 @@ FAULTS = {
         trust_delegates,
         "adopt_text" + " answer_for_the_communes" * 4,
     ),
-    "chain": (visits, "list_roles", ignore_expiry, "pass_days"),
+    "chain": (web_hall, "list_roles", ignore_expiry, "pass_days"),
     "reading": (reading_passes.ReadingPasses, "is_confirmed", confirm_everyone, "sign_passes"),
     "totals": (member_answers, "list_last_answers", keep_first_answer, "open_budget answer answer answer"),
     "ideas": (upward_proposals, "_find_way", reach_only_parents, "have_idea"),
