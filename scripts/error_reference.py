@@ -79,7 +79,7 @@ def collect_rules() -> dict[str, list[str]]:
     rules["waiting"].append("The operation waits for earlier operations, or for a later version of Folkmoot.")
     for path in sorted([ROOT / "cli.py", *ROOT.glob("node/**/*.py"), *ROOT.glob("protocol/**/*.py")]):
         source = path.read_text()
-        if re.search(rf'({"|".join(_CREATORS)})[()]|rule: str, message|{{"rule": ', source):
+        if re.search(rf'({"|".join(_CREATORS)})[()]|rule: str, message|{{\s*"rule": ', source):
             for rule, message in find_rules(source):
                 if message not in rules[rule]:
                     rules[rule].append(message)

@@ -15,7 +15,7 @@ from node.views.messages.people import PeopleNames
 from node.views.schemas import Accepted
 from node.views.schemas.hall import ClaimAnswer, ClaimAsked
 from node.web.auth.invitation_codes import parse_digits
-from node.web.auth.sign_in import OwnMembership
+from node.web.auth.phone_routes import OwnMembership
 from node.web.cookies import BrowserRequest
 from node.web.visits import AccessDenied, Hall, HallDependency
 from protocol.ids import format_did_key, format_operation_id, parse_did_key
