@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any, Final, TypedDict
 from node.client.arguments import Duration, Share, read_duration, read_threshold
 from node.errors import Refused
 from node.formats.parsing.charter_defaults import DEFAULT_PARTS
+from node.support.white_space import collapse_spaces
 from protocol.council.rules import VERSIONS, choose_rules
 
 if TYPE_CHECKING:
@@ -104,7 +105,7 @@ def build_new_charter(template: str, name: str, purpose: str, changes: Mapping[s
     for matter in fields.get("thresholds", ()):
         if matter not in MATTERS:
             raise Refused("threshold", f"There is no threshold for {matter!r}. Choose one of: {', '.join(MATTERS)}.")
-    return create_charter(template, " ".join(name.split()), purpose, **fields)
+    return create_charter(template, collapse_spaces(name), purpose, **fields)
 
 
 def _drop_unset(values: Mapping[str, Any]) -> dict[str, Any]:

@@ -6,6 +6,7 @@ from typing import Final
 
 from node.client.signer import MemberSigner
 from node.errors import Refused
+from node.support.white_space import collapse_spaces
 from node.views.schemas.committees import ComingAnswer, CommitteeAnswer
 from protocol.council.operations.committees import Dissolve, Form, Overrule, Reform
 from protocol.ids import parse_operation_id
@@ -64,7 +65,7 @@ def parse_remit(text: str) -> str:
 
 
 def _clean_name(name: str) -> str:
-    return unicodedata.normalize("NFC", " ".join(name.split()))
+    return unicodedata.normalize("NFC", collapse_spaces(name))
 
 
 def _parse_members(members: Sequence[str]) -> list[bytes]:

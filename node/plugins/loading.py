@@ -13,6 +13,7 @@ import jinja2
 
 from node.plugins.interface import Plugin
 from node.support.isolated_tasks import FaultCounter
+from node.support.white_space import collapse_spaces
 
 _T = TypeVar("_T")
 _LOG: Final = logging.getLogger("folkmoot")
@@ -124,7 +125,7 @@ def _get_package(point: EntryPoint) -> tuple[str, str]:
 
 def _describe_error(error: BaseException) -> str:
     place = f" ({error.name}, line {error.lineno})" if isinstance(error, jinja2.TemplateSyntaxError) else ""
-    return " ".join(f"{type(error).__name__}: {error}{place}".split())[:_MAX_PROBLEM_LENGTH]
+    return collapse_spaces(f"{type(error).__name__}: {error}{place}")[:_MAX_PROBLEM_LENGTH]
 
 
 def _check_domain(domain: str, loaded: Mapping[str, LoadedPlugin]) -> None:

@@ -8,6 +8,8 @@ from datetime import date
 from decimal import Decimal
 from typing import Final
 
+from node.support.white_space import collapse_spaces
+
 Cell = str | int | Decimal | date
 
 _FORMULA: Final = r"""(?=['"]*[=+\-@＝＋－＠])"""
@@ -44,7 +46,7 @@ def escape_cell(text: str, separator: str = ",") -> str:
         quotation marks.
     """
     cell_ends = ";" if separator == "," else ";,"
-    return re.sub(rf"(?<![^{cell_ends}]){_FORMULA}", "'", " ".join(text.split()))
+    return re.sub(rf"(?<![^{cell_ends}]){_FORMULA}", "'", collapse_spaces(text))
 
 
 def unescape_cell(text: str) -> str:

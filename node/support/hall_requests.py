@@ -13,6 +13,7 @@ from urllib.parse import SplitResult, unquote, urlsplit
 from node.errors import Refused
 from node.support.host_names import encode_host
 from node.support.tls import create_verifying_context
+from node.support.white_space import collapse_spaces
 
 _TIMEOUT_SECONDS: Final = 60.0
 _SECONDS_BEFORE_PROXY: Final = 10.0
@@ -78,7 +79,7 @@ def post_to_hall(origin: str, path: str, body: dict[str, Any]) -> Any:
         is_away = response.status >= HTTPStatus.INTERNAL_SERVER_ERROR
         rule = "hall-away" if is_away else str(refusal.get("rule") or "hall")
         # A server's words must not pass for this program's own advice.
-        words = " ".join(str(refusal.get("message", response.status)).split())[:_MAX_QUOTED_LENGTH]
+        words = collapse_spaces(str(refusal.get("message", response.status)))[:_MAX_QUOTED_LENGTH]
         raise Refused(rule, f"{origin} refused, and says: {words!r}")
     return reply
 

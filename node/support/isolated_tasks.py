@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 import trio
 
 from node.errors import StoreFailed
+from node.support.white_space import collapse_spaces
 
 if TYPE_CHECKING:
     from trio_typing import TaskStatus
@@ -78,7 +79,7 @@ class FaultCounter:
         about: what was being processed, such as `a phone`.
         """
         self.counts[part] += 1
-        self.latest[part] = " ".join(f"{about}: {_format_fault(error)}".split())[:300]
+        self.latest[part] = collapse_spaces(f"{about}: {_format_fault(error)}")[:300]
         key = (part, *_identify_fault(error))
         if key in self._named or len(self._named) >= _MAX_LOGGED_KINDS:
             log.debug("An error ended one task again (%s): %s", part, self.latest[part])

@@ -9,6 +9,7 @@ from typing import Final, TypeVar
 from node.support.signs import list_signs
 from node.support.spellings import simplify_spelling
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 
 _T = TypeVar("_T")
 LATEST_WORDS: Final = ("last", "latest", "the last one", "the latest")
@@ -34,10 +35,10 @@ def normalized_name(text: str) -> str:
 
 def _normalize(text: str) -> str:
     if text.isascii():
-        return " ".join(text.casefold().split())
+        return collapse_spaces(text.casefold())
     text = "".join(letter for letter in text if unicodedata.category(letter) != "Cf")
     plain = normalize("NFC", text).translate(_PUNCTUATION).casefold()
-    return " ".join(normalize("NFC", plain).split())
+    return collapse_spaces(normalize("NFC", plain))
 
 
 _normalize_cached: Final = lru_cache(1 << 14)(_normalize)

@@ -5,6 +5,7 @@ from litestar.params import FromPath
 from litestar.response import Stream
 
 from node.api.streaming import build_stream
+from node.support.white_space import collapse_spaces
 from node.web.cookies import BrowserRequest
 from node.web.rendering import render_public_page
 from node.web.saved_pages import SavedPages
@@ -20,7 +21,7 @@ def show_closed_council(hall: HallDependency, request: BrowserRequest, path: Fro
     memberships = hall.list_device_memberships(hall.find_device(request))
     if not memberships:
         raise AccessDenied
-    councils = [(format_operation_id(council.id), " ".join(council.charter.name.split())) for council, _ in memberships]
+    councils = [(format_operation_id(council.id), collapse_spaces(council.charter.name)) for council, _ in memberships]
     return render_public_page(hall, request, "closed_council.html", _GONE, room=hall.room, councils=councils)
 
 

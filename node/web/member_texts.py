@@ -5,6 +5,7 @@ from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.texts.paragraphs import list_paragraphs, list_sentence_spans
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.discussion.current_text import find_current_text, is_version_erased
 from node.views.messages.motions.frozen_labels import find_file_naming
@@ -216,4 +217,4 @@ def _read_suggested(service: CouncilSource, council: Council, body: Suggest, ind
 
 def _list_sentences(text: str) -> Iterator[str]:
     for paragraph in list_paragraphs(text):
-        yield from (" ".join(paragraph.text[start:end].split()) for start, end in list_sentence_spans(paragraph.text))
+        yield from (collapse_spaces(paragraph.text[start:end]) for start, end in list_sentence_spans(paragraph.text))

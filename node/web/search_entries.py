@@ -5,6 +5,7 @@ from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from node.web.formatted_text import remove_formatting
 from node.web.member_texts import CHOICES, TextKey, find_body, find_import, list_texts, read_text
 from node.web.search_text import find_word, normalize_for_search
@@ -91,7 +92,7 @@ def _build_excerpt(text: str, word: str) -> Excerpt:
 
     If there is no match, return the beginning of the text.
     """
-    flat = normalize("NFC", " ".join(text.split()))
+    flat = normalize("NFC", collapse_spaces(text))
     span = find_word(flat, word)
     if span is None:
         return flat[: 2 * _CONTEXT_CHARS], "", "…" if len(flat) > 2 * _CONTEXT_CHARS else ""

@@ -7,6 +7,7 @@ from itertools import accumulate
 from typing import Final
 
 from node.support.spellings import PLAIN_LETTERS, simplify_spelling
+from node.support.white_space import collapse_spaces
 
 _PHRASE: Final = re.compile(r'(?<![a-zא-ת])"([^"]*)"')
 """Words in quotation marks. The same mark within a word, as in Hebrew abbreviations, does not begin a phrase."""
@@ -16,7 +17,7 @@ _MEANINGFUL_SIGNS: Final = "#%&§"
 
 def normalize_for_search(text: str) -> str:
     """Return `text` in lower case, without accents and similar optional marks, and with one space between words."""
-    return " ".join(simplify_spelling(text).split())
+    return collapse_spaces(simplify_spelling(text))
 
 
 def parse_query(query: str) -> list[str]:

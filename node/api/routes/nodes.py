@@ -13,6 +13,7 @@ from node.errors import Refused
 from node.plugins.loading import load_plugins
 from node.support.build import COMMIT, get_version
 from node.support.peer_addresses import parse_address
+from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries.councils import build_council_line, list_unsynced_councils
 from node.views.queries.node_key_proofs import KEYS_OFFERED_FACT, build_key_proofs
@@ -141,7 +142,7 @@ def _list_warnings(local: NodeContext) -> list[str]:
         silence_reason = None if silence_reason is None else f"{silence_reason}. {describe_resuming(local, council)}"
         for problem in (silence_reason, local.teller.find_clock_problem(id)):
             if problem is not None:
-                warnings.append(f"In {' '.join(council.charter.name.split())}: {problem}.")
+                warnings.append(f"In {collapse_spaces(council.charter.name)}: {problem}.")
     return warnings
 
 
@@ -227,7 +228,7 @@ def _parse_context(text: str) -> bytes:
 @put("/v1/petnames/{person:str}", sync_to_thread=False)
 def petname(local: NodeDependency, person: FromPath[str], data: JSONBody[PetnameAsked]) -> Accepted:
     """Set or remove the petname of a person: the name that this computer's user gives them."""
-    name = None if data.name is None else " ".join(data.name.split())
+    name = None if data.name is None else collapse_spaces(data.name)
     if name is not None and not 0 < len(name) <= 60:
         raise Refused("petname", "A petname must have 1 to 60 characters.")
     local.service.set_petname(parse_did_key(person), name)

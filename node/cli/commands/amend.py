@@ -47,6 +47,7 @@ from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_o
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
 from node.formats.texts.paragraphs import normalize_line_breaks
+from node.support.white_space import collapse_spaces
 from node.views.schemas import FileAnswer, ProposalAnswer, VersionAnswer
 
 
@@ -253,7 +254,7 @@ def _check_new(signer: Signer, amendment: _Amendment, text: str, *, rivals: bool
     base = amendment.base
     if amendment.files or (amendment.without_files and base.files):
         return
-    wording = " ".join((amendment.title or get_title(proposal, base) or "").split()), normalize_line_breaks(text)
+    wording = collapse_spaces(amendment.title or get_title(proposal, base) or ""), normalize_line_breaks(text)
 
     def is_same(version: VersionAnswer) -> bool:
         return (get_title(proposal, version), normalize_line_breaks(version.text or "")) == wording

@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 from node.engine.councils.passed_questions import DueAnswer, read_tellers_answer
 from node.engine.councils.relayed_words import load_text, read_original
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.white_space import collapse_spaces
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 
@@ -88,7 +89,7 @@ def read_own_words(service: CouncilSource, origin: Council, question: Ballot) ->
     text = "\n\n".join(filter(None, paragraphs))
     if None in annex_parts:
         text += OMISSION_MARK
-    words = QuestionWords(" ".join(origin.charter.name.split()), " ".join(title.split()), "", text)
+    words = QuestionWords(collapse_spaces(origin.charter.name), collapse_spaces(title), "", text)
     return FoundWords(words, is_arriving)
 
 

@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.parsing.effect_sheet import has_sheet, read_sheet
+from node.support.white_space import collapse_spaces
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
@@ -75,21 +76,21 @@ def read_relayed_words(service: CouncilSource, ballot: Ballot) -> RelayedWords:
 
 def read_original(service: CouncilSource, council: Council, subject: bytes) -> RelayedWords:
     """Return the words of a council's own version of a text. For any other subject, return only the origin."""
-    name = " ".join(council.charter.name.split())
+    name = collapse_spaces(council.charter.name)
     proposal = council.talk.proposals.get(council.talk.proposal_of.get(subject, b""))
     if proposal is None:
         return RelayedWords(name)
     titled = proposal.titled(subject) or proposal.versions[subject]
     title, lacks_title = load_text(service, council.id, titled.id, titled.body.title)
     text, lacks_text = load_text(service, council.id, subject, proposal.versions[subject].body.text)
-    return RelayedWords(name, " ".join((title or "").split()) or None, text, is_arriving=lacks_title or lacks_text)
+    return RelayedWords(name, collapse_spaces(title or "") or None, text, is_arriving=lacks_title or lacks_text)
 
 
 def read_copy(service: CouncilSource, relay: Ballot) -> RelayedWords:
     """Return what a relay itself claims about the question."""
     heading, lacks_title = load_text(service, relay.council, relay.id, relay.body.title)
     text, lacks_text = load_text(service, relay.council, relay.id, relay.body.text)
-    heading = " ".join((heading or "").split())
+    heading = collapse_spaces(heading or "")
     sheet = read_sheet(text or "", relay.body.endorses)
     if relay.body.text is None or (sheet is None and has_sheet(text or "")):
         # Its title is ignored: older tellers call any text from further up "the new rules" of their own parent.
@@ -97,7 +98,7 @@ def read_copy(service: CouncilSource, relay: Ballot) -> RelayedWords:
         return RelayedWords(dropped_by=named or _get_name(service, relay))
     match = _TITLE.fullmatch(heading)
     origin, title = (match[1], match[2] or match[3]) if match else (None, heading)
-    origin = origin if sheet is None else " ".join(sheet.council.split())
+    origin = origin if sheet is None else collapse_spaces(sheet.council)
     return RelayedWords(origin, title or None, text, relay, is_arriving=lacks_title or lacks_text)
 
 
@@ -116,7 +117,7 @@ def quote_title(words: RelayedWords) -> str:
 
 
 def _get_name(service: CouncilSource, ballot: Ballot) -> str:
-    return " ".join(service.councils[ballot.council].charter.name.split())
+    return collapse_spaces(service.councils[ballot.council].charter.name)
 
 
 def load_text(service: CouncilSource, council: bytes, operation: bytes, index: int | None) -> tuple[str | None, bool]:

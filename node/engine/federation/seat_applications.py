@@ -27,6 +27,7 @@ from node.engine.serialization.seat_application import (
     read_offer,
 )
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
+from node.support.white_space import collapse_spaces
 from protocol.codec import decode, encode
 from protocol.council.council import Council
 from protocol.council.federation.carried_epochs import CarriedEpochPool, ShownRoll, unpack_epochs
@@ -114,7 +115,7 @@ def verify_application(
         raise Malformed("offer-node", "A node can offer only itself as a teller.")
     name = founding.operation.body["charter"].get("name")
     return ReceivedApplication(
-        link, " ".join(str(name or "").split())[:80], data, service.clock(), CarriedEpochPool(links, shown_rolls), offer
+        link, collapse_spaces(str(name or ""))[:80], data, service.clock(), CarriedEpochPool(links, shown_rolls), offer
     )
 
 

@@ -7,6 +7,7 @@ from typing import Any, Final
 
 from node.errors import Refused
 from node.support.csv_files import Cell, write_csv
+from node.support.white_space import collapse_spaces
 from protocol.codec import encode
 from protocol.tellers.ballot_question import BallotQuestion
 from protocol.tellers.secret_votes import get_choice_format
@@ -91,7 +92,7 @@ def _format_blt(title: str, question: BallotQuestion, choices: Sequence[Any]) ->
     lines = [f"{len(question.options)} {question.seats}"]
     for count, tiers in _group_choices(choices):
         lines.append(" ".join([str(count), *("=".join(str(option + 1) for option in tier) for tier in tiers), "0"]))
-    quoted = ['"' + " ".join(text.split()).replace('"', "'") + '"' for text in (*question.options, title)]
+    quoted = ['"' + collapse_spaces(text).replace('"', "'") + '"' for text in (*question.options, title)]
     return "\n".join([*lines, "0", *quoted, *_format_unsaved_terms(question), ""])
 
 
@@ -103,11 +104,11 @@ def _format_abif(title: str, question: BallotQuestion, choices: Sequence[Any]) -
     choices: the votes, as in the operations that cast them.
     """
     kind, _, _ = get_choice_format(question)
-    lines = [json.dumps({"title": " ".join(title.split())}, ensure_ascii=False)]
+    lines = [json.dumps({"title": collapse_spaces(title)}, ensure_ascii=False)]
     if kind == "grades":
         lines += [json.dumps({"min_rating": 0}), json.dumps({"max_rating": question.settings["best"]})]
     for number, option in enumerate(question.options, 1):
-        lines.append(f"=o{number}:[{' '.join(option.split()).replace('[', '(').replace(']', ')')}]")
+        lines.append(f"=o{number}:[{collapse_spaces(option).replace('[', '(').replace(']', ')')}]")
     for count, choice in _group_choices(choices):
         if kind == "rankings":
             vote = ">".join("=".join(f"o{option + 1}" for option in tier) for tier in choice)

@@ -21,6 +21,7 @@ from node.engine.councils.question_words import QuestionWords, adds_words, find_
 from node.engine.councils.relayed_words import load_text
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.formats.parsing.effect_sheet import parse_sheet
+from node.support.white_space import collapse_spaces
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange
@@ -140,4 +141,4 @@ def _has_true_sheet(words: QuestionWords, question: Ballot) -> bool:
         return effect is None and not words.sheet
     if isinstance(effect, CharterChange) and sheet.before != question.charter.data():
         return False
-    return sheet.effect == effect and " ".join(sheet.council.split()) == words.origin
+    return sheet.effect == effect and collapse_spaces(sheet.council) == words.origin

@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.lost_epochs import LostEpochs, list_lost_epochs
 from node.engine.storage.store import Store
+from node.support.white_space import collapse_spaces
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
@@ -90,7 +91,7 @@ class ParentGuard:
     def get_name(self, parent: bytes) -> str:
         """Return a parent's name, or its id if its log is not here."""
         loaded = self._service.councils.get(parent)
-        return format_operation_id(parent) if loaded is None else " ".join(loaded.charter.name.split())
+        return format_operation_id(parent) if loaded is None else collapse_spaces(loaded.charter.name)
 
 
 def _list_teller_nodes(council: Council) -> set[bytes]:

@@ -11,6 +11,7 @@ from node.engine.councils.relayed_words import (
 from node.engine.councils.visitor_view import VisitorView
 from node.engine.tellers.answer_checks import check_answer_ballot
 from node.formats.parsing.effect_sheet import read_sheet
+from node.support.white_space import collapse_spaces
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange
 from protocol.council.operations.seats import Instruct
@@ -72,5 +73,5 @@ def _has_same_words(copy: RelayedWords, words: RelayedWords, subject: bytes | No
     if (sheet := read_sheet(words.text, subject)) is not None:
         return read_sheet(copy.text, subject) == sheet  # Readers word an effect themselves.
     if has_reason:
-        return " ".join(copy.text.split()).endswith(" ".join(words.text.split()))
+        return collapse_spaces(copy.text).endswith(collapse_spaces(words.text))
     return (copy.origin, copy.text) == (words.origin, words.text) and words.title in (None, copy.title)

@@ -10,6 +10,7 @@ from node.formats.i18n.languages import list_languages
 from node.formats.parsing.typed_amounts import TypedAmount, parse_money, split_amount
 from node.support.currency_names import has_currency_sign, identify_currency, is_currency_name
 from node.support.text_files import is_ambiguous
+from node.support.white_space import collapse_spaces
 from protocol.council.units import get_decimal_places
 
 MAX_AMOUNT: Final = 10**12
@@ -80,7 +81,7 @@ def _list_printed_signs(unit: str) -> set[str]:
     from babel.numbers import get_currency_symbol
 
     signs = (get_currency_symbol(unit, code) for code in list_languages())
-    return {" ".join(sign.replace("\u200f", "").split()) for sign in signs}
+    return {collapse_spaces(sign.replace("\u200f", "")) for sign in signs}
 
 
 def _may_be_currency(name: str) -> bool:

@@ -15,6 +15,7 @@ from node.features.accounts.entry_lines import NamedAccount, NamedEntry, NamedLi
 from node.features.accounts.period_totals import is_correction
 from node.support.text_files import make_printable
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from protocol.council.units import MINUTES, get_decimal_places
 
 _ACCOUNT_ROOTS: Final = {
@@ -146,12 +147,12 @@ def _get_commodity(unit: str) -> str:
 
 def _flatten_text(text: str) -> str:
     """Return a text as one line of printable characters with single spaces, cut to 200 characters."""
-    return " ".join(make_printable(text).split())[:_MAX_TEXT_LENGTH]
+    return collapse_spaces(make_printable(text))[:_MAX_TEXT_LENGTH]
 
 
 def _format_hledger_name(text: str) -> str:
     """Return a text as a part of an account's name for hledger, which allows nearly all characters."""
-    return " ".join("".join(" " if c in ':;"' else c for c in _flatten_text(text)).split()) or "-"
+    return collapse_spaces("".join(" " if c in ':;"' else c for c in _flatten_text(text))) or "-"
 
 
 def _format_beancount_name(text: str) -> str:

@@ -11,6 +11,7 @@ from decimal import Decimal
 from typing import Final, NamedTuple
 
 from node.features.accounts.amounts import MAX_AMOUNT, format_amount
+from node.support.white_space import collapse_spaces
 from protocol.council.units import get_decimal_places, is_money
 
 PAY_HEADING: Final = "pay"
@@ -95,7 +96,7 @@ def parse_shares(text: str, names: Iterable[str]) -> SurplusShares | None:
 
     names: the people's names; each must belong to one person only.
     """
-    lines = [" ".join(line.split()) for line in text.splitlines()]
+    lines = [collapse_spaces(line) for line in text.splitlines()]
     totals = [match for line in lines if (match := _TOTAL_LINE.fullmatch(line)) is not None]
     if len(totals) != 1:
         return None

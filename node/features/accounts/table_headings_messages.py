@@ -4,6 +4,7 @@ from functools import cache
 
 from node.formats.file_formats.accounts.column_titles import ENGLISH_TITLES, ColumnTitles
 from node.formats.i18n.languages import Language, list_languages, load_language
+from node.support.white_space import collapse_spaces
 
 
 def get_headings(language: Language) -> ColumnTitles:
@@ -17,7 +18,7 @@ def get_headings(language: Language) -> ColumnTitles:
     )
     # translators: the types of accounts in that spreadsheet, with | between them
     account_types = language.gettext("member | all of us | cash or bank | household | on its way")
-    cells = [" ".join(cell.split()) for text in (columns, account_types) for cell in text.split("|")]
+    cells = [collapse_spaces(cell) for text in (columns, account_types) for cell in text.split("|")]
     titles = ColumnTitles(*cells) if len(cells) == len(ENGLISH_TITLES) - 3 else ENGLISH_TITLES
     # translators: another type of account in that spreadsheet
     return titles._replace(

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.features.app.proposal_apps_queries import App, list_used_apps
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import title_text
 from node.views.queries.discussion.hidden_comments import is_hidden
 from node.views.queries.news_times import get_arrival
@@ -45,7 +46,7 @@ def _list_new_entries(visit: Visit, app: App, after: int) -> list[tuple[Annotati
     for annotation, body in visit.council.beside.entries(app.proposal, after):
         title = title_text(visit.service, visit.council, annotation.id, body.title)
         if annotation.author != visit.me and title is not None and not is_hidden(visit.council, annotation.id):
-            entries.append((annotation, " ".join(title.split())))
+            entries.append((annotation, collapse_spaces(title)))
     return entries
 
 

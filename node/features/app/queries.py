@@ -4,6 +4,7 @@ from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.app.schemas import AppEntryAnswer, AppRemarkAnswer
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text, content_state, title_text
 from node.views.messages.discussion.comment_texts import comment_text
 from node.views.messages.people import PeopleNames
@@ -49,7 +50,7 @@ def build_app_entry(
         author=names.person(annotation.author).name,
         member=format_operation_id(annotation.author),
         time=annotation.time,
-        title=None if title is None or body.title in erased else " ".join(title.split())[:_MAX_TITLE],
+        title=None if title is None or body.title in erased else collapse_spaces(title)[:_MAX_TITLE],
         text=None
         if body.text in erased
         else (attachment_text(service, council, annotation.id, body.text) or "")[:_MAX_TEXT] or None,

@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.file_formats.archives.entry import ArchiveEntry, parse_page
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text, title_text
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
@@ -59,7 +60,7 @@ def list_archives(service: CouncilSource, council: Council) -> list[ArchiveSumma
 
 def get_archive_title(service: CouncilSource, council: Council, archive: Archive) -> str:
     """Return the title of an archive on one line. Empty if the title has not reached this node yet."""
-    return " ".join((title_text(service, council, archive.id, archive.opened.title) or "").split())
+    return collapse_spaces(title_text(service, council, archive.id, archive.opened.title) or "")
 
 
 def compute_version(archive: Archive) -> str:

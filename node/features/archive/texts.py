@@ -6,6 +6,7 @@ from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.file_formats.archives.entry import format_plain_text, parse_page
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.reader_context import Reader
 from node.web import operation_hooks
@@ -55,7 +56,7 @@ def _describe_archived(
     # Old minutes can be from before 1970, which other times in the log never are.
     day = (datetime(1970, 1, 1, tzinfo=UTC) + timedelta(milliseconds=time)).date().isoformat()
     title = parse_page(text).title if text else ""
-    archive_title = " ".join((archive or "").split())
+    archive_title = collapse_spaces(archive or "")
     return TextSource(
         title=title or reader.language.gettext("Untitled"),
         address=f"{address}?page={page}" if page else address,

@@ -6,6 +6,7 @@ from litestar import post
 from litestar.params import FromQuery
 
 from node.errors import Refused
+from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries import group_moves
 from node.views.queries.group_moves import PlannedMove
@@ -32,7 +33,7 @@ def list_own_questions(visit: Visit) -> Iterator[AnswerForm]:
     for group, me in visit.hall.list_device_memberships(visit.device):
         if not group.charter.chooses:
             continue
-        name = " ".join(group.charter.name.split())
+        name = collapse_spaces(group.charter.name)
         id = format_operation_id(group.id)
         if move is not None:
             council = visit.service.councils[move.council]

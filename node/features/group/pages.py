@@ -12,6 +12,7 @@ from node.api.routes.signed_operations import raise_if_rejected
 from node.engine.councils.teller_consent import GROUP_NONCE_PREFIX
 from node.errors import Refused
 from node.features.group import queries
+from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.seats import is_common_council
 from node.views.queries.members.invitations import may_withdraw_invitation
@@ -174,7 +175,7 @@ def _build_choice_card(visit: Visit, choice: queries.Invitee) -> AnswerForm:
     language = get_reader(visit).language
     group = choice.group
     names = PeopleNames(visit.service, group)
-    name = " ".join(group.charter.name.split())
+    name = collapse_spaces(group.charter.name)
     others = {names.person(member).name for member in group.head.members} | {
         queries.find_person_name(visit.service, other.person) or ""
         for other in queries.list_choices(visit.service, group)
@@ -202,7 +203,7 @@ def _list_groups(visit: Visit) -> list[_GroupLine]:
     """List the reader's groups (small councils, such as a garden group) by name, each with its URL path and members."""
     return [
         _GroupLine(
-            " ".join(group.charter.name.split()),
+            collapse_spaces(group.charter.name),
             f"/c/{format_operation_id(group.id)}",
             sorted(
                 (PeopleNames(visit.service, group).person(member).name for member in group.head.members),
@@ -283,8 +284,8 @@ def draft_group(visit: VisitDependency, data: JSONBody[NewGroup]) -> GroupDraft:
     proof = _find_grant(visit)
     charter = create_charter(
         "working-group",
-        " ".join(data.name.split()),
-        " ".join(data.purpose.split()),
+        collapse_spaces(data.name),
+        collapse_spaces(data.purpose),
         rules=[NEWEST_RULES, GROUP_RULES],
         size={"min": 2, "max": _MAX_PEOPLE, "reason": _SIZE_REASON},
         limits={"storage": visit.council.charter.limits.storage},

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.book_comparison import InterCouncilEntry, list_unmatched
 from node.features.hours.intercouncil_schemas import AboveHours, ApartAnswer, BesideAnswer
+from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.mandates import get_delegate_name, list_delegate_seats
 from node.views.queries.federation.seats import find_seat
@@ -40,7 +41,7 @@ def list_parent_hours(service: CouncilSource, council: Council, me: Membership) 
             answers.append(
                 AboveHours(
                     parent=format_operation_id(id),
-                    parent_name=" ".join(parent.charter.name.split()),
+                    parent_name=collapse_spaces(parent.charter.name),
                     seat=format_operation_id(seat),
                     balance=parent.book.balances()[Account(MEMBER_ACCOUNT, seat)],
                     speaks=_list_delegates(service, parent, council, seat),

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from typing import Final
 
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from protocol.council.operations.quick_questions import AnswerChoice
 from protocol.ids import Membership
 
@@ -15,7 +16,7 @@ _INVISIBLE: Final = "Cf"
 def normalize_title(title: str) -> str:
     """Return a title without the differences that readers overlook: case, spaces, a full stop, invisible characters."""
     visible = (char for char in normalize("NFKC", title) if unicodedata.category(char) != _INVISIBLE)
-    return " ".join("".join(visible).split()).rstrip(" .!").casefold()
+    return collapse_spaces("".join(visible)).rstrip(" .!").casefold()
 
 
 def find_copies(

@@ -4,6 +4,7 @@ from typing import Final
 
 from node.features.ideas.schemas import IdeaAnswer, IdeaMarks, IdeaQuestionAnswer
 from node.formats.i18n.languages import Language, gettext_noop
+from node.support.white_space import collapse_spaces
 from node.views.messages import hooks
 from node.views.messages.hooks import OperationTexts
 from node.views.messages.reader_context import Reader
@@ -41,7 +42,7 @@ def describe_result(question: IdeaQuestionAnswer, reader: Reader) -> str:
     best = next(filter(is_readable, question.ideas), None)
     if best is None:
         return describe_number(len(question.ideas), reader.language)
-    return f"{' '.join((best.title or '').split())}: {describe_marks(best.marks, reader)}"
+    return f"{collapse_spaces(best.title or '')}: {describe_marks(best.marks, reader)}"
 
 
 def describe_number(count: int, language: Language) -> str:

@@ -19,6 +19,7 @@ from node.features.ideas.pages import (
 from node.features.ideas.queries import build_question, list_questions
 from node.features.ideas.schemas import IdeaAnswer, IdeaQuestionAnswer
 from node.formats.i18n.languages import Language
+from node.support.white_space import collapse_spaces
 from node.views.messages.reader_context import Reader
 from node.views.queries.hooks import QuestionFilter
 from node.web import hooks, operation_hooks
@@ -95,7 +96,7 @@ def _describe_new_ideas(question: IdeaQuestionAnswer, language: Language) -> str
     """Name the idea that the reader has not answered (yes, OK or no) yet. If there are several, say how many."""
     new = [idea for idea in question.ideas if idea.idea in question.to_mark]
     if len(new) == 1 and is_readable(new[0]):
-        return language.gettext("New idea: %(title)s", title=" ".join((new[0].title or "").split()))
+        return language.gettext("New idea: %(title)s", title=collapse_spaces(new[0].title or ""))
     return language.ngettext("%(number)s new idea", "%(number)s new ideas", len(new), number=language.number(len(new)))
 
 
@@ -145,9 +146,7 @@ def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
         return FormDefaults(question.title or "", "", "")
     # The text names the idea, so that these numbers are not taken for those of a proposal whose title has changed.
     origin = reader.language.gettext(
-        "“%(idea)s” was an idea for “%(title)s”",
-        idea=" ".join((chosen.title or "").split()),
-        title=question.title or "",
+        "“%(idea)s” was an idea for “%(title)s”", idea=collapse_spaces(chosen.title or ""), title=question.title or ""
     )
     text = "\n\n".join(filter(None, (chosen.text, f"{origin}: {_describe_idea(chosen, reader)}")))
     return FormDefaults((chosen.title or "")[:MAX_TITLE], text, sources=(question.ask, chosen.idea))
@@ -162,7 +161,7 @@ def _prefill_vote(
     others: the ideas that are left out.
     """
     language: Language = reader.language
-    titles = [" ".join((idea.title or "").split())[:MAX_TITLE] for idea in shown]
+    titles = [collapse_spaces(idea.title or "")[:MAX_TITLE] for idea in shown]
     options = list(dict.fromkeys([*titles, language.gettext("Leave it as it is")]))
     text = [f"{title}: {_describe_idea(idea, reader)}" for title, idea in zip(titles, shown, strict=True)]
     if others:
@@ -188,7 +187,7 @@ def _describe_idea(idea: IdeaAnswer, reader: Reader) -> str:
 
 
 def _shorten(text: str) -> str:
-    line = " ".join(text.split())
+    line = collapse_spaces(text)
     return line if len(line) <= _MAX_QUOTE else f"{line[:_MAX_QUOTE]}…"
 
 

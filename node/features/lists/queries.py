@@ -5,6 +5,7 @@ from dataclasses import replace
 from typing import Final, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import title_text
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
@@ -65,7 +66,7 @@ def iterate_items(council: Council, list_name: str) -> Iterator[ListItem]:
 
 def _read_title(service: CouncilSource, council: Council, item: ListItem) -> str | None:
     title = title_text(service, council, item.id, item.added.title)
-    return None if title is None else " ".join(title.split())[:_MAX_TITLE]
+    return None if title is None else collapse_spaces(title)[:_MAX_TITLE]
 
 
 def _choose_mark(item: ListItem, me: Membership) -> ItemState | None:

@@ -6,6 +6,7 @@ from typing import Final, Literal
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import find_topic_title
 from node.features.meeting.schemas import PointAnswer
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.ballot_ends import describe_until
 from node.views.messages.discussion.attachments import title_text
 from node.views.messages.people import PeopleNames
@@ -142,7 +143,7 @@ def _list_added_points(
             yield PointAnswer(
                 id=format_operation_id(operation.id),
                 sort="point",
-                title=" ".join(title.split()),
+                title=collapse_spaces(title),
                 words=names.language.gettext("%(name)s wants to talk about this.", name=author.name),
                 page="",
                 about=format_operation_id(operation.id),

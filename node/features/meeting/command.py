@@ -24,6 +24,7 @@ from node.features.meeting.session_command import begin, confirm, end, note
 from node.features.meeting.sheet_command import build_agenda_sheet
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.formats.parsing.dates import today
+from node.support.white_space import collapse_spaces
 from protocol.time_units import HOUR_MS
 
 _DEFAULT_START: Final = (19, 0)
@@ -69,7 +70,7 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
         raise Refused("meeting-over", "That time has passed. Name one in the future.")
     moved_id = None if instead is None else pick_meeting(signer.client, signer.council.council, instead).meeting
     _confirm_same_start(caller, list_meetings(signer.client, signer.council.council), at, moved_id)
-    operation = signer.sign("meet.call", at=at, title=None if where is None else " ".join(where.split()), on=moved_id)
+    operation = signer.sign("meet.call", at=at, title=None if where is None else collapse_spaces(where), on=moved_id)
     line = signer.client.get(f"{signer.path}/meetings/{moved_id or operation}", MeetingAnswer).line
     return caller.print_answer(
         line,
@@ -143,7 +144,7 @@ def point(caller: CommandContext, title: str) -> None:
         operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
-    text = " ".join(title.split())
+    text = collapse_spaces(title)
     if not text:
         raise click.UsageError("The point is empty. Say what you want to talk about.")
     operation = signer.sign("meet.point", title=text)

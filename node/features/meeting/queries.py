@@ -11,6 +11,7 @@ from node.errors import Refused
 from node.features.meeting.schemas import MeetingLine, RepliesAnswer
 from node.formats.parsing.dates import today
 from node.support.calendar_time import LAST_CALENDAR_TIME
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text, proposal_title, title_text
 from node.views.messages.motions.effect_wording import word_line
 from node.views.messages.people import PeopleNames
@@ -197,7 +198,7 @@ def build_replies(
 def load_place(service: CouncilSource, council: Council, meeting: Meeting) -> str | None:
     """Return the place of a meeting on one line, or None if it is not known."""
     text = None if meeting.where is None else attachment_text(service, council, *meeting.where)
-    return " ".join((text or "").split()) or None
+    return collapse_spaces(text or "") or None
 
 
 def list_held_meetings(council: Council, now: int) -> list[Meeting]:
@@ -289,7 +290,7 @@ def find_topic_title(service: CouncilSource, council: Council, names: PeopleName
         return find_ballot_title(service, council, council.box.ballots[id])
     operation = council.meetings.said.get(id)
     if operation is not None and isinstance(operation.body, Point):
-        return " ".join((title_text(service, council, id, operation.body.title) or "").split()) or None
+        return collapse_spaces(title_text(service, council, id, operation.body.title) or "") or None
     if id in council.motions:
         effect = getattr(council.motions[id].body, "effect", None)
         if effect is None:

@@ -10,6 +10,7 @@ from node.features.meeting.messages import build_paper_reader, describe_attendan
 from node.features.meeting.schemas import MeetingAnswer, MinutesAnswer, TopicAnswer
 from node.features.meeting.selection_command import find_meeting
 from node.formats.i18n.english import PRINTED_LANGUAGE
+from node.support.white_space import collapse_spaces
 from node.views.messages import status
 from node.views.messages.motions.assignments import describe_assignment
 from node.views.messages.motions.effect_lines import format_decided_title, list_decided_lines
@@ -128,4 +129,4 @@ def _build_topic_entry(topic: TopicAnswer) -> "SheetEntry":
 
 
 def _join_lines(text: str) -> str:
-    return " ".join(text.split())
+    return collapse_spaces(text)

@@ -9,6 +9,7 @@ from typing import Final, Literal, NamedTuple
 
 from node.features.accounts.amounts import Money, UnclearAmount, format_amount, parse_amount
 from node.support.text_files import normalize_digits, parse_whole_number
+from node.support.white_space import collapse_spaces
 from protocol.council.operations.orders import Article
 
 MAX_ARTICLES: Final = 100
@@ -57,7 +58,7 @@ def parse_articles(typed: Iterable[ArticleInput], money: str | None) -> tuple[st
     typed: the articles as someone typed them. Rows without a name are left out.
     money: the currency of prices that do not name one. If all prices name the same currency, the order uses that.
     """
-    rows = [row._replace(name=" ".join(row.name.split())) for row in typed if row.name.strip()]
+    rows = [row._replace(name=collapse_spaces(row.name)) for row in typed if row.name.strip()]
     if not 1 <= len(rows) <= MAX_ARTICLES:
         return ArticleProblem("many" if rows else "none")
     currencies = {
@@ -109,7 +110,7 @@ def _parse_pack(row: ArticleInput) -> tuple[int | None, str]:
     Only whole pieces are shared out, so a pack of 2.5 kg is one piece, as in an imported list.
     """
     size = row.pack.strip()
-    unit = " ".join(row.unit.split())
+    unit = collapse_spaces(row.unit)
     is_measure = bool(unit) and not any(map(str.isnumeric, unit))
     if is_measure and _FRACTION.fullmatch(normalize_digits(size)):
         return 1, f"{size} {unit}"

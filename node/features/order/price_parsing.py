@@ -36,6 +36,7 @@ from node.formats.file_formats.spreadsheets.amounts import AmountReader
 from node.formats.file_formats.spreadsheets.text_tables import Row
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.support.text_files import normalize_digits
+from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 
 _SIZE_PATTERN: Final = re.compile(
@@ -101,7 +102,7 @@ def parse_pack_size(text: str) -> PackSize | None:
 
     Return None if the text is something else, such as an article's name.
     """
-    cleaned = " ".join(normalize_digits(text).replace("\u00d7", "x").split())
+    cleaned = collapse_spaces(normalize_digits(text).replace("\u00d7", "x"))
     container, _, rest = cleaned.partition(" ")
     if rest and normalize_words(container) in CONTAINER_WORDS:
         cleaned = rest
@@ -312,7 +313,7 @@ def _remove_zero_decimals(cell: str) -> str:
 
 def _map_cells(line: int, row: Sequence[str], columns: Mapping[str, int]) -> tuple[int, Mapping[str, str]]:
     cells = {
-        kind: " ".join(row[columns[kind]].split()) if columns.get(kind, len(row)) < len(row) else ""
+        kind: collapse_spaces(row[columns[kind]]) if columns.get(kind, len(row)) < len(row) else ""
         for kind in (*HEADINGS, _MEASURE)
     }
     measure = cells.pop(_MEASURE)

@@ -12,6 +12,7 @@ from node.errors import Refused
 from node.features.order import messages
 from node.features.order.schemas import ArticleAnswer, OrderAnswer
 from node.support.system.shell import quote_argument
+from node.support.white_space import collapse_spaces
 from node.views.schemas import MemberAnswer
 
 
@@ -70,7 +71,7 @@ def pick_article(typed: str, name: str, articles: Sequence[ArticleAnswer], examp
     typed: what the user wrote, for error messages.
     example: an example of how to write it, for error messages.
     """
-    needle = " ".join(name.split()).casefold()
+    needle = collapse_spaces(name).casefold()
     matches = [index for index, article in enumerate(articles) if article.name.casefold().startswith(needle)]
     exact = [index for index in matches if articles[index].name.casefold() == needle]
     if needle and len(exact or matches) == 1:

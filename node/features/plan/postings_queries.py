@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.plan.amounts import MAX_AMOUNT
 from node.support.text_files import make_printable
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.queries.cache import cached_by_subject
 from node.views.queries.last_answers import list_last_answers
@@ -97,7 +98,7 @@ def index_plans(council: Council) -> PlanIndex:
 
 def clean_words(title: str, lines: Sequence[str]) -> PlanWords | None:
     """Return a plan's words without empty lines and control characters, or None if they break its limits."""
-    title, *names = (" ".join(make_printable(text).split()) for text in (title, *lines))
+    title, *names = (collapse_spaces(make_printable(text)) for text in (title, *lines))
     items = [name for name in names if name]
     are_distinct = 0 < len({name.casefold() for name in items}) == len(items) <= MAX_ITEMS
     fits = are_distinct and 0 < len(title) <= MAX_TITLE and max(map(len, items)) <= MAX_NAME

@@ -9,6 +9,7 @@ from node.features.plugins.queries import CouncilView
 from node.plugins.interface import Pending, PendingFunction, Plugin
 from node.plugins.loading import load_plugins, run_isolated
 from node.support.calendar_time import LAST_CALENDAR_TIME
+from node.support.white_space import collapse_spaces
 from node.views.pending import hooks
 from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import format_operation_id, parse_operation_id
@@ -62,7 +63,7 @@ def _convert_time(moment: datetime, zone: tzinfo | None) -> int:
 
 
 def _shorten(text: str, most: int) -> str:
-    line = " ".join(text.split()).encode(errors="replace").decode()
+    line = collapse_spaces(text).encode(errors="replace").decode()
     return line if len(line) <= most else f"{line[: most - 1]}…"
 
 

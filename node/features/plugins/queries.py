@@ -20,6 +20,7 @@ from node.plugins.interface import Entry, Kind, Member, Plugin
 from node.plugins.loading import run_isolated
 from node.plugins.own_kinds import decode_fields
 from node.support.calendar_time import LAST_CALENDAR_TIME
+from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from protocol.council.council import Council
 from protocol.errors import Malformed
@@ -74,7 +75,7 @@ class CouncilView:
         self._names = PeopleNames(service, council)
         self._members: dict[bytes, Member] = {}
         self.id = format_operation_id(council.id)
-        self.name = " ".join(council.charter.name.split())
+        self.name = collapse_spaces(council.charter.name)
 
     @cached_property
     def members(self) -> Sequence[Member]:

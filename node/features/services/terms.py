@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 from node.features.accounts.amounts import Money, format_amount, parse_amount
 from node.formats.texts.invisible import is_invisible, reveal_controls
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from protocol.tellers.question_fields import BallotQuestion
 
 MAX_PROMISES: Final = 5
@@ -59,7 +60,7 @@ class Terms(NamedTuple):
 
 def to_line(text: str) -> str:
     """Return a text on one line, in the normal form that ballots require."""
-    return normalize("NFC", " ".join(text.split()))
+    return normalize("NFC", collapse_spaces(text))
 
 
 def format_terms(terms: Terms) -> str:

@@ -6,6 +6,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.signup.offer import LoadedSignupList
 from node.formats.parsing.dates import day_start
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text, title_text
 from protocol.council.council import Council
 from protocol.council.household.signups import SignupList
@@ -46,7 +47,7 @@ def build_offer(service: CouncilSource, council: Council, source: SignupList) ->
     members = council.head.members
     count = len(source.places)
     lines = (attachment_text(service, council, source.id, source.offer.names) or "").splitlines()
-    slot_names = [" ".join(line.split()) for line in (lines + [""] * count)[:count]]
+    slot_names = [collapse_spaces(line) for line in (lines + [""] * count)[:count]]
     if count > 1:
         slot_names = [name or str(number) for number, name in enumerate(slot_names, 1)]
     return LoadedSignupList(

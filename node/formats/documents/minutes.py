@@ -18,6 +18,7 @@ from node.formats.parsing.durations import format_local_time
 from node.support import text_width
 from node.support.own_files import read_own_text
 from node.support.text_width import measure_width, pad_text
+from node.support.white_space import collapse_spaces
 
 if TYPE_CHECKING:
     from jinja2 import Environment
@@ -176,7 +177,7 @@ def format_heading(text: str) -> str:
 
 def _flatten_text(text: str) -> str:
     """Put a name or title on one line, so that its author cannot use line breaks to fake a result in the minutes."""
-    return " ".join(text.split())
+    return collapse_spaces(text)
 
 
 def _add_full_stops(sentences: tuple[str, ...]) -> list[str]:

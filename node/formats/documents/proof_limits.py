@@ -9,6 +9,7 @@ from node.errors import Refused
 from node.formats.documents.certificate_file import get_title_and_text
 from node.formats.parsing.opened_ballots import list_candidates
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from protocol.council.assembly.agenda import AgendaItem
 from protocol.council.assembly.evidence import read_announced_item
 from protocol.council.operations.assemblies import OpenItem
@@ -76,7 +77,7 @@ def _identify_winners(body: OpenBallot, elected: Collection[int]) -> list[str]:
     """Say for whom the winning options of an election stand. The file knows people only by their ids."""
     format_id = format_operation_id if (body.effect or {}).get("kind") == "elect" else format_did_key
     return [
-        f"The option “{' '.join(label.split())}” stands for {'no one' if one is None else format_id(one)}."
+        f"The option “{collapse_spaces(label)}” stands for {'no one' if one is None else format_id(one)}."
         for option, (label, one) in enumerate(zip(body.question.options, list_candidates(body), strict=False))
         if option in elected
     ]

@@ -11,6 +11,7 @@ from node.formats.parsing.elections import is_election
 from node.formats.parsing.pledges import read_pledge_question
 from node.formats.parsing.typed_amounts import parse_money, suggest_money_format
 from node.support.name_matching import normalized_name
+from node.support.white_space import collapse_spaces
 from protocol.counting.elections import (
     ApprovalElection,
     BudgetElection,
@@ -76,7 +77,7 @@ def parse_question(
             f"There must be at least two options. Add another{' with --option' if for_command else ''}, or leave them out to ask for yes or no.",
         )
     counting_rule = find_rule(rule or (DEFAULT_OPTIONS_RULE if options else DEFAULT_QUESTION_RULE))
-    names = [" ".join(option.split()) for option in options]
+    names = [collapse_spaces(option) for option in options]
     parsed_settings: dict[str, Any] = {}
     if counting_rule.takes is BudgetElection and not any(setting.startswith("costs=") for setting in settings):
         names, parsed_settings["costs"] = _parse_costs(names, for_command=for_command)

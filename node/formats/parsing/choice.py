@@ -18,6 +18,7 @@ from node.formats.parsing.option_names import match_options
 from node.formats.parsing.pledges import read_pledge_question
 from node.formats.parsing.whole_amounts import parse_pledge
 from node.support.name_matching import normalized_name
+from node.support.white_space import collapse_spaces
 from protocol.council.assembly.elections import build_election_choice
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.counting.sortition import Pool
@@ -297,7 +298,7 @@ def _find_option(question: BallotQuestion, text: str) -> int:
                 f"{text.strip()!r} may mean a vote against '{option}'. Leave out the options that you do not want, and write the others without a sign.",
             )
         return matches[0]
-    listing = ", ".join(f"{number}. {' '.join(option.split())}" for number, option in enumerate(question.options, 1))
+    listing = ", ".join(f"{number}. {collapse_spaces(option)}" for number, option in enumerate(question.options, 1))
     problem = "matches several options" if matches else "is not an option"
     raise Refused(
         "choice", f"{text.strip()!r} {problem}. Choose from: {listing}. For example: {describe_answer_format(question)}"

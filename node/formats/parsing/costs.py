@@ -6,6 +6,7 @@ from typing import Final, Literal, NamedTuple
 
 from node.formats.parsing.typed_amounts import parse_money, remove_currency, split_amount, suggest_money_format
 from node.support.currency_names import identify_currency, list_meant_currencies
+from node.support.white_space import collapse_spaces
 
 _MAX_COST: Final = 10**12
 _SEPARATORS: Final = re.compile(r"[=\t]|(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
@@ -53,7 +54,7 @@ def split_cost(line: str) -> tuple[str, str] | CostProblem:
         name = line[: separator.start()].strip()
         amount = line[separator.end() :].strip()
         if name and _is_amount(amount):
-            return " ".join(name.split()), amount
+            return collapse_spaces(name), amount
     words = line.split()
     suffixes = [" ".join(words[-count:]) for count in range(1, min(_MAX_AMOUNT_WORDS, len(words) - 1) + 1)]
     amounts = [suffix for suffix in suffixes if _is_amount(suffix) and not _begins_with_plain_word(suffix)]

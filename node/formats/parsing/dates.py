@@ -7,6 +7,7 @@ from node.errors import Refused
 from node.formats.parsing.durations import parse_duration
 from node.formats.parsing.natural_dates import parse_time
 from node.support.calendar_time import to_datetime
+from node.support.white_space import collapse_spaces
 
 
 def today(now: int, zone: tzinfo | None = None) -> date:
@@ -31,7 +32,7 @@ def parse_future_day(text: str, now: int) -> str:
     Raises `Refused` if it is not a date, or has passed.
     """
     current = today(now)
-    typed = " ".join(text.split())
+    typed = collapse_spaces(text)
     day = _parse_days_ahead(typed, current) or parse_named_day(typed, now)
     if day < current:
         raise Refused("day-over", f"{day.isoformat()} has passed. Name a day in the future.")
@@ -43,7 +44,7 @@ def parse_month(text: str, now: int) -> str:
 
     Raises `Refused` if it is not a month.
     """
-    typed = " ".join(text.split())
+    typed = collapse_spaces(text)
     current = today(now)
     if re.fullmatch(r"[1-9]\d{3}-(0[1-9]|1[0-2])", typed, re.ASCII):
         return typed

@@ -2,6 +2,7 @@
 
 from node.errors import Refused
 from node.support.name_matching import normalized_name
+from node.support.white_space import collapse_spaces
 
 _MAX_NAME_LENGTH = 80
 
@@ -15,7 +16,7 @@ def normalize_matter(raw_name: str, known: list[str]) -> str:
     known: the names in use.
     raw_name: the name as typed.
     """
-    name = " ".join(raw_name.split())
+    name = collapse_spaces(raw_name)
     if not 0 < len(name) <= _MAX_NAME_LENGTH:
         raise Refused(
             "matter", f"The name of the matter has to have 1 to {_MAX_NAME_LENGTH} characters, such as 'roads'."

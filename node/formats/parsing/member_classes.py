@@ -6,6 +6,7 @@ from fractions import Fraction
 from typing import Any
 
 from node.errors import Refused
+from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 
 
@@ -24,7 +25,7 @@ def parse_classes(
     classes: dict[str, dict[str, Any]] = {}
     for text in raw_classes:
         name, separator, members = (part.strip() for part in text.partition("="))
-        name = " ".join(name.split())
+        name = collapse_spaces(name)
         if not name or (separator and not members):
             raise Refused("ballot-class", f"{text!r} is not a class. Write it like --class workers=ana,ben.")
         if name in classes:
@@ -53,7 +54,7 @@ def _parse_share(text: str) -> tuple[str, list[int]]:
     if not name.strip() or match is None or not int(match[1]) or not int(match[2]):
         raise Refused("ballot-share", f"{text!r} is not a share. Write it like --share workers=1/3.")
     share = Fraction(int(match[1]), int(match[2]))
-    return " ".join(name.split()), [share.numerator, share.denominator]
+    return collapse_spaces(name), [share.numerator, share.denominator]
 
 
 def _check_classes(data: dict[str, Any]) -> dict[str, Any]:

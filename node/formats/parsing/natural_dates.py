@@ -13,6 +13,7 @@ from typing import Final
 
 from node.errors import Refused
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from protocol.time_units import DAY_SECONDS
 
 EVENING: Final = 20
@@ -332,7 +333,7 @@ def _fold_text(text: str) -> str:
     plain = normalize("NFKD", text.casefold().replace("\u2019", "'").replace("\u2212", "-"))
     kept = (letter for letter in plain if unicodedata.category(letter) not in ("Mn", "Cf"))
     digits = "".join(str(unicodedata.digit(letter)) if letter.isdecimal() else letter for letter in kept)
-    return " ".join(digits.replace("ı", "i").replace("،", ",").split())
+    return collapse_spaces(digits.replace("ı", "i").replace("،", ","))
 
 
 def _replace_phrases(text: str) -> str:

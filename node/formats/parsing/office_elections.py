@@ -7,6 +7,7 @@ from node.formats.parsing.ballot_question import get_rule, parse_question
 from node.formats.parsing.elections import NO_ONE
 from node.support.name_matching import normalized_name
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from protocol.council.assembly.elections import ELECTION_RULE
 from protocol.council.operations.kinds import Elect
 from protocol.counting.elections import BudgetElection
@@ -35,7 +36,7 @@ def build_election_effect(office: str, offices: Sequence[str], memberships: Sequ
     offices: the names of those that exist. Their spelling is used, since two spellings would make two offices.
     memberships: the candidate of each option, or None for the option that stands for no one.
     """
-    name = normalize("NFC", " ".join(office.split()))
+    name = normalize("NFC", collapse_spaces(office))
     if not normalized_name(name) or len(name) > 80:
         raise Refused("ballot-election", "The name of the role must be 1 to 80 characters long.")
     if len(set(memberships)) < len(memberships):

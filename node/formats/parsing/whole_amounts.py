@@ -11,6 +11,7 @@ from node.errors import Refused
 from node.formats.parsing.pledges import Need, PledgeQuestion
 from node.formats.parsing.typed_amounts import remove_currency
 from node.support.text_files import normalize_digits
+from node.support.white_space import collapse_spaces
 
 EXAMPLE_AMOUNT: Final = 1500
 _MAX_DIGITS: Final = 9
@@ -45,7 +46,7 @@ def parse_needs(typed: Sequence[str]) -> list[tuple[str, int]]:
     needs = []
     for text in typed:
         name, _, amount = text.rpartition("=")
-        needs.append((" ".join(name.split()), parse_whole_amount(remove_currency(amount))))
+        needs.append((collapse_spaces(name), parse_whole_amount(remove_currency(amount))))
         if not needs[-1][1]:
             raise Refused("need-nothing", "Say how much you need. It has to be at least one.")
     names = [name.casefold() for name, _ in needs]

@@ -6,6 +6,8 @@ from collections.abc import Sequence
 from typing import Final, Literal, NamedTuple
 from unicodedata import category
 
+from node.support.white_space import collapse_spaces
+
 MAX_QUOTE_LENGTH: Final = 200
 """The most characters of a paragraph that a comment on it quotes."""
 MAX_PARAGRAPHS: Final = 4_000
@@ -133,7 +135,7 @@ class QuoteIndex:
 
         A paragraph that is quoted in full comes first, so a comment on "- Tea" does not end up at "- Tea towels".
         """
-        wanted = " ".join(quote.split())
+        wanted = collapse_spaces(quote)
         first = bisect_left(self._starts, wanted)
         end = bisect_right(self._starts, wanted, first, key=lambda start: start[: len(wanted)])
         if not wanted or first == end:

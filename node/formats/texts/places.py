@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 
 from node.formats.texts.invisible import reveal_invisible
 from node.formats.texts.paragraphs import Paragraph, find_style
+from node.support.white_space import collapse_spaces
 
 _MAX_LABEL: Final = 120
 _MAX_CACHED: Final = 2_000
@@ -119,7 +120,7 @@ def _list_parents(candidates: Sequence[_Parent], level: str) -> list[_Parent]:
 
 def shorten(text: str) -> str:
     """Return a paragraph on one line, without its middle if it is long."""
-    line = " ".join(text.split())
+    line = collapse_spaces(text)
     half = _MAX_LABEL // 2
     if len(line) > _MAX_LABEL:
         line = f"{line[:half].rsplit(' ', 1)[0]} … {line[-half:].split(' ', 1)[-1]}"

@@ -18,6 +18,7 @@ from node.runtime.hosting.room_registry import RoomRegistry
 from node.runtime.hosting.rooms import Rooms
 from node.runtime.hosting.start_link import StartLink
 from node.runtime.run import Node
+from node.support.white_space import collapse_spaces
 from protocol.time_units import DAY_SECONDS
 
 CERTIFICATE_FOLDER: Final = "gate/wildcard"
@@ -282,7 +283,7 @@ class HostAdministration:
 
 
 def _check_reason(text: str) -> str:
-    reason = " ".join(text.split())
+    reason = collapse_spaces(text)
     if not reason:
         raise Refused("host-reason", "Give a reason. It is shown to the members of a closed council.")
     return reason

@@ -16,6 +16,7 @@ from node.runtime.maintenance.margin_doctor import examine_margin, fetch_margin
 from node.runtime.maintenance.outdated_nodes import examine_outdated_nodes
 from node.support.system import read_wall_clock
 from node.support.system.shell import SET_CLOCK
+from node.support.white_space import collapse_spaces
 from node.views.messages.federation.rescue_advice import advise_on_belief
 from node.views.messages.tellers.tellers import (
     REAPPOINT_COMMAND,
@@ -75,7 +76,7 @@ def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
 
     If there are no problems, yield one finding that says so.
     """
-    name = " ".join(line.name.split())
+    name = collapse_spaces(line.name)
     if not line.current:
         if any(
             request.council == line.council and request.state in ("waiting", "delivered")
@@ -286,7 +287,7 @@ def _examine_splits(client: Client, name: str, seats: SeatsAnswer) -> Iterator[F
         if seat.split and not seat.here and not seat.replaced:
             yield build_problem_finding(
                 "seats",
-                f"{' '.join(seat.name.split())}'s decisions do not count in {name}.",
+                f"{collapse_spaces(seat.name)}'s decisions do not count in {name}.",
                 f"It may have restored a backup. Both councils need the newest rules. Ask its members to type: moot seat resume -c {seat.council[:15]}",
             )
 
@@ -294,7 +295,7 @@ def _examine_splits(client: Client, name: str, seats: SeatsAnswer) -> Iterator[F
 def _examine_parents(seats: SeatsAnswer, name: str, line: CouncilLine) -> Iterator[Finding]:
     """Yield the problems between a council and its parent councils, such as that it is no longer a member there."""
     for parent in seats.parents:
-        parent_name = " ".join(parent.name.split())
+        parent_name = collapse_spaces(parent.name)
         if parent.lost:
             yield build_note_finding(
                 "seats",

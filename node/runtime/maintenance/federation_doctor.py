@@ -6,6 +6,7 @@ from typing import Final
 from node.formats.parsing.answer_days import suggest_answer_days
 from node.runtime.maintenance.doctor_findings import build_note_finding, build_ok_finding, build_problem_finding
 from node.support.manual import locate_pages
+from node.support.white_space import collapse_spaces
 from node.views.schemas.federation_margin import FederationMarginAnswer
 from node.views.schemas.maintenance import Finding
 
@@ -26,7 +27,7 @@ def examine_federation(margin: FederationMarginAnswer) -> Iterator[Finding]:
     count = f"Councils that answer: {margin.answering} of {margin.voting}. {needed}"
     if not (margin.warnings or margin.obstacle):
         build = build_ok_finding if margin.spare >= 0 else build_note_finding
-        yield build("federation", f"{' '.join(margin.name.split())}: {count}")
+        yield build("federation", f"{collapse_spaces(margin.name)}: {count}")
     for warning in margin.warnings:
         message = f"{warning.message} {count}" if warning.kind not in ("host", "time") else warning.message
         command = _COMMANDS.get(warning.kind, "").format(id=margin.council[:15], days=suggest_answer_days(margin.tiers))
@@ -35,5 +36,5 @@ def examine_federation(margin: FederationMarginAnswer) -> Iterator[Finding]:
         else:
             yield build_note_finding("federation", message, f"{warning.advice} {command}".strip())
     if (obstacle := margin.obstacle) is not None:
-        message = f"{' '.join(margin.name.split())}: {count} {obstacle.message}"
+        message = f"{collapse_spaces(margin.name)}: {count} {obstacle.message}"
         yield build_note_finding("federation", message, obstacle.advice)

@@ -14,6 +14,7 @@ from node.runtime.maintenance.lego_providers import check_provider
 from node.runtime.maintenance.save_settings import save_settings
 from node.runtime.maintenance.systemd import UNIT_NAME, find_shared_unit
 from node.support.host_names import encode_host
+from node.support.white_space import collapse_spaces
 from node.views.schemas.gate import GateAnswer
 
 _DROP_IN_PATH: Final = Path(f"/etc/systemd/system/{UNIT_NAME}.d/host.conf")
@@ -118,7 +119,7 @@ def build_host_setup(
         config,
         certificate,
         rooms,
-        " ".join((settings.host_name if name is None else name).split()),
-        " ".join((settings.host_address if address is None else address).split()),
+        collapse_spaces(settings.host_name if name is None else name),
+        collapse_spaces(settings.host_address if address is None else address),
         mail,
     )

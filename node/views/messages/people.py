@@ -18,6 +18,7 @@ from node.engine.federation.parent_councils import list_parent_addresses
 from node.engine.serialization.key_offers import CouncilAddress
 from node.formats.i18n.languages import gettext_noop
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from node.views.messages.audience_language import audience_language
 from node.views.messages.discussion.attachments import signed_at
 from node.views.messages.tellers.peer_ids import shorten_peer_id
@@ -87,7 +88,7 @@ def _normalize(name: str) -> str:
         and not "\ufe00" <= letter <= "\ufe0f"
         and unicodedata.category(letter) not in ("Cc", "Cf", "Cs")
     )
-    return " ".join("".join(letters).translate(_LOOKALIKES).split())
+    return collapse_spaces("".join(letters).translate(_LOOKALIKES))
 
 
 def format_distinct_name(name: str, qualifier: str) -> str:
@@ -95,8 +96,8 @@ def format_distinct_name(name: str, qualifier: str) -> str:
 
     qualifier: the distinguishing words, which people may type with or without the name itself.
     """
-    name = " ".join(name.split())
-    qualifier = " ".join(qualifier.split())
+    name = collapse_spaces(name)
+    qualifier = collapse_spaces(qualifier)
     name_words = normalize_appearance(name).split()
     qualifier_words = normalize_appearance(qualifier).split()
     includes_name = name_words in (qualifier_words[: len(name_words)], qualifier_words[-len(name_words) :])
@@ -126,7 +127,7 @@ _FOUNDING_CACHE: "WeakKeyDictionary[Council, dict[bytes, tuple[bytes, str]]]" = 
 
 
 def _decode_name(content: Content | None) -> str | None:
-    name = "" if content is None else " ".join(content.data.decode("utf-8", "replace").split())[:_MAX_NAME_LENGTH]
+    name = "" if content is None else collapse_spaces(content.data.decode("utf-8", "replace"))[:_MAX_NAME_LENGTH]
     return name if normalize_appearance(name) else None
 
 
@@ -233,7 +234,7 @@ class PeopleNames:
             return None
         try:
             founding = decode_envelope(content.data).operation
-            name = " ".join(founding.body["charter"]["name"].split())
+            name = collapse_spaces(founding.body["charter"]["name"])
         except (Malformed, KeyError, TypeError, AttributeError):
             return None  # The attachment is not a founding operation.
         _FOUNDING_CACHE.setdefault(self._council, {})[envelope.operation.id] = founding.id, name
@@ -241,7 +242,7 @@ class PeopleNames:
 
     def _format_council_name(self, id: bytes, founding_name: str) -> str | None:
         council = self._service.councils.get(id)
-        name = founding_name if council is None else " ".join(council.charter.name.split())
+        name = founding_name if council is None else collapse_spaces(council.charter.name)
         return name[:_MAX_NAME_LENGTH] or None
 
     def format_name(self, person: bytes, own_name: str | None, asking: bool = False) -> str:
@@ -277,9 +278,9 @@ class PeopleNames:
             seat = self._applications[id]
             return self.format_name(id, self.own_name(seat), asking=seat not in self._council.head.seats)
         if council is not None:
-            return " ".join(council.charter.name.split())
+            return collapse_spaces(council.charter.name)
         address = self._council_addresses.get(id)
-        name = "" if address is None else " ".join(address.name.split())[:_MAX_NAME_LENGTH]
+        name = "" if address is None else collapse_spaces(address.name)[:_MAX_NAME_LENGTH]
         return name or self.language.gettext("the council %(id)s", id=short_council(id))
 
     def applicant_council(self, application: bytes) -> str | None:

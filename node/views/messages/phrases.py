@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING, Final
 
 from node.formats.i18n.languages import Language, gettext_noop
 from node.formats.parsing.durations import format_duration
+from node.support.white_space import collapse_spaces
 from protocol.time_units import DAY_SECONDS
 
 if TYPE_CHECKING:
@@ -28,7 +29,7 @@ _MAX_TERM: Final = 100 * 365 * DAY_SECONDS  # seconds
 
 def format_one_line(text: str) -> str:
     """Put a text on one line, without its final full stop."""
-    return " ".join(text.split()).rstrip(".")
+    return collapse_spaces(text).rstrip(".")
 
 
 def format_member_names(names: "PeopleNames", memberships: Sequence[bytes]) -> str:
@@ -38,7 +39,7 @@ def format_member_names(names: "PeopleNames", memberships: Sequence[bytes]) -> s
 
 def format_task(office: str, language: Language) -> str:
     """Return the display name of an office: `treasurer` is translated, and other names are put on one line."""
-    return language.gettext(TASKS[office]) if office in TASKS else " ".join(office.split())
+    return language.gettext(TASKS[office]) if office in TASKS else collapse_spaces(office)
 
 
 def format_term(since: int, until: int, language: Language) -> str:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.parsing.ballot_question import describe_answer_format
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.federation.parent_council import describe_vote_so_far
 from node.views.messages.federation.seat_status import translate_choice
@@ -122,7 +123,7 @@ def _build_line(council: Council, note: AnswerNote) -> TurnAnswer:
         kind="vote-above",
         urgency=7,
         council=format_operation_id(council.id),
-        council_name=" ".join(council.charter.name.split()),
+        council_name=collapse_spaces(council.charter.name),
         id=note.id,
         title=note.title,
         words=note.words,

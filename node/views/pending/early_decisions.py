@@ -5,6 +5,7 @@ from typing import Final
 
 from node.engine.councils.continuation import find_predecessor
 from node.formats.i18n.languages import gettext_noop
+from node.support.white_space import collapse_spaces
 from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.views.queries.members.early_decisions import describe_early_decisions, find_continued_council
 from node.views.queries.members.signed_operations import find_first_signature
@@ -55,7 +56,7 @@ def _build_item(
     if decisions:
         words = "; ".join(decisions[:_MAX_NAMED] + ["…"] * (len(decisions) > _MAX_NAMED))
         title = snapshot.names.language.gettext(
-            "What happened in %(council)s without you", council=" ".join(new.charter.name.split())
+            "What happened in %(council)s without you", council=collapse_spaces(new.charter.name)
         )
         request = ActionRequest("early" if new is snapshot.council else "successor", members, words=words)
         yield PendingItem(format_operation_id(new.id), (request,), title, is_optional=True)

@@ -6,6 +6,7 @@ from typing import Final
 from node.engine.councils.foreign_subjects import find_asking_council
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.parsing.ballot_question import describe_answer_format
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import proposal_title
 from node.views.messages.discussion.current_text import find_current_text
@@ -79,7 +80,7 @@ def list_assent_notes(service: CouncilSource, council: Council, me: bytes) -> li
             kind="assent-note",
             urgency=7,
             council=format_operation_id(council.id),
-            council_name=" ".join(council.charter.name.split()),
+            council_name=collapse_spaces(council.charter.name),
             id=note.id,
             title=note.title,
             words=note.words,

@@ -9,6 +9,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.engine.home.config import Config
 from node.engine.serialization.invitation_ticket import MAX_NODES, select_addresses
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import signed_at
 from node.views.messages.effects import build_effects
 from node.views.messages.federation.referrals import find_waiting
@@ -55,7 +56,7 @@ def build_council_line(service: CouncilSource, council: Council) -> CouncilLine:
     head = council.head
     return CouncilLine(
         council=format_operation_id(council.id),
-        name=" ".join(head.charter.name.split()),
+        name=collapse_spaces(head.charter.name),
         purpose=head.charter.purpose,
         epoch=head.number,
         members=len(head.members),
@@ -126,7 +127,7 @@ def build_council_answer(
     return CouncilAnswer(
         seal=compute_council_seal(council),
         council=format_operation_id(council.id),
-        name=" ".join(head.charter.name.split()),
+        name=collapse_spaces(head.charter.name),
         purpose=head.charter.purpose,
         template=head.charter.template,
         visibility=head.charter.visibility,
@@ -215,7 +216,7 @@ def list_offices(service: CouncilSource, council: Council, state: EpochState | N
     """
     names = PeopleNames(service, council)
     return [
-        OfficeAnswer(" ".join(office.split()), [names.person(holder) for holder in holders])
+        OfficeAnswer(collapse_spaces(office), [names.person(holder) for holder in holders])
         for office, holders in sorted((state or council.head).offices.items())
     ]
 

@@ -6,6 +6,7 @@ from typing import Final, Literal
 from node.engine.context import NodeContext
 from node.engine.p2p.single_points import Layout, find_single_points
 from node.engine.p2p.ways_in import Survey
+from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries.tellers.teller_silence import check_tellers, list_reachable_nodes, wait_for_tellers
 from node.views.schemas.ways import SinglePointLine, WayLine, WaysAnswer, WaysAsked
@@ -58,7 +59,7 @@ async def survey_ways(local: NodeContext, council: Council, names: PeopleNames, 
         for node, host, answers in survey.failed
     ]
     return WaysAnswer(
-        name=" ".join(council.charter.name.split()),
+        name=collapse_spaces(council.charter.name),
         state=state,
         tellers=len(tellers),
         single_points=sorted(points, key=lambda point: (point.kind == "gate", point.name)),

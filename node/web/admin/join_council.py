@@ -19,6 +19,7 @@ from node.engine.serialization.invitation_ticket import (
     parse_ticket,
 )
 from node.errors import Refused
+from node.support.white_space import collapse_spaces
 from node.views.queries.councils import list_invitation_addresses
 from node.views.queries.node_key_proofs import build_key_proofs
 from node.views.schemas import Accepted
@@ -165,7 +166,7 @@ def format_invitation(visit: Visit, code: InvitationCode) -> str | None:
     council = visit.council
     ticket = Ticket(
         council.id,
-        " ".join(council.charter.name.split()),
+        collapse_spaces(council.charter.name),
         code.invitation,
         code.seed,
         envelope.operation.depth,

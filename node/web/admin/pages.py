@@ -32,6 +32,7 @@ from node.support.build import COMMIT, format_build, get_version
 from node.support.home_network import can_identify_router
 from node.support.own_files import has_program_changed
 from node.support.peer_addresses import find_local_ip
+from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.messages.reach import SIMILAR_NETWORKS, describe_reach, has_failed_check
 from node.views.messages.ways import describe_failed_ways, describe_single_points
@@ -192,7 +193,7 @@ async def check_node(hall: HallDependency, request: BrowserRequest) -> NodeRepor
     findings = msgspec.json.decode(process.stdout, type=dict[str, Any])["findings"]
     language = hall.get_language(request)
     now = hall.local.clock()
-    councils = [" ".join(council.charter.name.split()) for council in hall.service.councils.values()]
+    councils = [collapse_spaces(council.charter.name) for council in hall.service.councils.values()]
     reach = build_reach(hall.local)
     doubted_time = now if hall.local.list_doubted_councils() else None
     has_newer_copy = bool(list_newer_copies(hall, request))

@@ -6,6 +6,7 @@ import msgspec
 from litestar import post
 from litestar.params import JSONBody
 
+from node.support.white_space import collapse_spaces
 from node.views.queries.members.join_requests import check_name
 from node.views.schemas.joining import NameAnswer
 from node.web.auth.request_bodies import CreatedCode, parse_hex
@@ -46,7 +47,7 @@ def create_invitation_code(visit: VisitDependency, data: JSONBody[InvitationCode
     envelope = visit.service.find_envelope(visit.council.id, invitation)
     if envelope is None or envelope.operation.kind != "council.invite":
         raise Malformed("invitation", "That is not an invitation to this council.")
-    invitee = " ".join(data.whom.split())
+    invitee = collapse_spaces(data.whom)
     expires = envelope.operation.body.get("expires")
     if invitee and envelope.operation.body["uses"] == 1:
         remember_invited_person(visit, invitation, invitee)

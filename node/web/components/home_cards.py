@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from node.errors import Refused
+from node.support.white_space import collapse_spaces
 from node.views.messages import status
 from node.views.messages.reader_context import StatusText
 from node.views.pending.overtaken_rules import STILL_AGREE
@@ -173,7 +174,7 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
                 "%(name)s’s change is the same, but another was decided first.", name=item.who.name
             )
     if item_visit is not visit:
-        own_name = " ".join((find_represented_council(item_visit) or visit).council.charter.name.split())
+        own_name = collapse_spaces((find_represented_council(item_visit) or visit).council.charter.name)
         prefix = (
             reader.language.gettext("In %(name)s.", name=item.council_name)
             if is_group_visit(visit, item_visit)

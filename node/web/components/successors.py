@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from node.engine.councils.continuation import find_predecessor, is_charter_copied
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text, proposal_title
 from node.views.messages.reader_context import capitalize
 from node.views.queries.discussion.alternatives import carries_data
@@ -124,7 +125,7 @@ def prefill_old_texts(visit: Visit, id: str) -> FormDefaults:
         if text is not None and not text.matter and not carries_data(service, old, text.version):
             version = proposal.versions[text.version]
             if (words := attachment_text(service, old, version.id, version.body.text)) is not None:
-                title = " ".join((proposal_title(service, old, proposal, version) or "…").split())
+                title = collapse_spaces(proposal_title(service, old, proposal, version) or "…")
                 parts.append(f"# {title}\n\n{words}")
     title = visit.names.language.gettext("The texts of %(council)s", council=old.charter.name)
     return FormDefaults(title, "\n\n".join(parts))

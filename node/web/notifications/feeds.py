@@ -12,6 +12,7 @@ from xml.etree import ElementTree
 
 from node.formats.texts.direction_marks import reveal_marks
 from node.support.calendar_time import to_datetime
+from node.support.white_space import collapse_spaces
 from node.web.notifications.hooks import CalendarEvent
 
 _ATOM_NAMESPACE: Final = "http://www.w3.org/2005/Atom"
@@ -44,7 +45,7 @@ class FeedEntry(NamedTuple):
 
 def plain_line(text: str) -> str:
     """Return a member's text on one line, with zero-width spaces that stop programs from turning it into links."""
-    line = " ".join(_CONTROL_CHARS.sub(" ", text).split())
+    line = collapse_spaces(_CONTROL_CHARS.sub(" ", text))
     line = reveal_marks(line, "rtl")  # It may be one of our sentences in any language, so Arabic ones keep their marks.
     return _LINK_CHARS.sub("\\1\u200b", line)
 

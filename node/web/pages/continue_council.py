@@ -12,6 +12,7 @@ from litestar.response import Redirect
 
 from node.engine.councils.continuation import copy_charter
 from node.engine.councils.minimum_size import compute_minimum_size
+from node.support.white_space import collapse_spaces
 from node.views.queries.federation.seats import is_common_council
 from node.views.queries.members.early_decisions import find_continued_council
 from node.views.schemas import Accepted
@@ -95,7 +96,7 @@ def _check_can_continue(visit: Visit) -> None:
 def draft_successor(visit: VisitDependency, data: JSONBody[NewSuccessor]) -> FoundingDraft:
     """Draft the operation that founds a council with this council's charter."""
     old = visit.council.charter
-    name = " ".join(data.name.split())
+    name = collapse_spaces(data.name)
     reason = visit.names.language.gettext("Continues %(council)s", council=old.name)
     template = "commune" if is_common_council(visit.council) else old.template
     charter = copy_charter(old, name, compute_minimum_size(data.people), reason, template)

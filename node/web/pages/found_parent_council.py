@@ -13,6 +13,7 @@ from node.api.routes.signed_operations import raise_if_rejected
 from node.engine.councils.continuation import copy_charter, format_predecessor_fact
 from node.engine.serialization.key_offers import parse_seat_invitation
 from node.errors import Refused
+from node.support.white_space import collapse_spaces
 from node.web.admin.founding_draft import FoundingDraft, build_founding_draft
 from node.web.components.federation.commune_invitation import (
     build_council_address,
@@ -68,12 +69,12 @@ def draft_founding(visit: VisitDependency, data: JSONBody[NewParentCouncil]) -> 
     """Draft the operation that founds a parent council, with the default rules for a council of communes."""
     if data.old and (old := find_own_federation(visit, parse_operation_id(data.old))) is not None:
         reason = visit.names.language.gettext("Continues %(council)s", council=old.charter.name)
-        copied = copy_charter(old.charter, " ".join(data.name.split()), 2, reason, "federation")
+        copied = copy_charter(old.charter, collapse_spaces(data.name), 2, reason, "federation")
         return build_founding_draft(visit.hall.local, copied)
     charter = create_charter(
         "federation",
-        " ".join(data.name.split()),
-        " ".join(data.purpose.split()),
+        collapse_spaces(data.name),
+        collapse_spaces(data.purpose),
         rules=[choose_rules(is_federation=True)],
         durations={"notice": FEDERATION_NOTICE},
         endorsement={"threshold": ENDORSEMENT_THRESHOLD, "notice": data.days * DAY_SECONDS},

@@ -2,6 +2,7 @@
 
 from litestar import Response, get
 
+from node.support.white_space import collapse_spaces
 from node.views.messages.members.consequences import list_leaving_consequences
 from node.views.pending.leaving import list_forfeited_votes, list_unsettled_items
 from node.web.auth.key_export import find_export_command
@@ -34,7 +35,7 @@ def show_leaving(visit: VisitDependency) -> Response[str]:
         ],
         counts=bool(list_owned_tellers(council.head, visit.me)),
         export=find_export_command(visit),
-        groups=[" ".join(group.council.charter.name.split()) for group in list_group_visits(visit)],
+        groups=[collapse_spaces(group.council.charter.name) for group in list_group_visits(visit)],
         others=len(visit.hall.list_device_memberships(visit.device)) > 1,
     )
 

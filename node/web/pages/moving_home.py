@@ -9,6 +9,7 @@ from msgspec import Struct, json
 
 from node.engine.councils.continuation import find_predecessor
 from node.errors import Refused
+from node.support.white_space import collapse_spaces
 from node.views.messages.tellers.key_checks import check_keys
 from node.views.messages.tellers.tellers import describe_handover
 from node.views.queries.ballots.ballots import find_ballot_title
@@ -69,7 +70,7 @@ async def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Re
         allowed=bool(room.move),
         is_successor=find_predecessor(visit.service, council) is not None,
         votes=[find_ballot_title(visit.service, council, ballot) for ballot in list_open_votes(visit.service, council)],
-        others=[" ".join(other.charter.name.split()) for other in others],
+        others=[collapse_spaces(other.charter.name) for other in others],
         bring=_TAKEOVER_URL + quote(format_move_text(_build_move(visit, room.move))),
         answer=computer if _has_reader_asked(visit, computer) else "",
         known=home is not None,
@@ -87,7 +88,7 @@ def _build_move(visit: Visit, gateway: str) -> MovingCouncil:
     nodes = list_invitation_addresses(visit.service, visit.council, visit.hall.local.network)
     return MovingCouncil(
         format_operation_id(visit.council.id),
-        " ".join(visit.council.charter.name.split()),
+        collapse_spaces(visit.council.charter.name),
         format_operation_id(visit.me),
         [(node.hex(), list(addresses)) for node, addresses in nodes],
         gateway,

@@ -16,6 +16,7 @@ from node.engine.councils.continuation import find_predecessor
 from node.engine.federation.seat_applications import keep_application, verify_application
 from node.engine.serialization.seat_application import read_application
 from node.support.peer_addresses import is_local_only
+from node.support.white_space import collapse_spaces
 from node.views.messages.federation.applicant_codes import compute_pool_code, find_application_code
 from node.views.messages.federation.majorities import describe_newcomer
 from node.views.messages.reach import has_failed_check
@@ -141,7 +142,7 @@ def _list_own_councils(visit: Visit, invitation: str) -> list[tuple[str, str]]:
     return [
         (
             f"/c/{format_operation_id(other.id)}/together?{urlencode({'text': invitation})}",
-            " ".join(other.charter.name.split()),
+            collapse_spaces(other.charter.name),
         )
         for other in others
         if not other.charter.chooses

@@ -7,6 +7,7 @@ from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import format_deadline, now_ms, one_line, short_id
 from node.cli.terminal.reader_language import terminal_reader
 from node.errors import Refused
+from node.support.white_space import collapse_spaces
 from node.views.schemas import ProposalAnswer, VersionAnswer
 from node.views.schemas.decisions import CurrentAnswer, SuggestionAnswer
 
@@ -102,7 +103,7 @@ def list_bases(proposal: ProposalAnswer, version: VersionAnswer) -> list[Version
 def get_title(proposal: ProposalAnswer, version: VersionAnswer) -> str | None:
     """Return the title of a version on one line. Without one of its own, it has that of its nearest base."""
     versions = [version] if version.title is not None else list_bases(proposal, version)
-    return next((" ".join(one.title.split()) for one in versions if one.title is not None), None)
+    return next((collapse_spaces(one.title) for one in versions if one.title is not None), None)
 
 
 def check_not_reserved(proposal: ProposalAnswer) -> None:
@@ -115,7 +116,7 @@ def check_not_reserved(proposal: ProposalAnswer) -> None:
 
 def file_name(path: str) -> str:
     """Return the name to record for an attached file: `plan.pdf` for `docs/plan.pdf`. Empty for standard input."""
-    return "" if path == "-" else " ".join(Path(path).name.split())
+    return "" if path == "-" else collapse_spaces(Path(path).name)
 
 
 def sign_file_names(signer: Signer, on: str, paths: Sequence[str]) -> None:

@@ -18,6 +18,7 @@ from node.client import Client
 from node.errors import Refused
 from node.formats.parsing.durations import format_duration
 from node.support.name_matching import find_by_name, normalized_name
+from node.support.white_space import collapse_spaces
 from node.views.schemas import CouncilLine, MemberAnswer, ProposalAnswer
 from node.views.schemas.reviews import ReviewAnswer, ReviewQuestion, SecondReading
 from node.views.schemas.seats import ParentAnswer
@@ -64,7 +65,7 @@ def parse_review_text(text: str, label: str) -> str:
 
     label: the type of text, for the error message, such as `the question`.
     """
-    collapsed = " ".join(text.split())
+    collapsed = collapse_spaces(text)
     if not 0 < len(collapsed) <= _LONGEST:
         raise Refused(
             "review-words", f"Write {label} in 1 to {_LONGEST} characters. It stays in the logs of both councils."

@@ -14,6 +14,7 @@ import click
 from node.cli.terminal.formatting import print_notes
 from node.errors import Refused
 from node.formats.parsing.durations import format_duration, parse_duration
+from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 
 if TYPE_CHECKING:
@@ -173,7 +174,7 @@ def parse_charter_terms(params: dict[str, Any]) -> dict[str, dict[str, Any]]:
     if (supporters := params.pop("supporters")) is not None:
         ballots["supporters"] = supporters
     if (openers := params.pop("openers")) is not None:
-        ballots["openers"] = " ".join(openers.split()) or None
+        ballots["openers"] = collapse_spaces(openers) or None
     durations: dict[str, Any] = {
         name: parse_duration(span) for name in _DURATION_HELP if (span := params.pop(name)) is not None
     }
@@ -310,7 +311,7 @@ def build_changed_charter(
     from protocol.council.charter import parse_charter
 
     new = dict(old)
-    clean_name = None if name is None else " ".join(name.split())
+    clean_name = None if name is None else collapse_spaces(name)
     for field, value in (("name", clean_name), ("purpose", purpose), ("visibility", visibility)):
         if value is not None:
             new[field] = value

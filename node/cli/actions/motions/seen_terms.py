@@ -8,6 +8,7 @@ from node.cli.terminal.consent import ShownEffect, get_consent
 from node.cli.terminal.formatting import print_notes
 from node.client.motions import MotionPlan, fetch_assent_steps
 from node.errors import Refused
+from node.support.white_space import collapse_spaces
 from node.views.messages.json_data import get_reason
 from protocol.ids import format_operation_id
 
@@ -21,7 +22,7 @@ def show_reasons(signer: Signer, plan: MotionPlan) -> None:
         reason = get_reason(motion.effect)
         is_shown = any(one.rows == motion.effect_rows for one in effects)
         if reason and motion.motion in plan.steps.assent and not is_shown:
-            signer.show_summary({"You also sign": f"{motion.mover.name}'s reason: “{' '.join(reason.split())}”"})
+            signer.show_summary({"You also sign": f"{motion.mover.name}'s reason: “{collapse_spaces(reason)}”"})
 
 
 def confirm_code(signer: Signer, plan: MotionPlan) -> None:

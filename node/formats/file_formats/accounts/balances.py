@@ -12,6 +12,7 @@ from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.formats.i18n.currencies import CURRENCY_SIGNS
 from node.support.text_files import LineError, raise_file_error, shorten_text
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from protocol.council.units import MINUTES, get_decimal_places
 from protocol.errors import Malformed
 
@@ -57,7 +58,7 @@ class RunningBalances:
         Raises `Malformed` for a second spelling with other accents, unless these tell two members apart. It can be a
         slip or another person, and everyone's share depends on which.
         """
-        spelling = " ".join(cell.split())
+        spelling = collapse_spaces(cell)
         key = _normalize_name(cell)
         if self._member_counts[key] > 1:  # Only accents or punctuation tell these members apart.
             key = spelling.casefold()
@@ -136,7 +137,7 @@ class RunningBalances:
 
 def _normalize_name(name: str) -> str:
     """Normalize a name, so that `Zoë.` and `ZOE` are the same."""
-    return normalize_words(name) or " ".join(name.split())
+    return normalize_words(name) or collapse_spaces(name)
 
 
 def _keep_letters(name: str) -> str:

@@ -19,6 +19,7 @@ from node.formats.file_formats.accounts.bank_statement import (
 )
 from node.formats.file_formats.spreadsheets.amounts import AmountReader
 from node.formats.file_formats.spreadsheets.dates import DateReader
+from node.support.white_space import collapse_spaces
 from protocol.council.units import is_money
 from protocol.errors import Malformed
 
@@ -145,7 +146,7 @@ def _build_payment(detail: Element, entry: Element, day: date, unit: str, amount
     )
     if is_return:
         text += " " + " ".join(element.text or "" for element in detail.findall("RtrInf/AddtlInf"))
-    text = " ".join(text.split())
+    text = collapse_spaces(text)
     signed_amount = amount if is_incoming else -amount
     if not name:
         name = text
@@ -162,7 +163,7 @@ def _read_amount(element: Element) -> tuple[int, str]:
 
 
 def _read_text(element: Element, path: str) -> str:
-    return " ".join((element.findtext(path) or "").split())
+    return collapse_spaces(element.findtext(path) or "")
 
 
 def _parse_xml(data: bytes) -> Element:

@@ -11,6 +11,7 @@ from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
 from node.formats.file_formats.spreadsheets.text_tables import Row, parse_rows
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
 from node.support.text_files import raise_file_error, shorten_text
+from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 from protocol.text import compose, fold_case
 
@@ -49,7 +50,7 @@ def read_contributions(data: bytes, unit: str | None) -> tuple[str, dict[str, in
     contributions: dict[str, int] = {}
     seen = set[str]()
     for line, row in rows:
-        name = " ".join(row[name_column].split()) if name_column < len(row) else ""
+        name = collapse_spaces(row[name_column]) if name_column < len(row) else ""
         if not name or normalize_words(name) in TOTAL_WORDS or len(row) <= amount_column or not row[amount_column]:
             continue
         amount = reader.read(row[amount_column], line)

@@ -18,6 +18,7 @@ from node.formats.file_formats.accounts.bank_statement import (
 )
 from node.formats.file_formats.accounts.cut_files import raise_cut_file, share_cents_format
 from node.support.text_files import raise_file_error
+from node.support.white_space import collapse_spaces
 
 _FIELD: Final = re.compile(r":(\d\d[A-Z]?):(.*)")
 _PAYMENT_FIELD: Final = re.compile(
@@ -148,7 +149,7 @@ def _parse_payment(number: int, text: str, unit: str) -> Payment:
         raise_file_error(number, "bank.day", "there is no such date. Download the file from your bank again.")
     amount = to_smallest_unit(Fraction(digits.replace(",", ".")), unit, number)
     is_incoming = (sign == "C") != (reversal == "R")
-    return Payment(booking_date.isoformat(), unit, amount if is_incoming else -amount, " ".join(details.split()), "")
+    return Payment(booking_date.isoformat(), unit, amount if is_incoming else -amount, collapse_spaces(details), "")
 
 
 def _build_date(year: int, month: int, day: int) -> date:
@@ -181,14 +182,14 @@ def _split_details(text: str) -> tuple[str, str]:
         return (
             (fields["NAME"].strip(), fields.get("REMI", "").strip())
             if "NAME" in fields
-            else ("", " ".join(text.split()))
+            else ("", collapse_spaces(text))
         )
     parts = re.split(rf"{re.escape(separator[1])}(\d\d)", flat)
     numbered = dict(zip(parts[1::2], parts[2::2], strict=True))
     purpose = "".join(numbered[code] for code in sorted(numbered) if code[0] == "2" or code[0] == "6")
     tags = _GERMAN_TAGS.split(purpose)
     purpose = dict(zip(tags[1::2], tags[2::2], strict=True)).get("SVWZ", "").strip() or purpose
-    return " ".join((numbered.get("32", "") + numbered.get("33", "")).split()), " ".join(purpose.split())
+    return collapse_spaces(numbered.get("32", "") + numbered.get("33", "")), collapse_spaces(purpose)
 
 
 def _split_repeated_name(name: str, text: str) -> tuple[str, str]:

@@ -19,6 +19,7 @@ from node.formats.file_formats.accounts.bank_statement import (
 from node.formats.file_formats.accounts.cut_files import raise_cut_file
 from node.formats.file_formats.spreadsheets.amounts import AmountReader
 from node.support.text_files import raise_file_error, shorten_text
+from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 
 _TAG: Final = re.compile(r"<(/?)([A-Za-z\d.]+)>([^<]*)")
@@ -121,7 +122,7 @@ def _parse_payment(record: _Record, reader: AmountReader) -> Payment:
     day = _parse_day(posted)
     if day is None:
         raise_file_error(line, "bank.day", f"'{shorten_text(posted)}' is not a date. Correct it.", posted)
-    name, text = (" ".join(values.get(tag, "").split()) for tag in ("NAME", "MEMO"))
+    name, text = (collapse_spaces(values.get(tag, "")) for tag in ("NAME", "MEMO"))
     return Payment(day, unit, to_smallest_unit(Fraction(amount), unit, line), name or text, text if name else "")
 
 

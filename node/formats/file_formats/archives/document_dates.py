@@ -8,6 +8,7 @@ from node.formats.file_formats.spreadsheets.dates import DateReader
 from node.formats.file_formats.spreadsheets.month_names import find_month
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.support.text_files import normalize_digits
+from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 
 _FIRST_LINES: Final = 12
@@ -67,7 +68,7 @@ def find_day(name: str, text: str) -> str | None:
 
 def _simplify(line: str) -> str:
     """Remove the words around the numbers of a date: `the 14th of March` becomes `14 March`."""
-    return _FILLER.sub("", _ORDINAL.sub("", " ".join(normalize_digits(line).split())))
+    return _FILLER.sub("", _ORDINAL.sub("", collapse_spaces(normalize_digits(line))))
 
 
 def _list_dates(line: str) -> list[re.Match[str]]:

@@ -8,6 +8,7 @@ from zipfile import ZipFile
 
 from node.formats.file_formats.spreadsheets.zip_files import read_parts
 from node.support.text_files import split_lines
+from node.support.white_space import collapse_spaces
 from node.support.zip_errors import ZIP_ERRORS
 from protocol.errors import Malformed
 
@@ -49,7 +50,7 @@ def read_document(name: str, data: bytes) -> ArchiveEntry | None:
         return None
     if not text.strip():
         raise Malformed("archive.no-text", "The document has no text.")
-    title = " ".join(PurePosixPath(name).stem.replace("_", " ").split())
+    title = collapse_spaces(PurePosixPath(name).stem.replace("_", " "))
     notes = ("pdf",) if data.startswith(b"%PDF") else ()
     post = ArchivedPost(text.strip("\n"), time=find_day(name, text) or "", notes=notes)
     return ArchiveEntry(shorten_title(title), name, [post])

@@ -6,6 +6,8 @@ from typing import Annotated, Final
 
 import msgspec
 
+from node.support.white_space import collapse_spaces
+
 MAX_PAGE_BYTES: Final = 14_000
 """The maximum size of one page of an archive entry, in bytes.
 
@@ -99,7 +101,7 @@ def format_plain_text(data: str) -> str:
 
 def shorten_title(text: str) -> str:
     """Return a text on one line, cut to at most `_MAX_TITLE` characters. If it was cut, it ends with `…`."""
-    line = " ".join(text.split())
+    line = collapse_spaces(text)
     return line if len(line) <= _MAX_TITLE else f"{line[: _MAX_TITLE - 1].rstrip()}…"
 
 

@@ -7,6 +7,8 @@ from typing import Final
 
 import nh3
 
+from node.support.white_space import collapse_spaces
+
 from .text_styles import TextStyle, finish_text, format_number
 
 _BLOCKS: Final = frozenset(
@@ -225,7 +227,7 @@ class _TextParser(HTMLParser):
 
     def _write_embedded(self, tag: str, attributes: dict[str, str]) -> None:
         if tag == "img" and attributes.get("alt", "").strip():
-            self._write(f"[{' '.join(attributes['alt'].split())}]")
+            self._write(f"[{collapse_spaces(attributes['alt'])}]")
         elif tag == "iframe":
             self._write(_format_link("", attributes.get("src", "")))
         elif attributes.get("type") == "checkbox" and not self._end.endswith(("[x] ", "[ ] ")):

@@ -10,6 +10,7 @@ from typing import Any, Final
 
 import msgspec
 
+from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 
 from .entry import ArchivedPost, ArchiveEntry, shorten_title
@@ -367,7 +368,7 @@ class _ThreadBuilder:
                         files.setdefault((kind, get_id(record)), {})[get_text(file, "filename")] = None
         post_kinds = ("Discussion", "Comment", "Poll", "Outcome", "Stance")
         return {
-            key: [" ".join(name.split()) for name in names if name.strip()]
+            key: [collapse_spaces(name) for name in names if name.strip()]
             for key, names in files.items()
             if key[0] in post_kinds
         }

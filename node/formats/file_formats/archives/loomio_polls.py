@@ -16,6 +16,8 @@ from datetime import UTC, datetime, tzinfo
 from typing import Final
 from zoneinfo import ZoneInfo
 
+from node.support.white_space import collapse_spaces
+
 from .loomio_records import Record, get_id, get_number, get_text
 
 _TOTAL_NOTES: Final = {
@@ -105,7 +107,7 @@ def _find_zone(name: str) -> tzinfo:
 
 def _format_option(option: Record, zone: tzinfo) -> str:
     """Return the name of an option. Keywords such as `agree` become `Agree`, and times are given in `zone`."""
-    name = " ".join(get_text(option, "name").split())
+    name = collapse_spaces(get_text(option, "name"))
     if re.fullmatch(r"[a-z_]+", name):
         return name.replace("_", " ").capitalize()
     if not re.fullmatch(r"\d{4}-\d{2}-\d{2}T[\d:.]+(?:Z|[+-][\d:]+)", name, re.ASCII):

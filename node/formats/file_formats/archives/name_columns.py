@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases, split_joined_words
+from node.support.white_space import collapse_spaces
 
 from .former_members import is_placeholder, is_status_heading
 
@@ -95,7 +96,7 @@ def remove_person_numbers(headings: Sequence[str]) -> list[str]:
 def _read_stem(heading: str) -> str:
     words = normalize_words(split_joined_words(heading))
     # `Apellido 2` is the second surname of the same person.
-    return words if words in _KINDS else " ".join(_PERSON_NUMBER.sub("", words).split())
+    return words if words in _KINDS else collapse_spaces(_PERSON_NUMBER.sub("", words))
 
 
 def find_further_people(headings: Sequence[str], rows: Cells, known: list[int]) -> list[list[int]]:

@@ -9,6 +9,8 @@ from tempfile import TemporaryDirectory
 from threading import Timer
 from typing import Final
 
+from node.support.white_space import collapse_spaces
+
 _PROGRAM: Final = "pdftotext"
 _MAX_SECONDS: Final = 30
 _MAX_TEXT_BYTES: Final = 8 << 20
@@ -73,6 +75,6 @@ def _tidy_layout(text: str) -> str:
     for _, block in split_aligned(re.sub(r"\n{3,}", "\n\n", text)):
         rows = block.split("\n")
         is_table = sum(bool(_COLUMN_GAP.search(row)) for row in rows) > 1
-        prose = "\n".join(" ".join(row.split()) for row in rows)
+        prose = "\n".join(collapse_spaces(row) for row in rows)
         blocks.append(_narrow_columns(rows) if is_table else _DIVIDED_WORD.sub("", prose))
     return "\n\n".join(blocks)

@@ -14,6 +14,7 @@ from node.formats.file_formats.spreadsheets.html_tables import read_html_rows
 from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
 from node.formats.file_formats.spreadsheets.text_tables import Row, clean_cell, parse_rows
 from node.formats.file_formats.spreadsheets.workbook import read_sheets
+from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 
 from .contacts import is_contacts, read_contacts
@@ -118,7 +119,7 @@ def clean_name(text: str) -> str:
     address beside it.
     """
     text = _LIST_MARK.sub("", clean_cell(text[:_MAX_CELL]))
-    name = " ".join(_ADDRESS.sub(" ", text).split()).strip(" \"',;") or text.strip(" \"',;<>")
+    name = collapse_spaces(_ADDRESS.sub(" ", text)).strip(" \"',;") or text.strip(" \"',;<>")
     return name[:MAX_NAME].strip() if any(map(str.isalnum, name)) else ""
 
 

@@ -21,6 +21,7 @@ from node.formats.file_formats.spreadsheets.workbook import read_sheets
 from node.formats.file_formats.spreadsheets.zip_files import read_parts
 from node.support.text_files import split_lines
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from node.support.zip_errors import ZIP_ERRORS
 from protocol.errors import Malformed
 
@@ -111,7 +112,7 @@ def _choose_title(files: Sequence[File]) -> str:
     """Return a name for an archive: that of its only file without the extension, or empty for several files."""
     names = [PurePosixPath(name) for name, _ in files]
     if len(names) == 1:
-        return " ".join(names[0].name.partition(".")[0].replace("_", " ").split())
+        return collapse_spaces(names[0].name.partition(".")[0].replace("_", " "))
     return ""
 
 

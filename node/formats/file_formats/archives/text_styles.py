@@ -3,6 +3,8 @@
 import re
 from typing import Final, NamedTuple
 
+from node.support.white_space import collapse_spaces
+
 _STRIKE_START = "\ufdd0"
 _STRIKE_END = "\ufdd1"
 """Unicode noncharacters that surround struck-out text until `finish_text` has joined its pieces."""
@@ -90,4 +92,4 @@ def format_number(number: int, style: str) -> str:
 
 def format_row(cells: list[str]) -> str:
     """Return a row of a table as one line, with ` | ` between its cells."""
-    return " | ".join(" ".join(cell.split()) for cell in cells) + "\n"
+    return " | ".join(collapse_spaces(cell) for cell in cells) + "\n"

@@ -7,6 +7,7 @@ from typing import Final
 
 from node.formats.parsing.typed_amounts import find_decimal_point, parse_money, suggest_money_format
 from node.support.text_files import raise_file_error, shorten_text
+from node.support.white_space import collapse_spaces
 
 _NEGATIVE_AMOUNT: Final = re.compile(
     r"\((?P<in>.*)\)|[-\u2212\u2013\uff0d]\s*(?P<after>.*)|(?P<before>.*\d)\s*[-\u2212\u2013]"
@@ -32,7 +33,7 @@ class AmountReader:
 
         line: the cell's line, for this error.
         """
-        text = " ".join(cell.split()).removeprefix("'").lstrip("+ ")
+        text = collapse_spaces(cell).removeprefix("'").lstrip("+ ")
         text = text.removesuffix("+").rstrip() or text  # Some banks put the sign at the end, even a plus.
         if match := _CURRENCY_FIRST.fullmatch(text):
             text = f"{match['rest']} {match['money']}"

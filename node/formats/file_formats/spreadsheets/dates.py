@@ -6,6 +6,7 @@ from datetime import date
 from typing import Final
 
 from node.support.text_files import normalize_digits, raise_file_error, shorten_text
+from node.support.white_space import collapse_spaces
 
 from .month_names import find_month
 
@@ -79,7 +80,7 @@ def _is_month_first(cell: str) -> bool | None:
 
 def _normalize_date(cell: str) -> str:
     """Normalize a date for parsing: `1. 4. 2026` becomes `1.4.2026`, and `2026年4月1日` becomes `2026-4-1`."""
-    text = " ".join(normalize_digits(cell).split()).removeprefix("'")
+    text = collapse_spaces(normalize_digits(cell)).removeprefix("'")
     return _SPACED_DATE.sub(r"\1\2", text if text.isascii() else _EAST_ASIAN_DATE.sub(r"\1-\2-\3", text))
 
 

@@ -13,6 +13,7 @@ from itertools import islice
 
 from node.support.csv_files import unescape_cell
 from node.support.text_files import raise_file_error
+from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 
 Row = tuple[int, list[str]]
@@ -151,7 +152,7 @@ def clean_cell(cell: str) -> str:
     cell = cell.translate(_INVISIBLE_CHARACTERS)
     if cell.startswith('="') and cell.endswith('"'):
         cell = cell[2:-1]
-    return unescape_cell("\n".join(" ".join(line.split()) for line in cell.split("\n")).strip())
+    return unescape_cell("\n".join(collapse_spaces(line) for line in cell.split("\n")).strip())
 
 
 def _find_separator(lines: list[str]) -> str:

@@ -2,6 +2,7 @@
 
 from node.engine.councils.attendance import was_online
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.white_space import collapse_spaces
 from node.views.messages.audience_language import audience_language
 from node.views.messages.discussion.attachments import proposal_title
 from node.views.messages.federation.waiting_effects import describe_ballot_title
@@ -37,7 +38,7 @@ def describe_ballot(service: CouncilSource, council: Council, ballot: Ballot | N
     return (
         language.gettext("a vote")
         if title is None
-        else language.gettext("the vote “%(title)s”", title=" ".join(title.split()))
+        else language.gettext("the vote “%(title)s”", title=collapse_spaces(title))
     )
 
 

@@ -6,6 +6,7 @@ from fractions import Fraction
 from node.formats.i18n.languages import Language
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.opened_ballots import has_chosen_weights, list_candidates
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.count_rounds import describe_needed_majority, describe_needed_turnout, format_share
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.motions.charter_sentences import word_rule
@@ -55,7 +56,7 @@ def _describe_labels(names: PeopleNames, ballot: Ballot, question: BallotQuestio
             yield language.gettext(
                 "Whoever started this vote listed “%(name)s” as “%(label)s”. Proofs and older programs show that wrong name.",
                 name=name,
-                label=" ".join(label.split()),
+                label=collapse_spaces(label),
             )
         elif candidate is None and not name.startswith(language.gettext("None of them")):
             yield language.gettext("“%(option)s” elects no one.", option=name)

@@ -6,6 +6,7 @@ from weakref import WeakKeyDictionary
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.texts.invisible import format_code_point, is_invisible
+from node.support.white_space import collapse_spaces
 from node.views.messages.audience_language import audience_language
 from node.views.messages.discussion.current_text import find_current_text
 from node.views.messages.motions.frozen_labels import find_file_naming
@@ -67,7 +68,7 @@ def list_attached_files(
             index=index,
             size=0 if envelope is None else envelope.operation.contents[index].size,
             state=content_state(service, council, operation, index),
-            name=" ".join(names[position].split()) or None if position < len(names) else None,
+            name=collapse_spaces(names[position]) or None if position < len(names) else None,
         )
         for position, index in enumerate(indexes)
     ]
@@ -154,7 +155,7 @@ def load_title(service: CouncilSource, council: Council, id: bytes, index: int |
     text = title_text(service, council, id, index)
     if text is None:
         return None
-    titles[id] = " ".join(text.split())
+    titles[id] = collapse_spaces(text)
     return titles[id]
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from node.formats.i18n.languages import Language
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.schemas.asked import TierStanding
 
@@ -32,7 +33,7 @@ def describe_own_answers(
 
 def describe_tier_standing(tier: TierStanding, language: Language) -> str:
     """Return a line such as `In Valley: 2 of 5 for “Yes”. It takes 3.`"""
-    name = " ".join(tier.council_name.split())
+    name = collapse_spaces(tier.council_name)
     answer = label_answer(tier.choice or "", language)
     if tier.state == "asks":
         return language.gettext("%(name)s has the last word.", name=name)

@@ -1,6 +1,7 @@
 """Describe reviews, in which one council examines another's adopted texts and asks questions about them."""
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.white_space import collapse_spaces
 from node.views.messages.audience_language import audience_language
 from node.views.messages.discussion.attachments import describe_version
 from node.views.messages.people import PeopleNames
@@ -42,7 +43,7 @@ def describe_question(council: Council, subject: bytes, question: bytes) -> str:
 
 def format_statement(text: str) -> str:
     """Return a text by another council on one line, or `(blank)` if it has no visible characters."""
-    return " ".join(text.split()) or "(blank)"
+    return collapse_spaces(text) or "(blank)"
 
 
 def describe_new_questions(service: CouncilSource, council: Council, names: PeopleNames, effect: CarriedEntry) -> str:

@@ -13,6 +13,7 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.councils.visitor_view import ANY_READER, VisitorView
 from node.formats.i18n.languages import Language, gettext_noop
 from node.formats.parsing.effect_sheet import EffectSheet, format_sheet
+from node.support.white_space import collapse_spaces
 from node.views.messages.federation.majorities import describe_applicant_share
 from node.views.messages.federation.referrals import find_referral
 from node.views.messages.federation.relay_notes import COPY_NOTE
@@ -90,7 +91,7 @@ def _word_signed_question(sheet: EffectSheet, language: Language) -> tuple[str, 
 
 def _format_description(lines: list[str], language: Language) -> str:
     heading = language.gettext("What the delegates proposed:")
-    return "\n\n".join(" ".join(line.split()) for line in (heading, *lines))
+    return "\n\n".join(collapse_spaces(line) for line in (heading, *lines))
 
 
 def _list_lines_for_people(asked: AskedEffect, language: Language) -> list[str]:

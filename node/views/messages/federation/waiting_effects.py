@@ -12,6 +12,7 @@ from node.engine.councils.relayed_words import format_relay_title, is_relay, lis
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
 from node.formats.parsing.effect_sheet import EffectSheet, read_sheet
+from node.support.white_space import collapse_spaces
 from node.views.messages.audience_language import audience_language
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import attachment_text, format_version_title, load_title, proposal_title
@@ -74,7 +75,7 @@ def fill_in(template: str, sheet: EffectSheet, language: Language) -> str:
         matter=getattr(sheet.effect, "matter", ""),
         answer=sheet.answer,
     )
-    return " ".join(text.split())
+    return collapse_spaces(text)
 
 
 def format_effect_title(sheet: EffectSheet, language: Language) -> str:

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.door_needs import list_lot_warnings
 from node.views.messages.people import PeopleNames
 from node.views.schemas import ConsequenceAnswer
@@ -171,7 +172,7 @@ def _list_opener_consequences(council: Council, names: PeopleNames, membership: 
         return []
     text = names.language.gettext(
         "Under our rules, only someone with the role “%(task)s” can ask for a vote, and that is you. While you are away, no one can, unless someone else is given the role first.",
-        task=" ".join(office.split()),
+        task=collapse_spaces(office),
     )
     return [ConsequenceAnswer(kind="openers", words=text)]
 

@@ -9,6 +9,7 @@ from msgspec.structs import asdict
 from node.engine.councils.foreign_subjects import find_asking_council
 from node.engine.councils.relayed_words import is_relay, read_relayed_words
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.discussion.attachments import list_operation_files, load_title, proposal_title, version_number
@@ -269,7 +270,7 @@ class CouncilFormats(EffectFormats):
 
     def format_own_council(self) -> str:
         """Name the deciding council."""
-        return self.guard(" ".join(self._before.charter.name.split()))
+        return self.guard(collapse_spaces(self._before.charter.name))
 
     def format_council(self, id: bytes) -> str:
         """Name a parent, with a code if another parent's name looks the same."""

@@ -7,6 +7,7 @@ from typing import Any, Final
 
 from node.engine.serialization.effect_code import format_effect_code
 from node.formats.i18n.english import Language
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.motions import charter_sentences
 from node.views.messages.motions.charter_sentences import quote_words, word_changes, word_charter
@@ -70,7 +71,7 @@ class EffectFormats:
 
     def quote(self, text: str) -> str:
         """Quote a title or a reason on one line. Its own quotation marks become single ones."""
-        return quote_words(_DOUBLE_QUOTES.sub("'", " ".join(_ISOLATES.sub("", text).split())), self.language)
+        return quote_words(_DOUBLE_QUOTES.sub("'", collapse_spaces(_ISOLATES.sub("", text))), self.language)
 
     def join(self, names: Iterable[str]) -> str:
         """Join guarded names with commas, or say `no one`."""

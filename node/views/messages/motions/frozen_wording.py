@@ -12,6 +12,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.formats.documents.instruction_text import describe_instruction
 from node.formats.i18n.english import Language
 from node.formats.parsing.effect_sheet import EffectSheet
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import describe_version
 from node.views.messages.federation.passed_words import find_passed_title, read_whole_answer
@@ -146,7 +147,7 @@ def _map_values(
 
     def name_vote(id: bytes) -> str:
         title = title_of(service, council, council.box.ballots[id]) if id in council.box.ballots else None
-        return "a vote" if title is None else f"the vote '{' '.join(title.split())}'"
+        return "a vote" if title is None else f"the vote '{collapse_spaces(title)}'"
 
     language = names.language
     matter = format_one_line(effect.get("matter", ""))
@@ -163,9 +164,9 @@ def _map_values(
         "version": lambda: describe_version(service, council, effect["version"]) + (f" about '{matter}'" if effect.get("matter") else ""),
         "attachment": lambda: effect["attachment"],
         "author": lambda: names.person(council.membership_of(effect["operation"])).name,
-        "office": lambda: " ".join(effect["office"].split()),
+        "office": lambda: collapse_spaces(effect["office"]),
         "people": lambda: format_member_names(names, effect["members"]) if "members" in effect else "the person who is chosen",
-        "committee": lambda: " ".join(effect["committee"].split()),
+        "committee": lambda: collapse_spaces(effect["committee"]),
         "remit": lambda: format_one_line(effect.get("remit", "")),
         "new_remit": lambda: f", to decide on: {format_one_line(effect['remit'])}" if "remit" in effect else "",
         "vote": lambda: name_vote(effect.get("decided") or effect["ballot"]),

@@ -11,6 +11,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
 from node.formats.parsing.opened_ballots import opens_election
 from node.support.unicode_forms import normalize
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import load_title, proposal_title
 from node.views.messages.discussion.current_text import find_current_text
 from node.views.queries.ballots.ballot_results import read_outcome
@@ -185,7 +186,7 @@ def _list_titles(service: CouncilSource, council: Council, proposal: Proposal) -
 
 
 def _normalize(text: str) -> str:
-    return normalize("NFC", " ".join(text.split()))
+    return normalize("NFC", collapse_spaces(text))
 
 
 @cached_by_proposals_and_ballots

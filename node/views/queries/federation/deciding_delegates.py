@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 
+from node.support.white_space import collapse_spaces
 from protocol.council.council import Council
 from protocol.council.membership.roll import Member
 from protocol.council.voting.ballot import Ballot
@@ -24,4 +25,4 @@ def name_voting_federation(council: Council, ballot: Ballot) -> str | None:
 def _name_if_all_sit(council: Council, members: Collection[Member]) -> str | None:
     if not members or any(member.seat is None for member in members):
         return None
-    return " ".join(council.charter.name.split())
+    return collapse_spaces(council.charter.name)

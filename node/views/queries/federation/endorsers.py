@@ -8,6 +8,7 @@ import msgspec
 from node.engine.councils.history_index import list_endorsements_about
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.inner_seats import list_inner_seats
+from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.ballot_states import is_undecided
@@ -117,7 +118,7 @@ def _build_endorser_answer(
         status = next(
             _describe_progress(service, child_council, council.id, ballot.id, councils), "has not started to decide"
         )
-    reason = None if instruction is None else " ".join(instruction.why.split()) or None
+    reason = None if instruction is None else collapse_spaces(instruction.why) or None
     return EndorserAnswer(
         council=format_operation_id(child),
         name=context.names.council(child),

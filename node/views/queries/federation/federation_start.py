@@ -15,6 +15,7 @@ from node.engine.federation.teller_offers import CommuneOffer, list_all_offers, 
 from node.errors import Refused
 from node.formats.i18n.english import TERMINAL_LANGUAGE
 from node.formats.i18n.languages import Language
+from node.support.white_space import collapse_spaces
 from node.views.messages.federation.applicant_codes import compute_applicant_code
 from node.views.messages.people import PeopleNames
 from node.views.messages.tellers.key_checks import check_named_keys, judge_key
@@ -164,7 +165,7 @@ def _list_warnings(
     local: NodeContext, language: Language, council: Council, seated: Sequence[_Applicant], taken: list[CommuneOffer]
 ) -> Iterator[FederationWarning]:
     """Yield the warnings about computers that the federation's margin would have after the start."""
-    names = {council.id: " ".join(council.charter.name.split())} | {one.link.council: one.name for one in seated}
+    names = {council.id: collapse_spaces(council.charter.name)} | {one.link.council: one.name for one in seated}
     state = replace(council.head, members={}, seats={one.link.council: one.link for one in seated})
     seats = frozenset(state.seats)
     none = frozenset[bytes]()

@@ -7,6 +7,7 @@ from msgspec.structs import replace
 
 from node.engine.councils.foreign_subjects import find_subject
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.discussion.comment_texts import comment_text, list_edits
 from node.views.messages.members.contact_details import parse_contact_details
@@ -128,7 +129,7 @@ class SubjectReader:
         for one in passes:
             if one.body.seat is not None:
                 name = attachment_text(self._service, council, one.id, one.body.name) or "…"
-                below = None if one.body.name is None else " ".join(name.split())[:_MAX_NAME_LENGTH] or "…"
+                below = None if one.body.name is None else collapse_spaces(name)[:_MAX_NAME_LENGTH] or "…"
                 groups.setdefault((one.body.seat, below), []).append(one)
         ballots = self._list_ballots()
         reasons = dict[bytes, list[str]]()

@@ -10,6 +10,7 @@ import msgspec
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.white_space import collapse_spaces
 from node.views.messages.audience_language import audience_language
 from node.views.queries.federation.councils_above import has_logs_above
 from node.views.queries.federation.departures import (
@@ -58,7 +59,7 @@ class HeldReport(NamedTuple):
 
     def name_reporter(self, service: CouncilSource) -> str:
         """Return who reported it, in the reader's language. Most tellers have no name that members would know."""
-        name = " ".join(self.council.charter.name.split())
+        name = collapse_spaces(self.council.charter.name)
         return audience_language(service).gettext("a counting computer of %(name)s", name=name)
 
 

@@ -6,6 +6,7 @@ import msgspec
 
 from node.errors import Refused
 from node.support.name_matching import normalized_name
+from node.support.white_space import collapse_spaces
 from node.views.queries.federation.matters import group_seats_by_matter, group_texts_by_matter
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.twins import group_twins
@@ -71,7 +72,7 @@ def draft_matter_motion(
     matter = (
         typed
         if typed in handed_up
-        else next((other for other in known if normalized_name(other) == name), " ".join(typed.split()))
+        else next((other for other in known if normalized_name(other) == name), collapse_spaces(typed))
     )
     if matter not in handed_up and not (name and len(matter) <= MAX_MATTER_LENGTH):
         raise Refused("matter", f"The name of the matter has to have 1 to {MAX_MATTER_LENGTH} characters.")

@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from node.engine.councils.history_index import list_endorsements_about
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text, format_version_title
 from node.views.queries.endings import is_ending
 from node.views.queries.federation.councils_above import has_current_log, is_debate_readable, list_paths
@@ -84,7 +85,7 @@ def _list_logged(service: CouncilSource, way: Sequence[Council], *, below: bool)
             id=format_operation_id(id),
             title=format_version_title(service, top, id)[:MAX_TITLE_LENGTH],
             council=format_operation_id(top.id),
-            council_name=" ".join(top.charter.name.split())[:MAX_NAME_LENGTH],
+            council_name=collapse_spaces(top.charter.name)[:MAX_NAME_LENGTH],
             time=top.time_of(link.operation),
             text=attachment_text(service, top, id, version.body.text),
             is_endorsed=is_endorsed,

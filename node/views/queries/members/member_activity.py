@@ -6,6 +6,7 @@ from itertools import islice
 from typing import Literal, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.paper_votes import is_paper_vote_comment
 from node.views.messages.discussion.attachments import signed_at
 from node.views.messages.discussion.comment_texts import comment_text
@@ -77,4 +78,4 @@ def _get_comment_text(service: CouncilSource, council: Council, id: bytes) -> st
     if text is None or parse_contact_details(text) is not None or is_paper_vote_comment(text) or is_hidden(council, id):
         return None
     objection = parse_objection(text)
-    return " ".join((text if objection is None else objection).split()) or None
+    return collapse_spaces(text if objection is None else objection) or None

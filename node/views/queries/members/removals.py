@@ -5,6 +5,7 @@ from typing import NamedTuple
 from node.engine.councils.history_index import list_entries
 from node.engine.councils.lost_devices import is_lost_in_group
 from node.engine.councils.visitor_view import CouncilSource
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.people import PeopleNames
 from node.views.schemas import PersonAnswer
@@ -53,7 +54,7 @@ def find_removal(service: CouncilSource, council: Council, device: bytes) -> Rem
         return Removal(
             time=council.time_of(link.operation),
             name=person.own_name or person.name,
-            council=" ".join(council.charters[epoch - 1].name.split()),
+            council=collapse_spaces(council.charters[epoch - 1].name),
             agreed=len(entry.get("assents", ())),
             voters=sum(one.has_vote for one in {**link.members, **before.members}.values()),
             reason=reason,

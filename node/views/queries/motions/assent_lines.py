@@ -5,6 +5,7 @@ from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language, gettext_noop
+from node.support.white_space import collapse_spaces
 from node.views.messages.federation.seat_status import translate_choice
 from node.views.queries.federation.requested_instructions import describe_instruct_effect
 from node.views.queries.motions.assent_fate import AssentFate
@@ -68,7 +69,7 @@ def _list_answer_sentences(
 
     decided = name(found.decided.effect) if found.decided else None
     if found.fate == "instructed":
-        ours = " ".join(council.charter.name.split())
+        ours = collapse_spaces(council.charter.name)
         yield language.gettext("%(council)s decided “%(answer)s”. That counts instead.", council=ours, answer=decided)
     elif not found.is_noted:
         answers = list_names(found.last[:1]) or list_names([found.used] if found.used else [])

@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.parsing.elections import NO_ONE
 from node.formats.parsing.opened_ballots import has_chosen_weights, opens_election
+from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import build_result_line, find_epoch_effect
 from node.views.queries.ballots.ballots import find_ballot_title
@@ -64,7 +65,7 @@ def describe_seats_at_stake(service: CouncilSource, council: Council, names: Peo
 
 def read_subject(title: str | None) -> str:
     """Return `Board` for a title such as `Election: Board`, in any language. A title without a colon is kept whole."""
-    return " ".join((title or "").split(":", 1)[-1].split())
+    return collapse_spaces((title or "").split(":", 1)[-1])
 
 
 def match_members(council: Council, names: PeopleNames, labels: Iterable[str]) -> list[PersonAnswer]:

@@ -10,6 +10,7 @@ from node.formats.texts.changes import Differences, compare_texts
 from node.formats.texts.merge import Draft, Question, merge_changes
 from node.formats.texts.paragraphs import normalize_line_breaks
 from node.formats.texts.text_diff import MAX_TEXT_LENGTH
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text, list_attached_files, load_title, proposal_title
 from node.views.queries.discussion.alternatives import list_bases
 from node.views.queries.discussion.hidden_comments import is_hidden
@@ -145,7 +146,7 @@ async def build_preview(visit: Visit, proposal: Proposal, base: Version, request
     draft = await trio.to_thread.run_sync(_merge, before, sources, request.choices)
     title = next((source.title for source in reversed(sources) if source.title), old_title)
     titles = old_title, title
-    first_line = " ".join(draft.text.strip().partition("\n")[0].split())
+    first_line = collapse_spaces(draft.text.strip().partition("\n")[0])
     if before == old_title and len(first_line) <= _MAX_TYPED_TITLE:  # The text served as its own title.
         title = first_line
         titles = ("", "")

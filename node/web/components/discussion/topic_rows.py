@@ -5,6 +5,7 @@ from datetime import datetime
 from functools import cache, partial
 from typing import Final, NamedTuple
 
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.motions.objections import parse_objection
 from node.views.queries.discussion.discussion_news import read_words
@@ -104,7 +105,7 @@ def shorten_words(visit: Visit, text: str) -> str:
     """Return the beginning of a message on one line, without the sign of an objection."""
     if (objection := parse_objection(text)) is not None:
         text = objection or visit.names.language.gettext("I disagree")
-    text = " ".join(text.split())
+    text = collapse_spaces(text)
     return text if len(text) <= _MAX_WORDS else f"{text[:_MAX_WORDS].rsplit(' ', 1)[0]} …"
 
 

@@ -6,6 +6,7 @@ from urllib.parse import quote_plus
 from node.engine.councils.passed_questions import shares_debate
 from node.engine.serialization.key_offers import WAY_PREFIX, CouncilAddress
 from node.formats.i18n.languages import Language
+from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text, format_version_title
 from node.views.messages.overview import describe_reporter
 from node.views.queries.councils import list_invitation_addresses
@@ -19,7 +20,7 @@ _TEXT_ROOM: Final = 5000
 def build_council_address(visit: Visit) -> CouncilAddress:
     """Return this council's name and the addresses of its nodes, with which another council can find and join it."""
     council = visit.council
-    name = " ".join(council.charter.name.split())
+    name = collapse_spaces(council.charter.name)
     return CouncilAddress(council.id, name, list_invitation_addresses(visit.service, council, visit.hall.local.network))
 
 
@@ -30,7 +31,7 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
     """
     council = visit.council
     names = visit.names
-    name = " ".join(council.charter.name.split())
+    name = collapse_spaces(council.charter.name)
     communes = sorted(names.council(link.council) for link in council.head.seats.values())
     if communes:
         opening = language.ngettext(
@@ -50,7 +51,7 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
     instructions = language.gettext(
         "On your pages, open “Us” and “Decide with other communes”, and paste this whole invitation there."
     )
-    purpose = " ".join(council.charter.purpose.split())
+    purpose = collapse_spaces(council.charter.purpose)
     # All members of the other council see the text before the address. Only the recipient sees what follows it.
     parts = [opening, purpose]
     if council.charter.endorsement is not None:

@@ -7,6 +7,7 @@ import json
 from collections.abc import Iterator, Sequence
 
 from node.engine.councils.representation import find_acting_person
+from node.support.white_space import collapse_spaces
 from node.views.queries.federation.federation_start import can_start
 from node.views.queries.federation.seats import is_common_council
 from node.web.visits import Visit
@@ -47,7 +48,7 @@ def list_founder_notices(visit: Visit) -> Iterator[tuple[str, str, str]]:
         if not is_common_council(council):
             continue
         there = Visit(visit.hall, visit.browser, council, me, visit.device)
-        name = " ".join(council.charter.name.split())
+        name = collapse_spaces(council.charter.name)
         address = f"{there.path}/communes"
         if can_start(visit.service, council):
             words = language.gettext("%(name)s has not started yet.", name=name)

@@ -5,6 +5,7 @@ from collections.abc import Collection
 from typing import NamedTuple
 from urllib.parse import urlencode
 
+from node.support.white_space import collapse_spaces
 from node.views.messages.federation.majorities import Majorities, count_majorities
 from node.views.messages.federation.referrals import find_waiting
 from node.views.queries.federation.applicant_codes import find_own_code
@@ -74,7 +75,7 @@ def build_start_overview(visit: Visit, left_out: Collection[str]) -> StartOvervi
     communes = [_draw_applicant(one, is_ours=one.council in ours[:1]) for one in chosen]
     return StartOverview(
         plan,
-        draw_federation(" ".join(charter.name.split()), communes, visit.names.language),
+        draw_federation(collapse_spaces(charter.name), communes, visit.names.language),
         [
             (one, f"{visit.path}/communes?{urlencode({'out': ','.join(sorted({*left_out} ^ {one.council}))})}")
             for one in plan.applicants
@@ -102,7 +103,7 @@ def _describe_own_commune(visit: Visit, commune: Council, chosen: Collection[Sta
     mandate = commune.head.mandates.get(parent)
     return OwnCommune(
         id,
-        " ".join(commune.charter.name.split()),
+        collapse_spaces(commune.charter.name),
         f"/c/{id}/together/{format_operation_id(parent)}",
         any((one.council, one.code) == (id, code) for one in chosen),
         mandate is not None and mandate.delegates[0][0] == visit.person,

@@ -2,6 +2,7 @@
 
 from node.engine.councils.lost_devices import has_revoked
 from node.formats.i18n.languages import Language
+from node.support.white_space import collapse_spaces
 from node.web.visits import Hall
 from protocol.ids import Membership
 
@@ -16,7 +17,7 @@ def describe_unconfirmed(hall: Hall, device: bytes | None, language: Language) -
                 continue
             text = language.gettext(
                 "“%(name)s” has not confirmed this phone yet, so you cannot open it here. Ask another of its members to confirm it under “Now”.",
-                name=" ".join(council.charter.name.split()),
+                name=collapse_spaces(council.charter.name),
             )
             reported = {lost.device for lost in phone.lost}
             lost_devices = [

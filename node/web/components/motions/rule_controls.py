@@ -8,6 +8,7 @@ from typing import Any, Final, Literal, NamedTuple
 from node.errors import Refused
 from node.formats.documents.assembly_notice import add_clock_change, compute_notice_seconds
 from node.formats.i18n.english import Language, gettext_noop
+from node.support.white_space import collapse_spaces
 from node.views.messages.motions import charter_sentences as sentences
 from node.views.messages.motions.charter_notes import count_needed, get_name
 from node.web.components.motions.rule_edits import ANYONE, NEEDS_MAJORITY, get_preset, get_range, set_rule
@@ -139,7 +140,7 @@ class RuleForm:
 
     def _read_text(self, kind: Literal["text", "lines"], name: str, rule: sentences.Rule, start: str) -> str:
         text = self._ask(Control(kind, name, sentences.word_gap(rule, self._language), start))
-        text = start if text == start else " ".join(text.split())
+        text = start if text == start else collapse_spaces(text)
         if (over := len(text) - get_range(rule[0])[1]) > 0:
             words = self._language.gettext("This is too long. Characters over the limit: {number}")
             raise Refused("charter", words.replace("{number}", str(over)))

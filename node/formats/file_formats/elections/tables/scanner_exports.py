@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from node.formats.file_formats.spreadsheets.text_tables import Row
+from node.support.white_space import collapse_spaces
 
 _CLEAR_BALLOT_HEADING = re.compile(r"Choice_[^:]*:([^:]*):(\d{1,3}):[^:\d]*(\d*)[^:]*:([^:]*):[^:]*")
 _DOMINION_CONTEST = re.compile(r"(.*?)\s*\((?:Vote For|Number of positions) *= *(\d+)(.*)\)")
@@ -62,7 +63,7 @@ def _list_dominion_boxes(contests: list[str], names: list[str]) -> Iterator[_Box
     for column, (contest, name) in enumerate(zip(contests, names, strict=False)):
         if not contest or not name:
             continue
-        contest = " ".join(contest.split())
+        contest = collapse_spaces(contest)
         place = 1
         max_marks = 0
         if match := _DOMINION_CONTEST.fullmatch(contest):
