@@ -3,7 +3,7 @@
 
 /** A section -> phrases, with commas between them. Each counts almost as much as the section's heading. */
 const OTHER_HEADINGS = {
-  "docs/guides/accounts.md#ask-for-monthly-contributions": "membership fees, who has paid",
+  "docs/guides/yearly-accounts.md#ask-for-monthly-contributions": "membership fees, who has paid",
   "docs/guides/accounts.md#shared-costs": "track expenses, who owes whom",
   "docs/guides/accounts.md#does-folkmoot-move-real-money": "pay online, connect a bank account",
   "docs/guides/assembly.md#assemblies": "formal meeting, legally binding decisions",
@@ -21,13 +21,13 @@ const OTHER_HEADINGS = {
   "docs/guides/ballots.md#help-someone-vote-on-paper": "member without a phone or computer, paper ballot, postal vote",
   "docs/guides/ballots.md#cancel-a-vote-that-you-started":
     "delete a vote, stop a vote, mistake in the question of a vote",
-  "docs/guides/ballots.md#elect-someone": "hold an election, choose a chair or treasurer, stand as a candidate",
+  "docs/guides/elections.md#elect-someone": "hold an election, choose a chair or treasurer, stand as a candidate",
   "docs/guides/ballots.md#choose-a-counting-rule": "which voting methods are supported, how votes are counted",
   "docs/guides/ballots.md#ask-a-yes-or-no-question": "require a two-thirds majority",
   "docs/guides/ballots.md#choose-between-several-options": "vote with more than two answers",
   "docs/guides/ballots.md#hide-the-answers-until-the-end": "hide interim results while a vote is open",
-  "docs/guides/ballots.md#hold-a-secret-vote": "make a vote anonymous, turn on secret ballots, secret election",
-  "docs/guides/ballots.md#let-a-committee-decide": "set up a committee, give a few members the power to decide",
+  "docs/guides/secret-votes.md#hold-a-secret-vote": "make a vote anonymous, turn on secret ballots, secret election",
+  "docs/guides/committees.md#let-a-committee-decide": "set up a committee, give a few members the power to decide",
   "docs/guides/check-a-proof.md#verify-a-result":
     "can we trust the count, is the result correct, prove a decision to an outsider",
   "docs/guides/counting-computers.md#choose-who-counts-the-votes": "who counts the votes, what a teller does",
@@ -104,17 +104,17 @@ const OTHER_HEADINGS = {
   "docs/guides/members.md#delete-a-post-a-comment-or-a-proposal": "take down something that I wrote, remove my message",
   "docs/guides/members.md#change-the-councils-rules":
     "change the majority or quorum that we need, read our rules, council settings",
-  "docs/guides/members.md#switch-between-your-council-and-your-groups": "be in more than one council",
+  "docs/guides/smaller-groups.md#switch-between-your-council-and-your-groups": "be in more than one council",
   "docs/guides/members.md#remove-a-member": "remove someone from the group, block a person",
   "docs/guides/members.md#leave-the-council": "leave my group or commune, end my membership",
   "docs/guides/members.md#when-few-take-part":
     "members do not vote or answer, cannot reach a majority, nothing gets decided",
   "docs/guides/members.md#tidy-the-list-of-members": "remove inactive members, people who stopped showing up",
-  "docs/guides/members.md#start-a-smaller-group": "create a working group, private space for some members",
+  "docs/guides/smaller-groups.md#start-a-smaller-group": "create a working group, private space for some members",
   "docs/guides/members.md#can-a-new-member-read-old-discussions": "what someone sees after joining",
   "docs/guides/members.md#what-can-a-removed-member-still-read": "access after leaving",
   "docs/guides/network.md#get-a-web-address-from-a-gate": "no domain name, no public or static IP address",
-  "docs/guides/network.md#connect-computers-in-different-homes":
+  "docs/guides/connect-computers.md#connect-computers-in-different-homes":
     "nodes do not connect or sync, no peers, behind a router",
   "docs/guides/network.md#use-your-own-domain-name-with-a-gate": "custom domain",
   "docs/guides/notifications.md#what-members-can-choose": "too many notifications, turn off notifications, silence a topic",

@@ -71,8 +71,8 @@ def press_and_confirm(page: Page, app: FrameLocator, press: str) -> None:
 
 
 def check_lot(app: FrameLocator) -> None:
-    """Check that the example `lot` gives the codes and the order of the `sha256sum` script in the guide to votes."""
-    script = re.search(r"(?ms)^for name in .*?\| sort$", (GUIDES / "ballots.md").read_text())
+    """Check that the example `lot` gives the codes and the order of the `sha256sum` script in the guide to lots."""
+    script = re.search(r"(?ms)^for name in .*?\| sort$", (GUIDES / "elections.md").read_text())
     assert script is not None
     printed = subprocess.check_output(["sh", "-c", script[0]], encoding="utf-8").splitlines()
     assert len(printed) == 4

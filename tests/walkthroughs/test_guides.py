@@ -63,6 +63,8 @@ SETUP = {
 }
 """The setup commands of each guide, as pairs of a computer's name and a command."""
 CONTINUED_IN = {
+    "ballots.md": ["elections.md", "committees.md"],
+    "accounts.md": ["yearly-accounts.md"],
     "delegates.md": ["mandates.md"],
     "backup.md": ["troubleshooting.md", "recover.md"],
     "first-council.md": ["amend.md", "check-a-proof.md"],

@@ -1,4 +1,4 @@
-"""The other members of a council do not see a group, or even its name (guides/members.md)."""
+"""The other members of a council do not see a group, or even its name (guides/smaller-groups.md)."""
 
 import pytest
 
