@@ -1,4 +1,7 @@
-"""Renew the screenshots in docs/pictures/ from the pages of real nodes: `make pictures`."""
+"""Renew the screenshots in docs/pictures/ from the pages of real nodes: `make pictures`.
+
+Deadlines in the pictures follow the clock, so run it by day, or set `TZ` to a zone in which it is day.
+"""
 
 import re
 import shutil
@@ -208,7 +211,9 @@ def _join_side_by_side(names: tuple[str, ...]) -> None:
     combined = Image.new("RGB", (width, images[0].height), "#d3dbd6")
     for index, image in enumerate(images):
         combined.paste(image, (index * (image.width + _GAP), 0))
-    _save_reduced(combined, _FOLDER / "hall.png")
+    # A second octree would merge the pages' background with the pale colours of the avatars.
+    reduced = combined.quantize(256, Image.Quantize.MAXCOVERAGE, dither=Image.Dither.NONE)
+    reduced.save(_FOLDER / "hall.png", optimize=True)
 
 
 if __name__ == "__main__":
