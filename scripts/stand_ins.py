@@ -26,7 +26,8 @@ EXCLUDED: Final[dict[str, tuple[str, list[str]] | None]] = {
 """Each library that libp2p requires and no node loads -> its stand-in, or None if pip needs no compiler for it.
 
 Installers prefer these versions to every real one that libp2p allows. `scripts.libraries` leaves the libraries out of
-the Debian package, and writes their names into `scripts/excludes.txt` for uv.
+the Debian package, and writes their names into `scripts/excludes.txt`, which uv needs to install Folkmoot's wheel.
+From the source, uv builds stand-ins of the same versions: see `tool.uv.sources` in `pyproject.toml`.
 """
 STAND_INS: Final = {
     **{name: stand_in for name, stand_in in EXCLUDED.items() if stand_in},

@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 import sys
+import sysconfig
 import tomllib
 import zipfile
 from importlib.metadata import distributions, requires
@@ -51,7 +52,7 @@ def test_every_installed_library_has_its_pinned_version() -> None:
 def test_every_documented_installation_takes_the_pins() -> None:
     pages = [ROOT / "README.md", *ROOT.glob("docs/**/*.md"), ROOT / ".github/workflows/ci.yml"]
     text = "\n".join(page.read_text() for page in pages)
-    lines = re.findall(r"(?:uv tool|pipx?) install [^`\n]*(?:excludes\.txt|stand-ins)[^`\n]*", text)
+    lines = re.findall(r"(?:uv tool|pipx?) install [^`\n]*(?:--python|excludes\.txt|stand-ins)[^`\n]*", text)
     assert {line.split()[0] for line in lines} == {"uv", "pip", "pipx"}
     assert [line for line in lines if not re.search(r"-c \S*scripts/constraints\.txt", line)] == []
 
@@ -67,11 +68,20 @@ def test_uv_leaves_out_what_would_need_a_compiler() -> None:
     required = {Requirement(text).name for text in requires("libp2p")}
     assert {"coincurve", "fastecdsa", "lru-dict"} <= EXCLUDED.keys() <= required
     sources = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["uv"]["sources"]
-    for name, last in LAST_PYTHONS.items():
+    for name, (version, _) in STAND_INS.items():
         project = tomllib.loads((ROOT / sources[name]["path"] / "pyproject.toml").read_text())["project"]
-        assert (project["name"], project["version"]) == (name, STAND_INS[name][0])
+        assert (project["name"], project["version"]) == (name, version)
+        assert ("marker" in sources[name]) == (name in LAST_PYTHONS)
+    for name, last in LAST_PYTHONS.items():
         for minor in PYTHONS:
             assert Marker(sources[name]["marker"]).evaluate({"python_version": f"3.{minor}"}) == (minor > last)
+
+
+def test_the_metadata_names_no_path_and_asks_for_no_more_unused_libraries_than_libp2p() -> None:
+    ours = set(map(Requirement, WheelBuilder(str(ROOT)).metadata.core.dependencies))
+    assert [one for one in ours if one.url] == []
+    unused = {one for one in ours if one.name in EXCLUDED}
+    assert unused == {one for one in map(Requirement, requires("libp2p")) if EXCLUDED.get(one.name)}
 
 
 def run_setup(folder: Path, minor: int | None, **environment: str) -> str:
@@ -167,29 +177,42 @@ def test_stand_ins_satisfy_libp2p(tmp_path: Path) -> None:
 
 
 def write_empty_wheels(folder: Path) -> None:
-    """Write a wheel with only the metadata of each installed library, except `fastecdsa`, which has none for Linux."""
+    """Write a wheel with only the metadata of each installed library, except the unused ones that need a compiler.
+
+    Hatchling's wheel also lends the installed libraries, so that uv can build with it.
+    """
     for library in distributions():
         name = re.sub(r"\W", "_", library.name) + f"-{library.version}"
-        if not name.startswith("fastecdsa-"):
+        if not EXCLUDED.get(library.name):
             with zipfile.ZipFile(folder / f"{name}-py3-none-any.whl", "w") as wheel:
                 wheel.writestr(f"{name}.dist-info/RECORD", "")
                 for file in ("METADATA", "WHEEL", "entry_points.txt"):
                     wheel.writestr(f"{name}.dist-info/{file}", library.read_text(file) or "")
+                if library.name == "hatchling":
+                    wheel.writestr("lent.pth", f"{sysconfig.get_path('purelib')}\n")
+
+
+def write_small_clone(clone: Path) -> None:
+    """Create a repository with only those files of this working tree that an installer needs."""
+    patterns = ("*.md", "LICENSE", "pyproject.toml", "protocol/README.md", "node/support/build.py")
+    for pattern in (*patterns, "scripts/*.txt", "scripts/build_hook.py", "scripts/empty-*/pyproject.toml"):
+        for file in ROOT.glob(pattern):
+            copy = clone / file.relative_to(ROOT)
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(file, copy)
+    for command in (["init"], ["add", "."], ["commit", "-m", "all"]):
+        git(clone, *command)
 
 
 @pytest.mark.long
 @pytest.mark.skipif(not UV.exists(), reason="needs uv")
 def test_the_documented_lines_install_the_pins_without_fastecdsa(tmp_path: Path) -> None:
     text = "\n".join(page.read_text() for page in [ROOT / "README.md", *ROOT.glob("docs/guides/*.md")])
-    library, from_git, command = sorted(
-        set(re.findall(r"^.*\buv \w+ install .*--excludes [^`\n]*$", text, re.MULTILINE))
-    )
+    library, from_git, command = sorted(set(re.findall(r"(?m)^uv \w+ install [^`\n]*$", text)))
     assert from_git.replace("RAW/", "").replace("git+URL", ".") == command
     write_empty_wheels(tmp_path)
     clone = tmp_path / "folkmoot"
-    (clone / "scripts").mkdir(parents=True)
-    shutil.copy(EXCLUDES, clone / "scripts")
-    shutil.copy(CONSTRAINTS, clone / "scripts")
+    write_small_clone(clone)
     with zipfile.ZipFile(tmp_path / "structlog-999-py3-none-any.whl", "w") as newer:
         newer.writestr("structlog-999.dist-info/METADATA", "Metadata-Version: 2.1\nName: structlog\nVersion: 999\n")
         newer.writestr("structlog-999.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n")
@@ -198,20 +221,28 @@ def test_the_documented_lines_install_the_pins_without_fastecdsa(tmp_path: Path)
     env = {"PATH": f"{UV.parent}:{os.defpath}", "HOME": str(tmp_path), "UV_OFFLINE": "1", "UV_NO_CONFIG": "1"}
 
     def run(line: str) -> str:
-        start, _, source = line.replace("3.13", sys.executable).rpartition(" ")
-        assert (clone / source).samefile(clone)
-        line = f"{start} --no-index --find-links .. ../{wheel.name}"
+        shutil.rmtree(tmp_path / ".local", ignore_errors=True)
+        line = f"{line.replace('3.13', sys.executable)} --no-index --find-links .."
         return subprocess.run(
             ["sh", "-c", line], cwd=clone, env=env, capture_output=True, text=True, check=False
         ).stderr
 
-    assert "no version of fastecdsa" in " ".join(run("uv tool install --python 3.13 .").split())
-    for line, folder in ((command, ".local"), (f"uv venv --python 3.13 && {library}", "folkmoot/.venv")):
+    def check(line: str, unused: set[str], structlog: str, folder: str = ".local") -> None:
         output = run(line)
-        assert "+ libp2p==" in output
-        assert [name for name in EXCLUDED if f"+ {name}==" in output] == []
-        assert f"+ structlog=={list_dependencies()['structlog']}" in output
+        assert "+ libp2p==" in output, output
+        assert {name for name in EXCLUDED if f"+ {name}==" in output} == unused
+        assert f"+ structlog=={structlog}" in output
         assert (tmp_path / folder / "bin" / "moot").exists()
+
+    pinned = list_dependencies()["structlog"]
+    check("uv tool install --python 3.13 .", set(EXCLUDED), "999")
+    check(command, set(EXCLUDED), pinned)
+    check(from_git.replace("RAW/", "").replace("URL", clone.as_uri()), set(EXCLUDED), pinned)
+    check(f"{command} --excludes scripts/excludes.txt", set(), pinned)
+    from_wheel = f"{command.removesuffix('.')}../{wheel.name}"
+    assert re.search(r"(coincurve|fastecdsa) was not found", " ".join(run(from_wheel).split()))
+    check(f"{from_wheel} --excludes scripts/excludes.txt", set(), pinned)
+    check(f"uv venv --python 3.13 && {library}", set(), pinned, "folkmoot/.venv")
     assert "+ structlog==999" in run(re.sub(r"-c \S+", "--upgrade", library)), "only the pins keep it out"
 
 
