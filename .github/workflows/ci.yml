@@ -65,7 +65,7 @@ jobs:
       - uses: astral-sh/setup-uv@v7
       - name: Install the command as the README says
         run: |
-          uv tool install --python 3.13 -c scripts/constraints.txt --excludes scripts/excludes.txt .
+          uv tool install --python 3.13 -c scripts/constraints.txt .
           uv tool dir --bin >>"$GITHUB_PATH"
       - name: Found a council, decide and verify
         run: |
