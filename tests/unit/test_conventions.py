@@ -344,6 +344,8 @@ def test_declared_dependencies_match_the_imports() -> None:
     }
     for_types_alone, for_the_pages = {"trio-typing", "mypy"}, {"nh3"}
     assert imported - for_types_alone <= declared
+    # libp2p needs these. They are only declared so that `tool.uv.sources` can replace them.
+    declared -= {"coincurve", "fastecdsa", "lru-dict"}
     assert declared - for_the_pages - {"tzdata"} <= imported  # `zoneinfo` loads that one, on Windows.
 
 
