@@ -16,6 +16,7 @@ pytestmark = javascript.pytestmark
 def found_tiers(ana, ben, cleo):
     """Ben represents Mill in Valley, which Cleo founded, and represents in Ana's Region."""
     terms = {"template": "federation", "endorsement": {"threshold": "at_least:2/3", "notice": 0}, **QUICK}
+    terms["rules"] = "folkmoot/7"  # Under later rules, tellers open the ballots that delegates open here.
     terms["size"] = {"min": 1, "max": 12, "reason": "a test"}
     mill, valley, region = ana.found("Mill", ben, **QUICK), cleo.found("Valley", **terms), ana.found("Region", **terms)
     for child, members, parent in ((valley, [cleo], ana.at(region)), (mill, [ben, ana], cleo.at(valley))):

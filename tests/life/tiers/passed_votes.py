@@ -9,6 +9,12 @@ from tests.life.tiers.region import build_instruction
 async def pass_down(region, days):
     """Open a vote in Riverland, let North's teller open its ballots on it, and return the vote's id."""
     vote = open_vote(region.top, days)
+    await open_answer_ballots(region)
+    return vote
+
+
+async def open_answer_ballots(region):
+    """Let North's teller open the ballots that are due."""
     await region.sync()
     north = region.top.below[0]
     service = region.hall.node.service
@@ -20,7 +26,6 @@ async def pass_down(region, days):
         north.world.insert(service.find_envelope(copy.id, id))
     north.run_teller()
     await region.sync()
-    return vote
 
 
 async def propose_no(region):

@@ -22,13 +22,15 @@ from node.errors import Refused
 from node.views.queries.ballots.ballot_checks import find_obstacle
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.federation.instructions import list_proposed_instructions
+from node.views.queries.federation.tier_drafts import plan_tier_votes
 from node.views.queries.federation.vote_time import VoteTime, describe_short_vote, find_vote_time
-from node.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked
+from node.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked, TierAnswerAsked
 from protocol.codec import decode, encode
 from protocol.council.rules import FEDERATION_RULES
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
-from tests.life.tiers.passed_votes import pass_down, propose_no
+from tests.life.tiers.district_answers import open_vote
+from tests.life.tiers.passed_votes import open_answer_ballots, pass_down, propose_no
 from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.councils.small_councils import default_rules
@@ -203,3 +205,24 @@ async def test_a_page_says_that_a_yes_is_also_an_answer_and_plans_it(region):
     assert (await region.plan(member, f"/asked/{id}", choice="no"))["implied"] is None
     effect = (await region.plan(member, f"/asked/{id}", choice="yes"))["implied"]["effect"]
     assert (effect["ballot"], effect["split"]) == (vote.hex(), [[1, 1, "no"]])
+
+
+async def test_a_script_can_answer_before_the_tellers_have_asked_and_later_delegates_join_it(region):
+    north = region.north
+    vote = open_vote(region.top, 8)
+    await region.sync()
+
+    def plan(council, membership):
+        asked = TierAnswerAsked(format_operation_id(membership), "no")
+        return plan_tier_votes(region.hall.hall.local, region.service.councils[council.id], vote, asked)
+
+    mill = region.mill.council
+    assert plan(mill, mill.head.persons()[region.mill.people[1].key]).votes == {}
+    draft = dict(plan(north.council, region.mill.seat).openings)["no"]
+    terms = {"needs": [], "texts": draft.texts}
+    early = open_planned_ballot(north, north.list_acting()[0], decode(draft.body, 4096), terms)
+    await open_answer_ballots(region)
+    assert check_answer_ballot(region.service, region.service.councils[north.council.id].box.ballots[early]) is True
+    later = plan(north.council, region.communes[1].seat)
+    assert (later.openings, later.votes[format_operation_id(early)]) == ([], "yes")
+    assert sorted(later.votes.values()) == ["no", "no", "yes", "yes"]

@@ -8,7 +8,7 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.answer_ballots import find_deciding_ballot, list_answer_ballots
 from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import own_instruction
-from node.views.queries.federation.passed_questions import find_passed_question, is_left_to_tellers
+from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.views.schemas.endorsements import AnswerTime
@@ -54,8 +54,6 @@ def find_answer_window(service: CouncilSource, home: Council, ballot: Ballot) ->
 
 
 def _is_passed(service: CouncilSource, home: Council, ballot: Ballot) -> bool:
-    if ballot.council in home.head.parents and is_left_to_tellers(service, home, ballot):
-        return True
     question = find_passed_question(service, home, ballot.id)
     return question is not None and question.has_vote
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Final
 
+from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.passed_questions import (
     ANSWER_MARGIN_MS,
     compute_last_opening,
@@ -39,6 +40,7 @@ from node.views.queries.federation.instructions import latest_instruction, own_i
 from protocol.council.council import Council
 from protocol.council.epoch.door import count_needed_signatures
 from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.ballot_terms import is_standard_answer
 from protocol.light_client.instruction import Instruction
 
 _FOLLOWED_TIERS: Final = 2
@@ -131,6 +133,15 @@ class PassedQuestion:
         """The ballots that take votes."""
         return [one for one in self.ballots if one.standing.takes_votes]
 
+    @cached_property
+    def early_ballots(self) -> list[TierBallot]:
+        """The running ballots with the same terms that delegates opened, such as before the tellers had."""
+        middle = self.middle
+        opened = list_instructing_ballots(middle, self.id)
+        own = [one for one in opened if one.opener is not None and one.accepted() and is_standard_answer(one.body)]
+        tallies = tally_tier(self.service, PassingTier(middle, self.way.tiers[0].parent, own))
+        return [one for one in tallies if one.standing.takes_votes and one.ballot.body.text is None]
+
     @property
     def choices(self) -> list[str]:
         """The answers that have a ballot, the one in favour first."""
@@ -207,7 +218,7 @@ def tally_tier(service: CouncilSource, tier: PassingTier) -> list[TierBallot]:
     """Return the votes in a tier's ballots, the best supported first."""
     found = []
     for ballot in tier.ballots:
-        effect = read_tellers_answer(ballot)
+        effect = read_instruction(ballot)
         assert effect is not None
         votes = map_tier_votes(tier.council, ballot)
         standing = find_standing(service, tier.council, ballot)

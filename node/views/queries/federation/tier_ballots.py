@@ -16,7 +16,7 @@ from node.formats.parsing.opened_ballots import get_ballot_question
 from node.formats.parsing.pledges import PledgeRound
 from node.views.messages.failure_reasons import VOTE_ABOVE_ENDED
 from node.views.messages.federation.answer_title import compute_answer_deadline, read_tier_instruction
-from node.views.messages.federation.passed_words import read_passed_instruction
+from node.views.messages.federation.passed_words import find_passing_tier, read_passed_instruction
 from node.views.queries.ballots.ballot_states import Standing, find_standing
 from node.views.queries.federation.answer_tallies import (
     TierBallot,
@@ -260,8 +260,10 @@ def list_tier_questions(service: CouncilSource, home: Council, only: bytes | Non
             for above in filter(None, [origin.box.ballots.get(only)] if only else origin.box.running.values()):
                 if above.endorsing or above.drawn or above.body.hidden or is_helper_ballot(service, origin, above):
                     continue
-                if is_left_to_tellers(service, middle, above):
+                if find_passing_tier(middle, above.id) is not None:
                     continue  # See passed_questions.py.
+                if only is None and is_left_to_tellers(service, middle, above):
+                    continue  # No one is prompted before the tellers have asked, but an early answer is not refused.
                 # What one commune can give is no answer for the whole middle tier.
                 is_for_communes = shares_debate(origin) and not isinstance(
                     get_ballot_question(above.body, above.charter), PledgeRound

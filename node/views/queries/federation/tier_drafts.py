@@ -80,7 +80,8 @@ def _plan_passed_votes(question: PassedQuestion, asked: TierAnswerAsked) -> Tier
         raise Refused("answer-no-vote", "Your council has given its own answer, so yours would not count.")
     if me not in question.voters:
         raise Refused("answer-no-vote", "You have no vote on this question, so your answer would not count.")
-    due = [one for one in question.running if question.is_by_vote and _needs_vote(one, me, choice)]
+    ballots = [*question.running, *question.early_ballots] if question.is_by_vote else []
+    due = [one for one in ballots if me in one.ballot.roll and _needs_vote(one, me, choice)]
     votes = {format_operation_id(one.ballot.id): one.get_vote(choice) for one in due}
     return TierVotes(votes, [], offered=True, binds=describe_passed_force(question))
 
