@@ -93,6 +93,11 @@ def list_tellers_answers(council: Council, question: bytes) -> list[Ballot]:
     return [one for one in ballots if one.opener is None and can_count(council, one)]
 
 
+def list_accepted_answers(council: Council, question: bytes) -> list[Ballot]:
+    """List those of `list_tellers_answers` that a quorum of tellers has compared with the logs above, and accepted."""
+    return [one for one in list_tellers_answers(council, question) if one.accepted()]
+
+
 def compute_last_opening(council: Council, deadline: int) -> int:
     """Return until when a council's tellers accept an answer ballot that ends at `deadline`."""
     return deadline - max(council.charter.durations.notice * 1000, REPORT_MARGIN_MS)
@@ -148,7 +153,7 @@ def list_answer_deadlines(
     There are several only if the question reaches the parent by several ways. Empty if tellers do not ask about it, or
     it came too late for them: any deadline then serves.
     """
-    opened = (one for one in list_tellers_answers(council, question) if one.accepted())
+    opened = list_accepted_answers(council, question)
     deadlines = {one.body.deadline for one in opened if (one.body.effect or {})["parent"] == parent}
     for due in list_due_answers(councils, council, question):
         if due.parent == parent and now <= compute_last_opening(council, due.deadline):

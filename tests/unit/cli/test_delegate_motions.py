@@ -101,7 +101,9 @@ def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path
         way = found_common(home, "Land")
         (tmp_path / "land.txt").write_text(way)
         joining = Step(f"moot --as ben seat join {tmp_path / 'land.txt'} --delegate me --for 5d -c Valley")
-        assert "join Land --delegate Mill" in Terminal(home.path, {"ben": PASSPHRASE}, warm=real_time_moot).run(joining)
+        screen = Terminal(home.path, {"ben": PASSPHRASE}, warm=real_time_moot).run(joining)
+        assert "let Mill's delegate represent us in Land" in screen
+        assert "The other members agree with: moot vote" in screen
         agreed = home.sign("--as", "cleo", "seat", "join", "Land", "--delegate", "Mill", "-c", "Valley").out
         assert "represent us in Land for 5 days" in agreed
 

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from node.engine.councils.passed_questions import list_tellers_answers, read_instruction, shares_debate
+from node.engine.councils.passed_questions import list_accepted_answers, read_instruction, shares_debate
 from node.engine.councils.question_words import QuestionWords, read_carried_words, read_own_words
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
@@ -35,7 +35,7 @@ def find_passing_tier(council: Council, question: bytes) -> PassingTier | None:
     """Return how a council's tellers pass a question on. None unless they have accepted a ballot on it."""
     if not council.charter.behaviour.tellers_start_answers:
         return None
-    ballots = sorted((one for one in list_tellers_answers(council, question) if one.accepted()), key=lambda one: one.id)
+    ballots = sorted(list_accepted_answers(council, question), key=lambda one: one.id)
     effect = read_instruction(ballots[0]) if ballots else None
     return None if effect is None else PassingTier(council, effect.parent, ballots)
 

@@ -102,6 +102,6 @@ def _find_counting_ballot(service: CouncilSource, effect: Instruct) -> Ballot | 
     """Return the parent's last ballot on a vote that its tellers pass down, or else the vote itself if it is here."""
     parent = service.councils.get(effect.parent)
     if parent is not None and (tier := find_passing_tier(parent, effect.ballot)) is not None:
-        return max(tier.ballots, key=lambda one: one.current.deadline)
+        return max(tier.ballots, key=lambda one: find_standing(service, parent, one).end)
     asker = find_asking_council(service.councils, effect.parent, effect.ballot)
     return None if asker is None else asker.box.ballots.get(effect.ballot)
