@@ -138,9 +138,9 @@ class PassedQuestion:
         """The running ballots with the same terms that delegates opened, such as before the tellers had."""
         middle = self.middle
         opened = list_instructing_ballots(middle, self.id)
-        own = [one for one in opened if one.opener is not None and one.accepted() and is_standard_answer(one.body)]
+        own = [one for one in opened if one.opener is not None and is_standard_answer(one.body)]
         tallies = tally_tier(self.service, PassingTier(middle, self.way.tiers[0].parent, own))
-        return [one for one in tallies if one.standing.takes_votes and one.ballot.body.text is None]
+        return [one for one in tallies if one.standing.phase == "open" and one.ballot.body.text is None]
 
     @property
     def choices(self) -> list[str]:
