@@ -41,7 +41,7 @@ def check_answer_ballot(service: CouncilService, ballot: Ballot) -> bool | None:
     return not has_own_words(service, ballot)
 
 
-def has_own_words(service: CouncilService, ballot: Ballot) -> bool:
+def has_own_words(service: CouncilSource, ballot: Ballot) -> bool:
     """Return whether a member's ballot needs the standard title, and has another, or has or names any other text."""
     council = service.councils[ballot.council]
     body = ballot.body
