@@ -17,15 +17,21 @@ def fetch_passed_lines(client: Client, council: str, query: str | None = None) -
     return [one for one in lines if one.passed]  # A node of an earlier release lists everything.
 
 
-def fetch_passed_item(client: Client, council: str, ballot: str) -> AskedItem | None:
-    """Return the vote with this id if tellers have passed it on to a council, and otherwise None."""
+def fetch_asked_item(client: Client, council: str, ballot: str) -> AskedItem | None:
+    """Return a ballot above a council. None if its members may not see it, or get another question in its place."""
     try:
         item = client.get(f"/v1/councils/{council}/asked/{ballot}", AskedItem)
     except Refused as refused:
         if refused.rule != "unknown-operation":
             raise
         return None
-    return item if item.id == ballot and item.passed is not None else None
+    return item if item.id == ballot else None
+
+
+def fetch_passed_item(client: Client, council: str, ballot: str) -> AskedItem | None:
+    """Return the vote with this id if tellers have passed it on to a council, and otherwise None."""
+    item = fetch_asked_item(client, council, ballot)
+    return item if item is not None and item.passed is not None else None
 
 
 def build_passed_answer(item: AskedItem, choice: object) -> "Instruct":
