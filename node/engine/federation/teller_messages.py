@@ -19,6 +19,7 @@ from node.engine.councils.submission_result import Accepted, Outcome
 from node.support.isolated_tasks import FaultCounter
 from protocol.council.council import Council, Heads
 from protocol.council.operations.ballots import OpenBallot
+from protocol.council.operations.base import Body
 from protocol.council.operations.seats import Bring
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
@@ -113,35 +114,31 @@ class TellerTask(ABC, Generic[E]):
         It may open an endorsement ballot, for example. If this fails, it is scheduled again after the next event.
         """
 
-    async def _sign_bring(self, council: Council, subject: bytes, data: bytes) -> Outcome:
-        """Sign and submit a `trace.bring` that carries `data` about a parent council or one of its ballots."""
-        heads = self._service.get_heads(council.id, ())
-        draft = Draft(
+    def _build_draft(
+        self, council: Council, heads: Heads, kind: str, body: Body, contents: tuple[Content, ...]
+    ) -> Draft:
+        return Draft(
             council=council.id,
             author=self._key,
             depth=heads.depth,
             deps=heads.deps,
             time=self._service.clock(),
-            kind="trace.bring",
-            body=Bring(subject, 0).data(),
-            contents=(Content(b"", data),),
+            kind=kind,
+            body=body.data(),
+            contents=contents,
         )
+
+    async def _sign_bring(self, council: Council, subject: bytes, data: bytes) -> Outcome:
+        """Sign and submit a `trace.bring` that carries `data` about a parent council or one of its ballots."""
+        heads = self._service.get_heads(council.id, ())
+        draft = self._build_draft(council, heads, "trace.bring", Bring(subject, 0), (Content(b"", data),))
         (outcome,) = await self._service.submit([draft.signed(self._seed).encode()])
         return outcome
 
     async def _sign_opening(self, council: Council, heads: Heads, body: OpenBallot, texts: Sequence[str]) -> Outcome:
         """Sign and submit a `ballot.open`, and then those of its attachments (`texts`) that do not fit into it."""
         contents = tuple(Content(token_bytes(16), text.encode()) for text in texts)
-        draft = Draft(
-            council=council.id,
-            author=self._key,
-            depth=heads.depth,
-            deps=heads.deps,
-            time=self._service.clock(),
-            kind="ballot.open",
-            body=body.data(),
-            contents=contents,
-        )
+        draft = self._build_draft(council, heads, "ballot.open", body, contents)
         operation = draft.signed(self._seed).operation
         inline = select_inline_contents(contents)
         (outcome,) = await self._service.submit([Envelope(operation, inline).encode()])
