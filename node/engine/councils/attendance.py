@@ -7,8 +7,9 @@ from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.close_attempt import CloseAttempt
 from protocol.council.voting.lost_keys import list_awaited_key_holders
 from protocol.tellers.ballot_close import TellerClose
+from protocol.time_units import HOUR_MS
 
-_DECRYPTION_MS: Final = 2 * 3_600_000
+_DECRYPTION_MS: Final = 2 * HOUR_MS
 """How long working tellers may take to open secret votes. They can first wait an hour for other nodes."""
 
 

@@ -14,12 +14,13 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.counting.rules import CountingRule, find_rule
+from protocol.time_units import HOUR_MS
 
 TIER_TITLE: Final = "Do we give this answer to the common council's question?"
 """The signed title of an answer ballot. It is the same in all languages, so that a phone can check it."""
 TIER_RULE: Final = "majority-absolute/1"
 """Under this rule, two answers cannot both win, and no one has to vote again when another is proposed."""
-ANSWER_MARGIN_MS: Final = 36 * 3_600_000
+ANSWER_MARGIN_MS: Final = 36 * HOUR_MS
 """The time left for counting and delivering an answer, in which a teller may sleep for a night (answer_votes.js)."""
 REPORT_MARGIN_MS: Final = 600_000
 """The shortest time for which an answer ballot runs, whatever the charter's notice.

@@ -14,13 +14,13 @@ from protocol.council.council import Council
 from protocol.council.epoch.state import EpochState, list_carriers
 from protocol.errors import Malformed
 from protocol.ids import Membership
-from protocol.time_units import DAY_MS
+from protocol.time_units import DAY_MS, HOUR_MS
 
 NODES_PER_MANDATE: Final = 4
 NODES_PER_WITNESS: Final = 16
 CONFIRMATION_MS: Final = 7 * DAY_MS
 """How long a witness's pass counts, and so how long a removed node reads on if that witness stays off."""
-MAX_AHEAD_MS: Final = 3_600_000
+MAX_AHEAD_MS: Final = HOUR_MS
 """How far in the future a pass may be dated. A later one could not be withdrawn until then."""
 _FACT_NAME: Final = "reading passes"
 

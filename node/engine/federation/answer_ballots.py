@@ -26,13 +26,14 @@ from protocol.council.operation_outcomes import EpochEntered
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.voting.ballot import Ballot
 from protocol.tellers.ballot_question import BallotQuestion
+from protocol.time_units import HOUR_MS
 
 log = logging.getLogger("folkmoot.asking")
 
 _RETRY_INTERVAL: Final = 3600.0
 """The longest time before a ballot that the tellers declined is opened again, seconds."""
 _SHORTEST_RETRY: Final = 60.0
-_TEXT_PATIENCE: Final = 3_600_000
+_TEXT_PATIENCE: Final = HOUR_MS
 """The longest time that a ballot waits for a long text, which travels apart from its operation, ms."""
 _TEXT_INTERVAL: Final = 2.0
 """How often a teller checks meanwhile whether the text has arrived, seconds."""

@@ -17,10 +17,11 @@ from protocol.council.operation_outcomes import AttachmentsErased, EpochEntered
 from protocol.council.operations.talks import MAX_ARGUMENT_LENGTH, About, Pass
 from protocol.errors import Refusal
 from protocol.log.operation import Content, Draft
+from protocol.time_units import HOUR_MS
 
 log = logging.getLogger("folkmoot.passing")
 
-_REPLACEMENT_INTERVAL: Final = 3_600_000
+_REPLACEMENT_INTERVAL: Final = HOUR_MS
 """How long after a member's argument was carried the next one on that subject is, ms."""
 
 

@@ -42,7 +42,7 @@ from protocol.council.teller_tasks.accepting_endorsements import is_opened_by_te
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.endorsement import build_endorsement_question, judge_endorsement
 from protocol.errors import Refusal
-from protocol.time_units import DAY_SECONDS
+from protocol.time_units import DAY_SECONDS, HOUR_MS
 
 log = logging.getLogger("folkmoot.asking")
 
@@ -60,7 +60,7 @@ _DEFAULT_NOTICE: Final = 7 * DAY_SECONDS
 """How long the member councils have to answer if the charter does not say, seconds."""
 _TIME_TO_CHOOSE: Final = 600.0
 """In that case, how long people can ask about a text with a deadline of their own before a teller does, seconds."""
-_TEXT_PATIENCE: Final = 3_600_000
+_TEXT_PATIENCE: Final = HOUR_MS
 """The longest time that a relay waits for a long text, which travels apart from its ballot, ms."""
 _TEXT_INTERVAL: Final = 2.0
 """How often a teller checks meanwhile whether the text has arrived, seconds."""

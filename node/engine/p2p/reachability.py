@@ -26,13 +26,13 @@ from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from node.support.peer_addresses import Address, is_public_address, is_public_ip, parse_address
 from protocol.errors import Malformed
 from protocol.ids import format_node_key
-from protocol.time_units import DAY_MS
+from protocol.time_units import DAY_MS, HOUR_MS
 
 log = logging.getLogger("folkmoot.reach")
 
 PROOF_MS: Final = DAY_MS
 """How long a finding is reported."""
-_RECHECK_MS: Final = 22 * 3_600_000
+_RECHECK_MS: Final = 22 * HOUR_MS
 _MAX_ASKED: Final = 4  # Some peers decline, or are too old.
 _FIRST_RETRY: Final = CALL_INTERVAL + 10
 _LAST_RETRY: Final = 3600.0

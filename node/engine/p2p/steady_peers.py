@@ -32,7 +32,7 @@ from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, can
 from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed
 from protocol.ids import format_node_key
-from protocol.time_units import DAY_MS
+from protocol.time_units import DAY_MS, HOUR_MS
 
 log = logging.getLogger("folkmoot.peers")
 
@@ -40,7 +40,7 @@ _FACT_NAME: Final = "steady peers"
 _STEADY_SHARE: Final = 0.75
 _DAYS: Final = 30
 _SAVE_SECONDS: Final = 600.0
-_SHORT_VOTE_MS: Final = 3_600_000
+_SHORT_VOTE_MS: Final = HOUR_MS
 """The length up to which a ballot is taken to be held among people who are present, as at an assembly."""
 _CATCH_UP_MS: Final = 30_000
 """How long a peer has to be connected to count without a complete sync. Some never sync, such as outdated ones."""

@@ -19,7 +19,7 @@ from node.engine.storage.store import Store
 from node.formats.parsing.durations import format_duration
 from node.support.system import IS_WINDOWS, read_steady_clock, read_wall_clock
 from node.support.system.shell import SET_CLOCK
-from protocol.time_units import DAY_MS
+from protocol.time_units import DAY_MS, HOUR_MS
 
 log = logging.getLogger("folkmoot.clock")
 
@@ -30,7 +30,7 @@ _MAX_BACKWARD_MS: Final = 2 * 60_000  # A time server sets a clock back by less 
 _MAX_FORWARD_MS: Final = 10 * 60_000
 _SAVE_INTERVAL_MS: Final = 60_000
 _RUNNING_FACT: Final = "clock running"
-_RUNNING_INTERVAL_MS: Final = 3_600_000
+_RUNNING_INTERVAL_MS: Final = HOUR_MS
 """Far below the day after which a teller counts as having been away, and rare enough to spare a memory card."""
 _LEAP_FACT: Final = "clock-leap"
 """The name under which the database stores that the clock was far ahead when the node started.

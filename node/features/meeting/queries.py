@@ -26,12 +26,13 @@ from protocol.council.council import Council
 from protocol.council.household.meetings import Meeting
 from protocol.council.operations.meetings import Call, Hold, Point, Reply
 from protocol.ids import Membership, format_operation_id
+from protocol.time_units import HOUR_MS
 
-MAX_DURATION: Final = 12 * 3_600_000
+MAX_DURATION: Final = 12 * HOUR_MS
 """The time in ms after which a meeting is over if no one ends it."""
-MAX_DELAY: Final = 3 * 3_600_000
+MAX_DELAY: Final = 3 * HOUR_MS
 """The time in ms after which a meeting that has not begun counts as missed."""
-_MAX_CLOCK_DIFFERENCE: Final = 3_600_000
+_MAX_CLOCK_DIFFERENCE: Final = HOUR_MS
 """How far the recorded end of a meeting can be in the future, in ms, since the clocks of two computers may differ."""
 
 

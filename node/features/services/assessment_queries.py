@@ -19,7 +19,7 @@ from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership
 from protocol.tellers.question_fields import BallotQuestion
-from protocol.time_units import DAY_SECONDS
+from protocol.time_units import DAY_SECONDS, HOUR_MS
 
 _LOT_RULE: Final = "sortition/1"
 # Signed draws contain these names of classes, so never reword them.
@@ -29,7 +29,7 @@ MAX_POOL: Final = 100
 """The most options that a ballot can have."""
 MAX_SECONDS: Final = 30 * DAY_SECONDS
 """How long a vote may last beyond the notice period, so that no one can put off an assessment by opening it."""
-_SLACK: Final = 15 * 3_600_000
+_SLACK: Final = 15 * HOUR_MS
 """Allows for the earliest time zone, and for clocks that differ, in ms."""
 
 

@@ -29,8 +29,9 @@ from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
 from protocol.tellers.question_fields import BallotQuestion
+from protocol.time_units import HOUR_MS
 
-_COUNTING_MS: Final = 3_600_000
+_COUNTING_MS: Final = HOUR_MS
 _MAJORITIES: Final = (BallotQuestion("majority-simple/1"), BallotQuestion("majority-absolute/1"))
 _SUPPORT: Final = ("yes", "agree")
 _Finding = tuple[ProspectState, list[InstructingBallot]]

@@ -27,9 +27,9 @@ from protocol.council.federation.waiting_effects import has_to_wait
 from protocol.council.operations.seats import Resume
 from protocol.ids import format_operation_id
 from protocol.light_client.epoch_link import read_resumed_epochs
-from protocol.time_units import DAY_MS
+from protocol.time_units import DAY_MS, HOUR_MS
 
-QUIET_MS: Final = 3_600_000
+QUIET_MS: Final = HOUR_MS
 """How long a lost chain that grew after the split has to stay unchanged before a repair is offered."""
 _REPEAT_MS: Final = 30 * DAY_MS
 """How long after a `resume` the members are asked for the repetitions that are still missing."""

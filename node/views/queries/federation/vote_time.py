@@ -12,13 +12,13 @@ from node.views.queries.federation.endorsers import has_seats
 from protocol.council.charter import FEDERATION_NOTICE
 from protocol.council.council import Council
 from protocol.ids import Membership
-from protocol.time_units import DAY_MS
+from protocol.time_units import DAY_MS, HOUR_MS
 
 _MAX_MIDDLE_TIERS: Final = 3
 _MIN_DAYS: Final = 7
 _TELLERS_SLACK_MS: Final = DAY_MS
 """The time for a question to come down, in which a teller may be off for a night."""
-_CLIENT_SLACK_MS: Final = 3_600_000
+_CLIENT_SLACK_MS: Final = HOUR_MS
 """Clients compute their deadlines, so a week is a little shorter when it gets here."""
 
 
