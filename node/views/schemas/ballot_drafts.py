@@ -9,8 +9,9 @@ from node.views.schemas import Answer
 SHORT_NOTICE: Final = "Too few of the counting computers are connected."
 """The first sentence of the warning about a deadline that is close to the charter's minimum."""
 MOVED_DEADLINE: Final = "All votes here on this question from above have to end together."
-STANDARD_WORDS: Final = "The communes' answers count in this vote, so it gets the standard title, and no text of your own. To give reasons, write a comment."
 """The first sentence of the warning that a draft has another deadline than was asked for."""
+STANDARD_WORDS: Final = "The communes' answers count in this vote, so it gets the standard title, and no text of your own. To give reasons, write a comment."
+"""The warning that a draft has other words than were asked for."""
 
 
 # Defaults are not sent, because an earlier node refuses the fields that it does not know.
