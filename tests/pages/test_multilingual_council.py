@@ -137,7 +137,8 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(
         warm_moot.clock.pass_by(660)
         restart_node(node)
         ana.goto(vote)
-        expect(ana.locator("#main")).to_contain_text("Approved, 6 to 0.")
+        with warm_moot.clock.hurrying():  # After a start, the teller first lets phones send what they have kept.
+            expect(ana.locator("#main")).to_contain_text("Approved, 6 to 0.")
         for name, phone in (("عمر", omar), ("Gül", gul)):
             phone.goto(vote)
             expect(phone.locator("html")).to_have_attribute("lang", PEOPLE[name])
