@@ -67,7 +67,7 @@ def test_words_leave_the_council_only_with_pass_and_no_reason_is_lost(valley: Tw
     assert "the limit is 2000" in valley.no("cleo", *comment, "w" * 2001, "--pass")
     passed = valley.sign("cleo", *comment, "It leaks badly.", "--pass", "--json").json["comment"]
     instruct = ("mandate", "instruct", "Mend the weir", "yes", "--reason")
-    assert "Your reason is not sent to Valley." in valley.sign("ana", *instruct, "Our own reason.").err
+    assert "Your reason is not sent to The valley." in valley.sign("ana", *instruct, "Our own reason.").err
     assert "'A member of Mill'" in valley.sign("ben", *instruct, "The fish need it.", "--pass", *WAIT).err
     wait_until(valley.mill, lambda: "instructed" in valley.stands("Mend the weir?")[0])
     late = valley.sign("cleo", *instruct, "A late reason.", "--json").json["motion"]
