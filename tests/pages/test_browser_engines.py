@@ -141,6 +141,7 @@ def test_member_signs_in_votes_and_comments(
         yes = ada.get_by_role("button", name="Yes, confirm it")
         expect(yes).to_be_enabled()
         tab_to(ada, "Yes, confirm it").press("Enter")
+        expect(ada.get_by_text("Thank you. The new phone is confirmed.")).to_be_visible()
         expect(cleo.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     cleo.wait_for_load_state()  # Firefox fails a navigation that begins while the one before is not complete
 
