@@ -14,7 +14,7 @@ from node.engine.home.recovery_words import seed_to_words
 from node.web.notifications.web_push import encrypt_message
 from protocol.ids import parse_operation_id
 from protocol.keys import derive_public_key
-from tests.pages.halls import ADA, BEN, CLEO, PhonePool, Phones, RunningHall, expect, launch_firefox
+from tests.pages.halls import ADA, BEN, CLEO, PhonePool, Phones, RunningHall, expect, launch_firefox, unfold
 from tests.pages.idle_waits import NothingLeftToDo, idle_limit
 from tests.pages.push_service import PushService
 from tests.pages.secret_councils import UMA
@@ -138,7 +138,9 @@ def test_member_signs_in_votes_and_comments(
     expect(cleo.get_by_text("Now a member has to confirm it.")).to_be_visible()
     with Phones(browser, hall.url, pocket, copies=0) as in_chromium:
         ada = in_chromium.of(ADA)
-        yes = ada.get_by_role("button", name="Yes, confirm it")
+        card = ada.locator("#turns .turn", has_text="Cleo has a new phone.")
+        unfold(card)  # Other tests can leave an older request in the shared hall, which is then the open one.
+        yes = card.get_by_role("button", name="Yes, confirm it")
         expect(yes).to_be_enabled()
         tab_to(ada, "Yes, confirm it").press("Enter")
         expect(ada.get_by_text("Thank you. The new phone is confirmed.")).to_be_visible()
