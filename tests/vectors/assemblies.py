@@ -5,7 +5,7 @@ from typing import Any, Final
 from msgspec.structs import replace
 
 from protocol.codec import encode
-from protocol.council.charter import ASSEMBLY_RULES, LASTING_RULES, SHARES_RULES, create_charter, parse_charter
+from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES, create_charter, parse_charter
 from protocol.council.voting.certificate import Certificate
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id
@@ -113,7 +113,7 @@ def invalid_assembly_history() -> tuple[Envelope, list[Envelope]]:
 
 def assembly_charters() -> dict[str, Any]:
     """Return charters that allow assemblies, and others that break a rule about them."""
-    names = [LASTING_RULES, ASSEMBLY_RULES]
+    names = ["folkmoot/5", ASSEMBLY_RULES]
     shared = {"rules": [*names, SHARES_RULES], "assembly": SHARED_RULES, "shares": 0}
     charters = [
         create_charter("commune", "Mill Lane", "to meet", rules=names, assembly=RULES),
@@ -147,11 +147,11 @@ def assembly_charters() -> dict[str, Any]:
     ]
     whole: list[tuple[str, dict[str, Any]]] = [
         ("no rules for assemblies", {**plain, "assembly": None}),
-        ("rules for assemblies that are not allowed", {**plain, "rules": [LASTING_RULES]}),
+        ("rules for assemblies that are not allowed", {**plain, "rules": ["folkmoot/5"]}),
         ("assemblies under older rules", {**plain, "rules": ["folkmoot/4", ASSEMBLY_RULES]}),
         ("assemblies and classes", {**plain, "ballots": {**plain["ballots"], "classes": classes}}),
         ("assemblies and an endorsement", {**plain, "endorsement": endorsement}),
-        ("shares without assemblies", {**others, "rules": [LASTING_RULES, SHARES_RULES], "assembly": None}),
+        ("shares without assemblies", {**others, "rules": ["folkmoot/5", SHARES_RULES], "assembly": None}),
         ("two shares for everyone", {**others, "shares": 2}),
         ("shares that are not allowed", {**plain, "shares": 1}),
         ("a quorum that does not say of what", {**others, "assembly": {**others["assembly"], "of": None}}),

@@ -1,6 +1,6 @@
 """Build the history of a group whose members choose newcomers, with helpers for choosing and accepting."""
 
-from protocol.council.charter import GROUP_RULES, LASTING_RULES
+from protocol.council.charter import GROUP_RULES
 from protocol.council.operations.kinds import enrolment_message
 from protocol.keys import POSSESSION_DOMAIN, sign
 from protocol.log.operation import Envelope
@@ -15,7 +15,7 @@ ELSEWHERE = seed("the invitation with which someone joined another council")
 def found_group(most: int = 4, founder: str = "Ada") -> World:
     """Found a group whose members can choose newcomers."""
     size = {"min": 1, "max": most, "reason": "a test"}
-    return World(founder=Person(founder), charter=small_charter(rules=[LASTING_RULES, GROUP_RULES], size=size))
+    return World(founder=Person(founder), charter=small_charter(rules=["folkmoot/5", GROUP_RULES], size=size))
 
 
 def choose(world: World, by: Person, who: Person, deps: tuple[bytes, ...] | None = None) -> bytes:

@@ -41,7 +41,7 @@ from typing import Any, Final
 
 from protocol.codec import decode, encode
 from protocol.council.assembly.item_ballot import ItemBallot
-from protocol.council.charter import ASSEMBLY_RULES, LASTING_RULES, SECRET_RULES, SHARES_RULES
+from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES
 from protocol.council.council import Council
 from protocol.council.epoch.transition import leave_message, revocation_message
 from protocol.council.operation_outcomes import RefusedOperation
@@ -158,7 +158,7 @@ class AssemblyEvening(Computers):
     rules: changes to `RULES`.
     """
 
-    version, call_kind = LASTING_RULES, "assembly.call"
+    version, call_kind = "folkmoot/5", "assembly.call"
 
     def __init__(
         self, events: Iterable[str], profile: str = "1", seed: int = 0, *, ends: bool = True, **rules: Any

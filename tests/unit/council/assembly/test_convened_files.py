@@ -10,7 +10,6 @@ from protocol.codec import encode
 from protocol.council.assembly.assembly_file import verify_assembly
 from protocol.council.assembly.elections import is_yes_no_election
 from protocol.council.assembly.item_ballot import ItemBallot
-from protocol.council.charter import LASTING_RULES
 from protocol.council.voting.ballot_terms import read_effect
 from protocol.council.voting.certificate import Certificate
 from protocol.ids import digest
@@ -109,7 +108,7 @@ def list_forgeries(evening: ConvenedEvening) -> list[tuple[str, str, Certificate
         ("an election without a status quo", "item-question", forge_certificate(evening, good, "Ana", question=question | {"settings": {}})),
         ("more seats than announced", "item-seats", forge_certificate(evening, good, "Ana", question=question | {"seats": 3})),
         ("people who are barred from an election", "call-item", forge_call(evening, good, {"barred": [evening.member["Gil"]]})),
-        ("an `assembly.convene` under older rules", "call-rules", change_version(evening, good, LASTING_RULES)),
+        ("an `assembly.convene` under older rules", "call-rules", change_version(evening, good, "folkmoot/5")),
     ]  # fmt: skip
 
 

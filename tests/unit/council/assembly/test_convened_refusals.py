@@ -5,7 +5,6 @@ from typing import Any
 import pytest
 
 from protocol.council.assembly.elections import ELECTION_RULE
-from protocol.council.charter import LASTING_RULES
 from tests.support.assemblies.assembly_evenings import BEGINS, DAY, AssemblyEvening
 from tests.support.assemblies.convened_evenings import OFFICE, ConvenedEvening
 
@@ -141,7 +140,7 @@ def return_to_older_rules() -> ConvenedEvening:
     """Return an assembly whose council returns to older rules while an election runs, and then agrees to its text."""
     story = [WRITES, "-22 10:00 council appoints Ana", "-21 18:00 Ana calls board=election house=ordinary:rules", "0 20:05 Ana opens board 5 Eve/nobody"]  # fmt: skip
     evening = ConvenedEvening([*story, "0 20:06 Ana,Ben,Cleo,Dov vote board Eve"], ends=False)
-    change_rules(evening, LASTING_RULES)
+    change_rules(evening, "folkmoot/5")
     evening.happen("0 20:15 Ana opens house 5", "0 20:20 council adopts rules")
     return evening
 

@@ -1,6 +1,6 @@
 """Test of an assembly during which another council gets a seat."""
 
-from protocol.council.charter import ASSEMBLY_RULES, LASTING_RULES
+from protocol.council.charter import ASSEMBLY_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import read_decision
 from tests.support.assemblies.assembly_evenings import RULES
@@ -24,7 +24,7 @@ def open_item(parent: World, call: bytes, item: int, epoch: bytes, deps: tuple[b
 
 
 def test_a_council_that_gets_a_seat_has_no_part_in_an_assembly() -> None:
-    parent = found_parent(rules=[LASTING_RULES, ASSEMBLY_RULES], assembly={**RULES, "notice": 0})
+    parent = found_parent(rules=["folkmoot/5", ASSEMBLY_RULES], assembly={**RULES, "notice": 0})
     council, tellers = parent.council, [TellerTasks(parent.council, parent.teller.seed, PunctualWitness())]
     body = {"epoch": council.head.digest, "begins": parent.clock + 60_000, "chairs": [council.id], "titles": [0, 0]}
     items = [["ordinary", None, None, False]] * 2

@@ -5,7 +5,6 @@ from typing import Any
 import pytest
 
 from protocol.codec import encode
-from protocol.council.charter import LASTING_RULES
 from protocol.council.operations.members import program_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.support.assemblies.assembly_evenings import BEGINS, DAY, MINUTE, AssemblyEvening
@@ -214,7 +213,7 @@ def test_assembly_operations_have_no_effect_without_assembly_rules(evening: Asse
     charter = {name: value for name, value in plain.council.charter.data().items() if name != "assembly"}
     effect = {
         "kind": "charter",
-        "charter": {**charter, "rules": [LASTING_RULES]},
+        "charter": {**charter, "rules": ["folkmoot/5"]},
         "replaces": plain.council.charter.digest(),
     }
     plain.agree("street", plain.people.values(), effect)

@@ -4,7 +4,6 @@ from typing import Any
 
 import pytest
 
-from protocol.council.charter import LASTING_RULES
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.assemblies.convened_evenings import ConvenedEvening
 
@@ -62,7 +61,7 @@ def test_assembly_decisions_can_be_changed_once_assemblies_are_abolished() -> No
     """The teller is offline, so that one epoch contains both the new charter and the change."""
     evening = AssemblyEvening([*STORY, "2 10:00 T1 sleeps"])
     charter = {name: value for name, value in evening.council.charter.data().items() if name != "assembly"}
-    effect = {"kind": "charter", "charter": {**charter, "rules": [LASTING_RULES]}}
+    effect = {"kind": "charter", "charter": {**charter, "rules": ["folkmoot/5"]}}
     evening.agree("street", evening.people.values(), {**effect, "replaces": evening.council.charter.digest()})
     evening.happen("4 10:00 Eve changes rules", "4 10:10 council adopts rules", "4 10:20 T1 wakes")
     evening.run(60)

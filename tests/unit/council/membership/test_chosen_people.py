@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.council.charter import LASTING_RULES, SECRET_RULES
+from protocol.council.charter import SECRET_RULES
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import enrolment_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
@@ -123,7 +123,7 @@ def test_only_the_chosen_person_can_answer(group: World) -> None:
 
 
 def test_choosing_people_has_no_effect_under_other_rules() -> None:
-    world = World(founder=ADA, charter=small_charter(rules=[LASTING_RULES, SECRET_RULES]))
+    world = World(founder=ADA, charter=small_charter(rules=["folkmoot/5", SECRET_RULES]))
     choice = choose(world, ADA, BEN)
     assert world.council.without_effect[choice].rule == "choose-rules"
     assert broken_rule(world.insert(sign_acceptance(world, choice, BEN))) == "standing"
