@@ -19,6 +19,7 @@ from bench._followers import Follower, follow
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, PATIENCE, Phones, RunningHall, launch_chromium, run_hall
 from tests.pages.raw_requests import post_json, sign_in_headers
+from tests.support.pages.meeting_gestures import sign_gesture
 
 __all__ = ["run", "table"]
 
@@ -63,8 +64,9 @@ def _time_raised_hands(hall: RunningHall, wall: Page, number: int, presses: int)
     hands, seconds = wall.locator("#speakers li"), []
     with _open_pages(hall, number, path, f"{path}/events") as followers:
         for press in range(presses * 2):
+            request = sign_gesture(BEN, council, f"{path}/live", {"does": "down" if press % 2 else "hand"})
             start = time.perf_counter()
-            assert post_json(hall, f"{path}/live", {"does": "down" if press % 2 else "hand"}, **ben).status == 200
+            assert post_json(hall, f"{path}/live", request, **ben).status == 200
             expect(hands).to_have_count(0 if press % 2 else 1, timeout=PATIENCE)
             seconds.append(time.perf_counter() - start)
             wall.wait_for_timeout(300)  # people do not press as fast as a program

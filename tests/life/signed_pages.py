@@ -33,6 +33,7 @@ from tests.life.proposal_model import (
 )
 from tests.life.signed_texts import CALLED_DECIDED, is_decided, list_lines, list_plan_versions
 from tests.life.text_signing import list_signed
+from tests.support.pages.meeting_gestures import press_gesture
 from tests.support.pages.page_client import PageClient
 
 __all__ = ["find_misleading_pages"]
@@ -212,9 +213,11 @@ class _PageReader:
             if get_stage(meeting, self._c.world.clock) != "on":
                 continue
             for gesture in ({"does": "come", "what": "room"}, {"does": "lead"}):
-                assert (await self._post(f"{path}/live", gesture))[0] == 200
+                assert (await self._gesture(f"{path}/live", gesture))[0] == 200
             for proposal in proposals:
-                _, reply = await self._post(f"{path}/live", {"does": "point", "what": format_operation_id(proposal.id)})
+                _, reply = await self._gesture(
+                    f"{path}/live", {"does": "point", "what": format_operation_id(proposal.id)}
+                )
                 if reply.get("rule") != "meeting-point":
                     await self.read_forms(path, "a meeting's page")
 
@@ -296,6 +299,9 @@ class _PageReader:
             else:
                 self.problems.append(f"the button of {where} is refused ({plan.get('rule')})")
         return versions
+
+    async def _gesture(self, path, fields):
+        return await press_gesture(self._hall, self._actor.person, path, fields, self._actor.device)
 
     async def _post(self, path: str, payload: object) -> tuple[int, dict[str, object]]:
         return await self._hall.press(self._actor.person, path, payload, device=self._actor.device)

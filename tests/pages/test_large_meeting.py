@@ -35,6 +35,7 @@ from tests.pages.test_meeting import call_meeting
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.node_processes import ROOT
+from tests.support.pages.meeting_gestures import sign_gesture
 from tests.support.pages.offline_phones import KEPT, restart_node
 
 pytestmark = pytest.mark.long
@@ -63,6 +64,11 @@ NAMES = [
     "Yara",
 ]
 OTHERS = [Person(name) for name in NAMES]
+
+
+def post_gesture(hall, who, headers, path, fields):
+    request = sign_gesture(who, hall.world.council.id, path, fields)
+    assert post_json(hall, path, request, **headers).status == 200
 
 
 def admit_everyone(world: World) -> None:
@@ -143,10 +149,10 @@ def test_meeting_works_with_24_people(hall: RunningHall, browser: Browser, tmp_p
         for phone in (cleo, *room):
             join_meeting(phone, url)
         live_path = f"{url.removeprefix(hall.url)}/live"
-        rest = [sign_in_headers(hall, who) for who in OTHERS[4:]]
+        rest = [(who, sign_in_headers(hall, who)) for who in OTHERS[4:]]
         with hide_pages(cleo, *room):
-            for phone in rest:
-                assert post_json(hall, live_path, {"does": "come", "what": "room"}, **phone).status == 200
+            for who, phone in rest:
+                post_gesture(hall, who, phone, live_path, {"does": "come", "what": "room"})
         expect(wall.get_by_text("1 of us agrees. It is decided once 13 agree.")).to_be_visible()
         # Ada reads her own computer's pages at home. Her raised hand and her words appear on the hall's wall.
         ada = adas_phones.of(ADA)
@@ -159,8 +165,8 @@ def test_meeting_works_with_24_people(hall: RunningHall, browser: Browser, tmp_p
             phone.get_by_role("button", name="Raise my hand").click()
             expect(phone.get_by_role("button", name="Lower my hand")).to_be_visible()
         with hide_pages(cleo, *room):
-            for phone in rest:
-                assert post_json(hall, live_path, {"does": "hand"}, **phone).status == 200
+            for who, phone in rest:
+                post_gesture(hall, who, phone, live_path, {"does": "hand"})
         expect(wall.locator("#speakers")).to_contain_text("And 16 more")
         ben.locator("#hand").get_by_role("button").click()
         expect(wall.locator("#speakers .said")).to_have_text("Oak lasts longer.")
@@ -223,13 +229,13 @@ def test_wall_counts_the_raised_hands_that_it_has_no_room_for(hall: RunningHall,
     hall.node.say(ADA, hall.world.council.id, "meet.hold", start, needs=[meeting])
     live_path = f"{address.removeprefix(hall.url)}/live"
     for who in OTHERS:
-        assert post_json(hall, live_path, {"does": "hand"}, **sign_in_headers(hall, who)).status == 200
+        post_gesture(hall, who, sign_in_headers(hall, who), live_path, {"does": "hand"})
     with Phones(browser, hall.url, copies=0) as phones:
         wall = phones.of(CLEO)
         wall.goto(f"{address}/wall")
         expect(wall.locator("#speakers li")).to_have_count(5)
         expect(wall.locator("#speakers")).to_contain_text("And 16 more")
-        assert post_json(hall, live_path, {"does": "hand"}, **sign_in_headers(hall, BEN)).status == 200
+        post_gesture(hall, BEN, sign_in_headers(hall, BEN), live_path, {"does": "hand"})
         expect(wall.locator("#speakers")).to_contain_text("And 17 more")
 
 
@@ -270,13 +276,13 @@ def test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock(browser: Br
         ben.get_by_role("button", name="Raise my hand").click(trial=True)
         stop_clock()
         ben.get_by_role("button", name="Raise my hand").click()
-        assert post_json(hall, live_path, {"does": "lead"}, **ada).status == 200
+        post_gesture(hall, ADA, ada, live_path, {"does": "lead"})
         tap_again("Lower my hand")
         expect(ben.get_by_text("Your hand is up. You are next.")).to_be_visible()
         stop_clock()
         # The meeting moves on to another item just before he says yes.
         for proposal, title in ((stove, "A stove"), (lamp, "A lamp")):
-            assert post_json(hall, live_path, {"does": "point", "what": proposal}, **ada).status == 200
+            post_gesture(hall, ADA, ada, live_path, {"does": "point", "what": proposal})
             expect(ben.get_by_role("heading", name=f"Do you agree: {title}?")).to_be_visible()
         tap_again("Yes, I agree")
         expect(ben.get_by_role("heading", name="Do you agree: A lamp?")).to_be_visible()

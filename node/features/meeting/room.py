@@ -47,8 +47,6 @@ class RaisedHand:
 class ReceivedGesture:
     """A gesture in a meeting, such as raising a hand, that this node has received.
 
-    A gesture without a signature, from an older page, is not relayed to other nodes.
-
     at: when it was made, in seconds by this node's clock.
     count: a logical clock that orders gestures, one more than the number of gestures that the originating node had seen
         before.
@@ -57,9 +55,9 @@ class ReceivedGesture:
     author: Membership
     gesture: Gesture
     at: float
-    count: int = 0
-    device: bytes = b""
-    signature: bytes = b""
+    count: int
+    device: bytes
+    signature: bytes
 
 
 @dataclass(slots=True)
@@ -88,7 +86,7 @@ class MeetingRoom:
     _gestures: list[ReceivedGesture] = field(default_factory=list)
     """All gestures of members, such as raising a hand, in the order in which they apply."""
     _signatures: set[bytes] = field(default_factory=set)
-    """The signatures of all gestures that have one. They show whether a gesture that arrives is new."""
+    """The signatures of all gestures. They show whether a gesture that arrives is new."""
     _gesture_counts: Counter[Membership] = field(default_factory=Counter)
     _hands: dict[Membership, RaisedHand] = field(default_factory=dict)
     _speaking_times: Counter[Membership] = field(default_factory=Counter)
@@ -128,12 +126,10 @@ class MeetingRoom:
         """Return how many people are in the room, and how many take part from elsewhere."""
         return Counter(self.places.values())
 
-    def perform_gesture(
-        self, author: Membership, gesture: Gesture, device: bytes = b"", signature: bytes = b""
-    ) -> None:
+    def perform_gesture(self, author: Membership, gesture: Gesture, device: bytes, signature: bytes) -> None:
         """Apply a gesture, such as raising a hand, that `author` makes on this computer.
 
-        device, signature: the key that signed the gesture, and its signature; empty if it is not signed.
+        device, signature: the key that signed the gesture, and its signature.
         """
         count = self._gestures[-1].count + 1 if self._gestures else 1
         received = ReceivedGesture(author, gesture, self.now(), count, device, signature)
@@ -152,9 +148,8 @@ class MeetingRoom:
         self._gesture_counts[received.author] += 1
         out_of_order = bool(self._gestures) and _get_order(received) < _get_order(self._gestures[-1])
         insort(self._gestures, received, key=_get_order)
-        if received.signature:
-            self._signatures.add(received.signature)
-            self.signed_gestures.append(received)
+        self._signatures.add(received.signature)
+        self.signed_gestures.append(received)
         if out_of_order:
             self._reset()
         for item in self._gestures if out_of_order else [received]:

@@ -23,6 +23,7 @@ from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.small_councils import Person, World
+from tests.support.pages.meeting_gestures import press_gesture
 from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 
 pytestmark = pytest.mark.trio
@@ -277,7 +278,7 @@ async def test_the_latest_of_two_running_meetings_comes_first(tmp_path: Path) ->
     async with open_pages(tmp_path, world) as hall:
         card = (await hall.page(BEN)).partition('id="day"')[2]
         assert re.findall(r"/meet/(\w+)", card)[0] == format_operation_id(meetings[0])
-        status, _ = await hall.press(BEN, f"/meet/{format_operation_id(meetings[0])}/live", {"does": "lead"})
+        status, _ = await press_gesture(hall, BEN, f"/meet/{format_operation_id(meetings[0])}/live", {"does": "lead"})
         room = get_rooms(hall.node.service).get_room(world.council.id, meetings[0])
         assert (status, room.leader) == (200, membership(world, BEN)), "the room that other computers hear of"
         # After a restart the attendance is unknown: the person who ends the meeting counts, and the field shows no 0.
@@ -299,7 +300,7 @@ async def test_notes_are_open_only_in_their_own_meeting(tmp_path: Path) -> None:
     async with open_pages(tmp_path, world) as hall:
         for on in (first, other):
             for gesture in gestures:
-                assert (await hall.press(BEN, f"/meet/{format_operation_id(on)}/live", gesture))[0] == 200
+                assert (await press_gesture(hall, BEN, f"/meet/{format_operation_id(on)}/live", gesture))[0] == 200
         write_meeting_operation(
             world, BEN, "note", first, point, on=first, about=point, text=0, words="It stops at ten."
         )
@@ -338,10 +339,10 @@ async def test_typed_remark_appears_on_all_phones_when_its_author_is_called(tmp_
             (BEN, {"does": "come", "what": "home"}),
             (BEN, {"does": "hand", "words": "I cannot pay <20> euros more."}),
         ):
-            assert (await hall.press(who, f"{page}/live", gesture))[0] == 200
+            assert (await press_gesture(hall, who, f"{page}/live", gesture))[0] == 200
         words = "I cannot pay &lt;20&gt; euros more.</q>"
         assert words not in await hall.page(CYD, page)
-        assert (await hall.press(ADA, f"{page}/live", {"does": "next", "who": ben}))[0] == 200
+        assert (await press_gesture(hall, ADA, f"{page}/live", {"does": "next", "who": ben}))[0] == 200
         assert [words in await hall.page(who, page) for who in (ADA, BEN, CYD)] == [True] * 3
 
 

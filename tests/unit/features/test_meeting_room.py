@@ -25,7 +25,8 @@ def list_queue(room: MeetingRoom) -> list[Membership]:
 
 
 def perform(room: MeetingRoom, who: Membership, kind: GestureKind, whom: Membership | None = None, **more: str) -> None:
-    room.perform_gesture(who, Gesture(on=b"m" * 32, does=kind, who=whom, **more))
+    signature = room.version.to_bytes(64)  # The room only needs it to be unique.
+    room.perform_gesture(who, Gesture(on=b"m" * 32, does=kind, who=whom, **more), b"d" * 32, signature)
 
 
 def create_led_room(clock: Clock) -> MeetingRoom:

@@ -13,6 +13,7 @@ from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_a
 from tests.support.assemblies.small_assemblies import ADA, BEN, DOV, MINUTE, AssemblyCouncil
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.federations import decide
+from tests.support.pages.meeting_gestures import press_gesture
 from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.support.pages.tier_pages import get_path, open_hall
 from tests.unit.features.test_decision_money import ROUND, TEXT
@@ -57,7 +58,7 @@ async def test_a_node_that_missed_a_meeting_prints_the_same_minutes(tmp_path):
     path = f"/meet/{format_operation_id(meeting)}"
     world.say(ADA, "meet.hold", start, (meeting,))
     async with open_pages(tmp_path / "hall", world) as hall:
-        assert (await hall.press(BEN, f"{path}/live", {"does": "lead"}))[0] == 200
+        assert (await press_gesture(hall, BEN, f"{path}/live", {"does": "lead"}))[0] == 200
         world.clock += 5 * MINUTE
         motion = world.move(ADA, {"kind": "adopt", "proposal": bench, "version": bench}, (bench,))
         for who in (BEN, DOV):

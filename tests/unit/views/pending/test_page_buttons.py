@@ -18,6 +18,7 @@ from tests.life.feature_registry import USUAL
 from tests.life.stories import Start, _do, parse_steps
 from tests.support.councils.small_councils import wire
 from tests.support.harness.repetitions import repetitions
+from tests.support.pages.meeting_gestures import press_gesture
 from tests.support.pages.page_buttons import find_buttons, find_links, signs
 from tests.support.pages.page_client import PageClient, open_pages
 
@@ -75,7 +76,7 @@ async def _crawl_pages(hall: PageClient, c: Commune, name: str, ids: Set[str]) -
     for one in c.council.meetings.all():
         if get_stage(one, c.world.clock) == "on":  # the leader ends it, and anyone can lead
             address = f"/meet/{format_operation_id(one.id)}/live"
-            assert (await hall.press(who.person, address, {"does": "lead"}, device=who.device))[0] == 200
+            assert (await press_gesture(hall, who.person, address, {"does": "lead"}, device=who.device))[0] == 200
     while todo:
         if (at := todo.popleft()) in done:
             continue

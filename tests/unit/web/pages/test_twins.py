@@ -19,6 +19,7 @@ from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, seed
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.federations import decide, found_test_commune, submit_application
+from tests.support.pages.meeting_gestures import press_gesture
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, adoption_effect, office_effect
@@ -333,9 +334,9 @@ async def test_a_member_without_shares_is_not_asked_to_agree(tmp_path: Path) -> 
     meeting = f"/meet/{format_operation_id(called)}"
     async with open_pages(tmp_path / "home", cases) as hall:
         for gesture in ({"does": "lead"}, {"does": "point", "what": format_operation_id(motion)}):
-            assert (await hall.post(BEN, f"{meeting}/live", gesture))[0] == 200
+            assert (await press_gesture(hall, BEN, f"{meeting}/live", gesture))[0] == 200
         for who in (DAN, EVA):
-            await hall.post(who, f"{meeting}/live", {"does": "come", "what": "room"})
+            await press_gesture(hall, who, f"{meeting}/live", {"does": "come", "what": "room"})
         for path in (f"/b/{format_operation_id(ballot)}", "/new?what=proposal", meeting):
             assert ["You have no shares" in await hall.page(who, path) for who in (DAN, EVA)] == [False, True]
         assert "1 of 4 agree." in await hall.page(DAN, "/proposals")

@@ -11,6 +11,7 @@ from tests.support.councils.small_councils import small_charter
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.federations import VALLEY
 from tests.support.pages.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street
+from tests.support.pages.meeting_gestures import press_gesture
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, decide, run_tellers
 
@@ -73,7 +74,7 @@ async def open_meeting(phone, point):
     world.say(phone.who, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
     await phone.open(path := f"/meet/{name(meeting)}")
     for gesture in ({"does": "lead"}, {"does": "come", "what": "room"}, {"does": "point", "what": name(point)}):
-        assert (await phone.house.press(phone.who, f"{path}/live", gesture))[0] == 200
+        assert (await press_gesture(phone.house, phone.who, f"{path}/live", gesture))[0] == 200
     page = await phone.open(path)
     return page[: page.index("Yes, I agree")]
 

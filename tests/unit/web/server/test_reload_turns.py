@@ -103,7 +103,7 @@ async def test_all_pages_share_one_queue_which_the_wall_and_the_chair_skip(tmp_p
             await wait_all_tasks_blocked()
             assert set(told) == {"wall"}
             get_rooms(hall.local.service).get_room(council.id, meeting).perform_gesture(
-                ben.me, Gesture(meeting, "lead")
+                ben.me, Gesture(meeting, "lead"), BEN.device(), bytes(64)
             )
             await wait_all_tasks_blocked()
             assert set(told) == {"wall", "Ben"}
