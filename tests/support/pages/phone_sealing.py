@@ -10,7 +10,7 @@ from pathlib import Path
 from node.web.log_copies import list_roll
 from node.web.server.script_bundle import bundle_script
 from node.web.static_files import find_static_file, load_scripts
-from protocol.codec import decode, encode
+from protocol.codec import encode
 from protocol.ids import format_operation_id
 
 __all__ = ["Phone", "open_phone", "pack_copy"]
@@ -37,7 +37,7 @@ class Phone:
         """Return `sealed`, `offline`, or the rule by which the phone refuses to seal a vote for a ballot.
 
         copy: replaces the phone's copy of the log.
-        server: `current`, `off`, or `older` for one without the routes and fields that serve this check.
+        server: `current`, `off`, or `busy` for one that fails the request for the acceptances.
         """
         council = format_operation_id(self._pages.world.council.id)
         reply = {"council": council, "ballot": format_operation_id(ballot), "copy": copy and copy.hex()}
@@ -47,17 +47,15 @@ class Phone:
             if "outcome" in message:
                 return message["outcome"]
             self.requests.append(message["path"])
-            reply = None if server == "off" else await self._answer(message, is_older=server == "older")
+            reply = None if server == "off" else await self._answer(message, is_busy=server == "busy")
 
-    async def _answer(self, request, *, is_older):
+    async def _answer(self, request, *, is_busy):
         path = request["path"]
-        if is_older and "/copy/acceptances/" in path:
-            return {"status": 404, "body": ""}
+        if is_busy and "/copy/acceptances/" in path:
+            return {"status": 503, "body": ""}
         if "body" not in request:
             return {"status": 200, "body": (await self._pages.download(self._who, path)).hex()}
         status, body = await self._pages.post(self._who, f"/{path}", json.loads(request["body"]))
-        if is_older and path.endswith("/copy/epochs"):
-            body = encode({name: value for name, value in decode(body, 1 << 20).items() if name != "head"})
         return {"status": status, "body": body.hex()}
 
 

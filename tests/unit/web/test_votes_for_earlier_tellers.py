@@ -47,7 +47,7 @@ async def test_a_phone_seals_for_earlier_tellers_only_what_they_accepted_in_term
     expected = {running.id: "sealed", half_accepted.id: secret, backdated.id: secret, unaccepted.id: hidden}
 
     async with open_pages(tmp_path / "home", lane.world) as pages:
-        for copy, server in ((None, "current"), (stale, "older"), (pack_copy(lane.world), "off")):
+        for copy, server in ((None, "current"), (stale, "busy"), (pack_copy(lane.world), "off")):
             with open_phone(tmp_path, pages, lane.people[1]) as phone:
                 for ballot, outcome in expected.items():
                     found = await phone.prepare(ballot, copy, server)

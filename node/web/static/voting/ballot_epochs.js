@@ -25,9 +25,8 @@ import { Away } from "../sending/submit_operation.js";
 
 const UPDATE_SECONDS = 4;  // how long the server has for newer epochs, if the phone has the ballot's own
 
-// Return `{epochs, rolls, head}` from the epoch with the number `first` on. Older servers name no `head`, the number of
-// their latest epoch, and enclose none after the ballot's own.
-/** @type {(council: string, first: number, signal?: AbortSignal) => Promise<{ epochs: Bytes[], rolls: any[], head?: number }>} */
+// Return `{epochs, rolls, head}` from the epoch with the number `first` on. head: the number of the server's latest.
+/** @type {(council: string, first: number, signal?: AbortSignal) => Promise<{ epochs: Bytes[], rolls: any[], head: number }>} */
 async function fetchEpochs(council, first, signal) {
   const bytes = findEnclosed("epochs");
   const /** @type {any} */ enclosed = bytes && decode(bytes);

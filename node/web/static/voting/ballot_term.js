@@ -33,7 +33,7 @@ async function readEpochRecord(epoch, records) {
   return decode(readPart(operation, operation.body.record));
 }
 
-// Return the operations that lead from epochs to a ballot's acceptances, by id, or null if the server names none.
+// Return the operations that lead from epochs to a ballot's acceptances, by id, or null without a reply.
 // Their ids are hashes, so they need no signatures.
 /** @type {(council: string, opening: Operation) => Promise<Map<string, Header> | null>} */
 async function fetchPaths(council, opening) {
@@ -49,8 +49,8 @@ async function fetchPaths(council, opening) {
   return paths;
 }
 
-// Return a function that finds an operation by its id, or returns undefined if it leads to no acceptance. An older server
-// has to be asked for each one that the copy lacks.
+// Return a function that finds an operation by its id, or returns undefined if it leads to no acceptance. Without the
+// server's paths, one that the copy lacks may still be enclosed in the page, or stored with a draft.
 /** @type {(council: string, opening: Operation, records: Records) => (id: string) => Promise<Header | undefined>} */
 function createFinder(council, opening, records) {
   /** @type {ReturnType<typeof fetchPaths> | undefined} */
