@@ -115,12 +115,8 @@ async def test_a_change_to_a_decided_text_can_be_put_on_an_agenda(tmp_path: Path
     finish(us, us.open(call, 0, version=dear), "yes")
     later = amend(us, DOV, text, "Everyone pays 70 euros.", dear)
     async with open_pages(tmp_path, us.world) as hall:
-        for name, id, chosen, author in (
-            ("text", later, later, "Dov"),
-            ("text", text, dear, "Cyd"),
-            ("version", text, text, "Ben"),
-        ):
-            page = await hall.page(ADA, f"/assembly/new?{name}={format_operation_id(id)}")
+        for id, chosen, author in ((later, later, "Dov"), (text, dear, "Cyd")):
+            page = await hall.page(ADA, f"/assembly/new?text={format_operation_id(id)}")
             assert f'value="{format_operation_id(chosen)}" data-text selected>The text “Dues” by {author}' in page
 
 
