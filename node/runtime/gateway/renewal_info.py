@@ -135,5 +135,10 @@ def load_certificate(folder: Path) -> x509.Certificate | None:
         return None
 
 
-if __name__ == "__main__":  # Installed systemd units run this module by its name, with a folder and a directory.
+def main() -> None:
+    """Exit with 0 if the authority wants an early renewal. The arguments are the folder and the directory's URL."""
     sys.exit(0 if is_renewal_requested(Path(sys.argv[1]), sys.argv[2]) else 1)
+
+
+if __name__ == "__main__":  # The systemd units that versions 0.2.0 to 0.6.0 installed run this module.
+    main()

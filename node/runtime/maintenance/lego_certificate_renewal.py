@@ -82,7 +82,7 @@ class LegoCertificate:
         # node's user asks instead, because root must not run code that this user may be able to change. That user
         # must not see the token in the environment either.
         directory = self.authority or Settings().hall_authority
-        module = [sys.executable, "-P", "-m", "node.runtime.gateway.renewal_info", str(self.folder), directory]
+        module = [sys.executable, "-P", "-m", "folkmoot._renewal_info", str(self.folder), directory]
         ask = 'env -i PATH="$PATH" ' + shlex.join(["runuser", "-u", self.user, "--", *module])
         renew = f"days=30; if {ask}; then days=9999; fi; lego {options} renew --days $days"
         run_v4 = f'set -- {account}; if [ -e {source}.crt ] && [ -e "$1" ]; then {renew}; else lego {options} run; fi'

@@ -292,7 +292,7 @@ def get_node_command() -> tuple[str, ...]:
     program = shutil.which("moot", path=f"{Path(sys.executable).parent}{os.pathsep}{os.environ.get('PATH', '')}")
     if program is not None:
         return (program, "node", "run")
-    return (sys.executable, "-P", "-c", "import cli; cli.main(['node', 'run'])")
+    return (sys.executable, "-P", "-m", "folkmoot", "node", "run")
 
 
 def is_systemd_running() -> bool:
