@@ -69,7 +69,7 @@ def found_mill(folder: Path, *options: str) -> Iterator[Hall]:
         hall = Hall(node.home, clock)
         spans = ("--notice", "0", "--discussion", "0", "--grace", "1s", "--quorum", "at_least:1/2")
         size = ("--template", "working-group", "--min", "2", "--reason", "few")
-        hall.sign("ana", "council", "found", "--name", "Mill", "--purpose", "Flour", *size, *spans, *options)
+        hall.home.found("ana", "--name", "Mill", "--purpose", "Flour", *size, *spans, *options)
         ticket = hall.sign("ana", "invite", "--uses", "5", "--json").json["ticket"]
         for index, name in enumerate(NAMES[1:], start=1):
             hall.sign(name, "join", ticket)

@@ -17,6 +17,8 @@ from node.engine.home.start_record import RESTORE_FACT
 from node.web.admin.founding_draft import build_founding_body
 from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES
+from protocol.council.operations.kinds import CharterChange
+from protocol.council.rules import VERSIONS
 from protocol.ids import format_operation_id
 from protocol.log.operation import Draft, Envelope, decode_envelope
 from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
@@ -123,6 +125,17 @@ async def test_every_route_refuses_the_same_operations(hall: PageClient, rule: s
     assert [len(council) for council in service.councils.values()] == [len(hall.world.council), 2]
     assert not list_scheduled_returns(service)
     assert not service.list_pending_joins()
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("kind", ["motion.move", "ballot.open"])
+async def test_no_program_can_propose_rules_under_which_a_minority_takes_over(hall: PageClient, kind: str) -> None:
+    charter = hall.world.charter
+    for version in VERSIONS:
+        effect = CharterChange({**charter.data(), "rules": [version]}, charter.digest()).data()
+        _, answer = await post(hall, "/v1/operations?dry=true", sign(hall, kind, {"effect": effect}))
+        is_refused = answer.get("refused", [answer])[0].get("rule") == "rules-retired"
+        assert is_refused == (int(version.removeprefix("folkmoot/")) < 7), version
 
 
 @pytest.mark.slow

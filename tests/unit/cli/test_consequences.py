@@ -21,7 +21,7 @@ def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
 def test_voiding_a_vote_needs_confirmation(hall: Hall) -> None:
     """A program has to confirm explicitly that a vote becomes void, where the rules still allow it at all."""
     quick = ("--min", "1", "--reason", "few", "--notice", "0", "--discussion", "0", "--rules", "folkmoot/2")
-    hall.sign("ana", "council", "found", "--name", "Old", *quick)
+    hall.home.found("ana", "--name", "Old", *quick)
     for name in ("Old", "Mill"):
         hall.sign("ana", "propose", "A bench", "--text", "Under the tree.", "-c", name)
         hall.open("ana", "A bench?", "--proposal", "A bench", "--adopt", "--in", "1h", "-c", name)

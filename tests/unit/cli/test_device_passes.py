@@ -37,7 +37,7 @@ def begun(tmp_path_factory: pytest.TempPathFactory) -> Home:
     with run_in_thread(tmp_path_factory.mktemp("begun") / "ana") as node:
         for name in ("ana", "ben"):
             node.home.person(name)
-        node.home.sign("--as", "ana", "council", "found", "--name", "Mill", "--min", "2", "--reason", "few", *OLDER)
+        node.home.found("ana", "--name", "Mill", "--min", "2", "--reason", "few", *OLDER)
         ticket = node.home.sign("--as", "ana", "invite", "--json").json["ticket"]
         node.home.sign("--as", "ben", "join", ticket, "--no-node")
         node.home.sign("--as", "ana", "admit", "ben", *WAIT)

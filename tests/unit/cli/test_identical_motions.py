@@ -25,7 +25,7 @@ def run_hall(home: Path, *options: str) -> Iterator[Hall]:
     with run_in_thread(home) as node:
         hall = Hall(node.home)
         few = ("--min", "1", "--reason", "few", "--threshold", "admission=at_least:1/50", *QUICK, *options)
-        hall.sign("ana", "council", "found", "--name", "Mill", *few)
+        node.home.found("ana", "--name", "Mill", *few)
         ticket = hall.sign("ana", "invite", "--uses", "2", "--json").json["ticket"]
         for name in ("ben", "cleo"):
             hall.sign(name, "join", ticket)

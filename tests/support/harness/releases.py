@@ -1,0 +1,37 @@
+"""Extract earlier versions of the program from this repository's history, for tests."""
+
+import fcntl
+import subprocess
+from pathlib import Path
+
+import pytest
+
+_ROOT = Path(__file__).parents[3]
+PREVIOUS_RELEASE = "625948792"
+"""The commit of 0.6.0, the only other release that is tested in one council with this program."""
+
+
+def extract_release(commit: str, folder: Path, *more: str) -> Path:
+    """Extract the program of a commit into `folder`, and return the folder; skip the test if the commit is missing.
+
+    more: further paths to extract.
+    """
+    packed = subprocess.run(
+        ["git", "archive", commit, "cli.py", "node", "protocol", *more], cwd=_ROOT, capture_output=True, check=False
+    )
+    if packed.returncode:
+        pytest.skip(f"the history of this checkout does not reach back to {commit}")
+    folder.mkdir(parents=True, exist_ok=True)
+    subprocess.run(["tar", "-x", "-C", folder], input=packed.stdout, check=True)
+    return folder
+
+
+def get_previous_release() -> Path:
+    """Return the folder of the previous release. All tests share it, so that it is compiled once, and none changes it."""
+    program = _ROOT / "build" / "releases" / PREVIOUS_RELEASE
+    program.parent.mkdir(parents=True, exist_ok=True)
+    with program.with_suffix(".lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not program.exists():
+            extract_release(PREVIOUS_RELEASE, program.with_suffix(".part")).rename(program)
+    return program
