@@ -8,18 +8,9 @@ import pytest
 from tests.support.nodes.node_processes import ROOT
 from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
-from .earlier_releases import Releases
 from .lab import Lab, open_lab
 
 RESOLVING_PATH = f"{ROOT / 'tests' / 'loopback_dns'}:{ROOT}"
-
-
-@pytest.fixture(scope="session")
-def releases(tmp_path_factory: pytest.TempPathFactory, pytestconfig: pytest.Config) -> Releases:
-    """The earlier programs, for all workers of this run."""
-    folder = tmp_path_factory.getbasetemp()
-    is_worker = hasattr(pytestconfig, "workerinput")
-    return Releases(folder.parent if is_worker else folder)
 
 
 @pytest.fixture

@@ -9,16 +9,16 @@ from functools import partial
 from itertools import count
 from typing import Any
 
-from .lab import Computer, Lab, Program, run_together
+from .lab import Computer, Lab, run_together
 from .lab_councils import QUICK, found_common_council, grant_seats, join_parent
 
 MEMBER = "mia"
 _NAMES = ("alder", "birch", "cedar", "dale", "elm")
 
 
-def add_homes(lab: Lab, **programs: Program) -> list[Computer]:
-    """Add five homes, three of them with random ports. programs: the earlier releases, by the name of the home."""
-    return [lab.add_home(name, random_ports=n % 2 == 0, program=programs.get(name)) for n, name in enumerate(_NAMES)]
+def add_homes(lab: Lab) -> list[Computer]:
+    """Add five homes, three of them with random ports."""
+    return [lab.add_home(name, random_ports=n % 2 == 0) for n, name in enumerate(_NAMES)]
 
 
 def agree_at_home(home: Computer, *words: str) -> None:

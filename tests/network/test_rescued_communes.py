@@ -13,10 +13,9 @@ from protocol.time_units import DAY_MS
 from tests.network.test_federation_start import NAMES, START, Valley, open_person
 from tests.support.harness.clocks import use_clock
 from tests.support.nodes.homes import PASSPHRASE
+from tests.support.nodes.shared_computer import WAIT
 from tests.support.nodes.two_computers import wait_until
 from tests.unit.cli.test_printed_advice import type_advice
-
-from .earlier_releases import WAIT
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 ANA, VALLEY = ("--as", "ana"), ("-c", "Valley")

@@ -6,15 +6,21 @@ import signal
 import pytest
 from playwright.sync_api import expect
 
-from tests.network.earlier_releases import ROOT, WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES, extract_release
 from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, run_hall
 from tests.pages.test_vote_queue import no_vote_waits
 from tests.pages.waiting import wait_until
+from tests.support.harness.releases import extract_release
 from tests.support.harness.repetitions import repetitions
+from tests.support.nodes.node_processes import ROOT
 from tests.support.pages.offline_phones import count_operations, restart_node, wait_until_cached
 from tests.support.pages.phone_votes import cast_of
 
 pytestmark = pytest.mark.long
+
+WITHOUT_OUTBOX = "5c5c4252"
+"""The commit of a program whose pages queue an operation only after a request has failed."""
+WITHOUT_VOTE_RETRIES = "389b21de"
+"""The commit of a program whose pages send queued votes only when they load or reconnect."""
 
 
 @pytest.mark.parametrize("release", repetitions([WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES], quick=0, long=1))

@@ -9,7 +9,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from tests.network.earlier_releases import extract_release
+from tests.support.harness.releases import extract_release
 from tests.support.nodes.node_processes import ROOT
 
 from .co_op import CoOp

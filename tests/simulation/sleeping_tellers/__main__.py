@@ -12,9 +12,9 @@ from importlib.util import module_from_spec, spec_from_file_location
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from tests.network.earlier_releases import extract_release
 from tests.simulation.simulation import InvariantViolation
 from tests.support.councils.council_replicas import Program
+from tests.support.harness.releases import extract_release
 
 from .human_hours import simulate_weeks
 from .simulation import simulate_night
