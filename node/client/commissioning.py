@@ -95,7 +95,6 @@ class Commissioning(Deciding):
 
     def _propose_terms(self, kind: str, fields: dict[str, str], asked: object, once: str | None) -> str:
         def write(signer: MemberSigner) -> str:
-            # Older nodes would refuse a title in the body, but ignore it in the query.
             query = urlencode({"title": fields.get("title", "")})
             draft = signer.client.post(f"{signer.path}/services/draft?{query}", asked, dict[str, Any])
             return sign_fields(signer, kind, fields | {key: draft[key] for key in ("text", "replaces") if draft[key]})

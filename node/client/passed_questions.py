@@ -13,8 +13,7 @@ if TYPE_CHECKING:
 
 def fetch_passed_lines(client: Client, council: str, query: str | None = None) -> list[AskedLine]:
     """List the votes that tellers are passing on to a council. query: part of a title, or the start of an id."""
-    lines = client.get(f"/v1/councils/{council}/asked", list[AskedLine], what=query, passed="true")
-    return [one for one in lines if one.passed]  # A node of an earlier release lists everything.
+    return client.get(f"/v1/councils/{council}/asked", list[AskedLine], what=query, passed="true")
 
 
 def fetch_asked_item(client: Client, council: str, ballot: str) -> AskedItem | None:

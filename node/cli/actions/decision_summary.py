@@ -91,8 +91,7 @@ def build_shown_effect(
     """Return an answer's wording, without the warnings that commands print anyway, since scripts get those too."""
     printed = answer.effect_notes if effect["kind"] in ("remove", "tellers") else fetch_effect_warnings(signer, effect)
     notes = [note for note in answer.effect_notes if note not in printed]
-    # A node that still runs an older release sends only a phrase.
-    return ShownEffect(answer.effect_title or answer.words, answer.effect_rows, notes)
+    return ShownEffect(answer.effect_title, answer.effect_rows, notes)
 
 
 def _fetch_motion_words(signer: MemberSigner, id: str) -> ShownEffect:

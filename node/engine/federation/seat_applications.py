@@ -313,7 +313,7 @@ class SeatApplicationExchange:
             for peer in sorted({teller.node for teller in parent.head.tellers} & self._list_connected_peers()):
                 key = peer, parent.id, link.council
                 is_due = len(data) <= MAX_BYTES and self._is_due(key, link.digest, now)
-                # Earlier releases refuse it, however often it is sent.
+                # A refusal is an answer too: sending it again at once would change nothing.
                 if is_due and await self._send(peer, parent.id, data) is not False:
                     self._last_deliveries[key] = link.digest, now
 

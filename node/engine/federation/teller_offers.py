@@ -229,14 +229,12 @@ class TellerOfferExchange:
         nodes |= {teller.node for teller in parent.head.tellers} | set(filter(parent.entitled, connected_peers))
         for peer in sorted(nodes - {own}):
             sent, sent_at = self._last_deliveries.get((peer, parent.id), (b"", now))
+            is_due = sent != data or now - sent_at > _REPEAT_SECONDS
             if peer not in connected_peers:
                 if sent != data:
                     self._contact(peer)
-            elif sent != data or now - sent_at > _REPEAT_SECONDS:
-                answer = await self._send(peer, parent.id, data)
-                # Earlier releases refuse it as a malformed application, however often it is sent.
-                if answer is True or (isinstance(answer, Refusal) and answer.rule == "application"):
-                    self._last_deliveries[peer, parent.id] = data, now
+            elif is_due and await self._send(peer, parent.id, data) is True:
+                self._last_deliveries[peer, parent.id] = data, now
 
     def receive(self, parent: Council, data: bytes, peer: bytes) -> Refusal | None:
         """Save the offer in `data`, or that there is none. Refuse all but members' nodes and communes' tellers."""

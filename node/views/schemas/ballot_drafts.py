@@ -14,8 +14,7 @@ STANDARD_WORDS: Final = "The communes' answers count in this vote, so it gets th
 """The warning that a draft has other words than were asked for."""
 
 
-# Defaults are not sent, because an earlier node refuses the fields that it does not know.
-class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True):
     """A ballot that a member wants to open. It needs `endorses`, or a `title` with `lasts` or `deadline`."""
 
     membership: str

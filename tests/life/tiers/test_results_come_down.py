@@ -113,7 +113,7 @@ async def test_a_question_of_the_region_has_one_row_and_its_page_has_the_result_
             (row,) = (one for one in list_decisions(service, home, above=True) if one.id == vote)
             assert (row.by, row.council, row.council_name) == (None, region.top.id, "Riverland")
             listed = list_decisions(service, home, above=True, with_steps=True)
-            assert vote not in {one.id for one in listed}, "earlier programs would take it for the commune's own"
+            assert vote not in {one.id for one in listed}, "scripts would take it for the commune's own"
             assert sum(one.kind == "instruct" for one in listed) >= 2
         member = region.communes[0].people[1]
         await region.laptop.press(member, "/calendar", {"open": True})

@@ -2,13 +2,11 @@
 
 import re
 from pathlib import Path
-from typing import get_args, get_type_hints
 
 import pytest
 
 from node.views.pending.inbox import list_inbox_items
 from node.views.queries.federation.federation_warnings import build_federation_margins
-from node.views.schemas.federation_margin import FederationObstacle
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.tiers.region import Region, build_instruction, open_region
@@ -82,5 +80,3 @@ async def test_those_who_leave_are_warned_and_a_district_below_its_minimum_asks_
         assert "North has too few members to decide. Its rules require at least 3." in page
         (margin,) = build_federation_margins(region.hall.hall.local, service.councils[mill.council.id])
         assert (margin.obstacle.kind, margin.obstacle.missing_members) == ("seats", 1)
-        # Earlier libraries refuse the whole answer if `kind` has another value.
-        assert set(get_args(get_type_hints(FederationObstacle)["kind"])) == {"tellers", "seats", "checking", "unknown"}

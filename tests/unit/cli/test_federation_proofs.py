@@ -11,7 +11,7 @@ from node.cli.actions.proofs.votes import check_votes
 from node.engine.councils.council_service import CouncilService
 from node.engine.home.keystore import Keystore, NodeKeys
 from node.engine.storage.store import Store
-from node.formats.documents.certificate_file import find_corrected_verdict, to_json
+from node.formats.documents.certificate_file import to_json
 from node.testing import give_keys
 from protocol.council.federation.trace_legs import build_first_leg
 from protocol.council.voting.certificate import build_certificate, read_certificate
@@ -190,5 +190,4 @@ def test_a_json_proof_may_say_that_too_few_communes_agreed_only_if_that_is_true(
     assert (earlier.fields["ok"], corrected.fields["ok"], forged.fields["ok"]) == (True, is_rejected, False)
     assert earlier.fields["reads"]["words"] == (rejected if is_rejected else "Adopted.")
     assert [page != "edited" for page in check_files(tmp_path, files)] == [True, is_rejected, False]
-    assert find_corrected_verdict(certificate) == (rejected if is_rejected else None)
     assert to_json(certificate)["reads"]["words"] == earlier.fields["reads"]["words"]

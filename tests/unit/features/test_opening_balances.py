@@ -86,7 +86,7 @@ def test_older_months_move_the_opening_balance(kind: str, before: int) -> None:
     assert (report.start, report.end) == (before, before + 67300)
 
 
-def test_earlier_clients_are_not_invited_to_add_a_second_opening_balance(ana: Treasury) -> None:
+def test_older_lines_move_the_opening_balance_and_ask_for_no_second_one(ana: Treasury) -> None:
     ana.bring("camt", FEBRUARY, 136900)
     answer = ana.preview(ana.save("camt", JANUARY, 100000))
     assert (answer["first"], answer["before"], answer["moves_to"]) == (None, None, JANUARY[0].day)

@@ -1,4 +1,4 @@
-"""Erase attachments of one's own, together with a message's edits and the names of its files."""
+"""Erase attachments of one's own, together with the names of a message's files."""
 
 from collections.abc import Set
 
@@ -10,9 +10,6 @@ from protocol.ids import parse_operation_id
 
 def sign_erasure(signer: Signer, item: OperationAnswer, indexes: Set[int]) -> str:
     """Erase these attachments of an operation, and return the id of that erasure."""
-    if item.kind == "comment.write" and item.body.get("text") in indexes:
-        # Older nodes do not erase edits with their comment.
-        _erase_field(signer, _list_annotations(signer, "talk.edit", item.id), "text")
     files = _list_message_files(item)
     remaining = ""
     if not indexes.isdisjoint(files) and (namings := _list_annotations(signer, "talk.names", item.id)):

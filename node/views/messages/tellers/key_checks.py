@@ -66,7 +66,7 @@ def judge_key(service: CouncilSource, council: Council | None, key: bytes, node:
     """
     reported = service.teller_keys.find(node)
     if reported is None and council is not None:
-        offer = service.seat_applications.offers.get((council.id, node))  # Older releases only send offers.
+        offer = service.seat_applications.offers.get((council.id, node))  # An offer names the key too.
         if offer is not None and offer.node == node:
             reported = offer.key
     if reported is not None:

@@ -122,7 +122,7 @@ def _list_results_above(outcomes: OutcomesAbove, *, with_steps: bool) -> Iterato
     def build(id: bytes) -> DecidedAnswer | None:
         if not with_steps:
             return outcomes.find_listed(id)
-        # Earlier programs take a row with neither `by` nor `above` for the council's own decision.
+        # Among the steps, a row with neither `by` nor `above` stands for the council's own decision.
         row = outcomes.find(id)
         return row if row is not None and (row.by or row.above) else None
 

@@ -11,11 +11,11 @@ import trio.testing
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.federation.seat_applications import SeatApplicationExchange, build_application, verify_application
-from node.engine.federation.teller_offers import TellerOfferExchange, list_offers, set_stays_on, sign_offer
+from node.engine.federation.teller_offers import list_offers, set_stays_on, sign_offer
 from node.engine.serialization.seat_application import pack_application, pack_offer, read_application, read_offer
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import TellerKeys
-from protocol.errors import Malformed, Refusal
+from protocol.errors import Refusal
 from tests.support.councils.small_councils import Teller, World
 from tests.support.federations.federations import (
     build_mandate,
@@ -145,22 +145,3 @@ async def test_communes_on_one_host_supply_one_teller(tmp_path: Path, hosts: lis
     for child, _ in communes:
         (alone,) = list_offers(service, parent.council, {child.council.id})
         assert alone.shares_with is None
-
-
-async def test_a_node_that_reads_only_applications_is_not_asked_again_at_once(tmp_path: Path) -> None:
-    parent, (child, people) = found_parent(), found_test_commune("mill")
-    seat_council(parent, child, people)
-    service = await create_service(tmp_path / "node.db", child.teller, child, parent)
-    asked: list[bytes] = []
-
-    async def send(peer: bytes, council: bytes, data: bytes) -> Refusal:
-        asked.append(peer)
-        with pytest.raises(Malformed) as error:
-            read_application(data)
-        return Refusal(error.value.rule, error.value.message)
-
-    set_stays_on(service, True)
-    exchange = TellerOfferExchange(service, send, asked.append, lambda _: build_offer(child.teller, parent))
-    for _ in range(2):
-        await exchange.send_own(parent.council, {ABOVE.node})
-    assert asked == [ABOVE.node]

@@ -6,7 +6,8 @@ from typing import Any
 from node.features.month.messages import name_month
 from node.formats.i18n.languages import Language, load_language
 from node.views.messages import status
-from node.views.messages.status import ACTION_LABELS, Reader, StatusText
+from node.views.messages.reader_context import ACTION_LABELS, button_label
+from node.views.messages.status import Reader, StatusText
 from node.views.pending.registry import load_features, load_item_kinds
 from node.views.schemas import (
     Assent,
@@ -86,7 +87,9 @@ FOUR: dict[str, Any] = {"tellers": make_tellers(4), "needed": 3, "liars": 1}
 LINE: dict[str, Any] = {
     "ballot": "b", "title": "Heat the hall?", "opener": make_person("Ben"), "time": 0, "deadline": TONIGHT, "drawn": False,
     "hidden": False, "state": "open", "committee": None, "void": None, "people": 24, "voted": 17, "words": "",
+    "phase": "open",
 }  # fmt: skip
+PHASES = {"waiting": "waiting", "open": "open", "closed": "counting", "certified": "decided", "declined": "failed"}
 
 
 def make_ballot(**changes: Any) -> BallotAnswer:
@@ -101,7 +104,8 @@ def make_ballot(**changes: Any) -> BallotAnswer:
         "classes": [], "votes": [make_voter("Ana"), make_voter("Nina")], "equivocations": [], "instances": [INSTANCE], "revisions": 3,
         "result": None,
     }  # fmt: skip
-    return BallotAnswer(**{**defaults, **changes})
+    phase = "failed" if changes.get("void") else PHASES[changes.get("state", "open")]
+    return BallotAnswer(**{**defaults, "phase": phase, **changes})
 
 
 def make_counted_ballot(**changes: Any) -> BallotAnswer:
@@ -548,7 +552,7 @@ def test_news_items_are_described(answer: NewsAnswer, words: str) -> None:
 def test_every_action_has_a_button_label() -> None:
     offered = {action for table in (VOTES, PROPOSALS, TURNS) for *_, can in table for action in can}
     assert offered | {"whose", "change-text", "reply"} == ACTION_LABELS.keys()
-    assert all(status.button_label(action, ENGLISH) for action in ACTION_LABELS)
+    assert all(button_label(action, ENGLISH) for action in ACTION_LABELS)
 
 
 def test_a_long_list_of_people_names_the_first_ones() -> None:

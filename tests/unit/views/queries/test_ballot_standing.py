@@ -2,7 +2,6 @@
 
 from types import SimpleNamespace
 
-import msgspec
 import pytest
 import trio
 
@@ -10,8 +9,7 @@ from node.errors import Refused
 from node.formats.i18n.languages import Language
 from node.views.pending.inbox import list_inbox_items
 from node.views.queries.ballots.ballots import build_ballot_answer, build_vote_draft
-from node.views.schemas.ballots import BallotAnswer
-from protocol.council.epoch.transition import revocation_message
+from protocol.council.operations.members import revocation_message
 from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
 from protocol.log.operation import decode_envelope
@@ -288,10 +286,3 @@ def test_a_ballot_that_lapsed_is_not_called_decided():
     village.finish()
     assert village.outcome == "lapsed"
     assert village.describe().phase == "failed"
-
-
-def test_the_phase_is_filled_in_for_an_earlier_node():
-    sent = msgspec.to_builtins(Village("1").describe())
-    del sent["phase"]
-    assert msgspec.convert(sent, BallotAnswer).takes_votes
-    assert not msgspec.convert(sent | {"void": "its committee has ended"}, BallotAnswer).is_undecided
