@@ -3,6 +3,6 @@
 The node does the work, so this package imports neither Trio nor a council's state.
 """
 
-from node.client.connection import CBOR, HOST, Client, Event, UnknownPath, process_of, start, stop
+from node.client.connection import CBOR, HOST, Client, Event, process_of, start, stop
 
-__all__ = ["CBOR", "HOST", "Client", "Event", "UnknownPath", "process_of", "start", "stop"]
+__all__ = ["CBOR", "HOST", "Client", "Event", "process_of", "start", "stop"]

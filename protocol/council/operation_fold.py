@@ -1,6 +1,6 @@
 """The fold of `Council`: that of the core (`core_fold.py`) with all everyday subjects."""
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Sequence
 
 from ..ids import Membership
 from ..log.dag import Dag
@@ -12,9 +12,7 @@ from .accounting.subject import Accounting
 from .charter import Charter
 from .core_fold import CoreFold
 from .epoch.branch import Branch
-from .epoch.decision_sequence import DecisionSequence
 from .epoch.known_at_decision import Precedence
-from .epoch.record import EpochState, GoverningOperation
 from .household.archives import Archives
 from .household.idea_questions import IdeaQuestions
 from .household.lists import Lists
@@ -26,7 +24,6 @@ from .household.rota import Rota
 from .household.signups import Signups
 from .household.surveys import Surveys
 from .membership.write_access import Standings
-from .unabsorbed_operations import Outlook
 
 __all__ = ["OperationFold"]
 
@@ -66,29 +63,3 @@ class OperationFold(CoreFold):
         """Return the members of the council as of the operations `deps`, on which another one directly builds."""
         dag = self._dag
         return self._branch.links[max(dag.epoch[dag.rows[dep]] for dep in deps)].members
-
-    # Programs that use the library call these methods of `unabsorbed` on the fold.
-
-    def pending(self) -> EpochState:
-        """See `EpochMethod.pending`."""
-        return self.unabsorbed.method.pending()
-
-    def outlook(self) -> Outlook:
-        """See `UnabsorbedOperations.outlook`."""
-        return self.unabsorbed.outlook()
-
-    def course(self, basis: Iterable[bytes]) -> DecisionSequence:
-        """See `UnabsorbedOperations.course`."""
-        return self.unabsorbed.course(basis)
-
-    def fresh(self, basis: Iterable[bytes]) -> list[GoverningOperation]:
-        """See `UnabsorbedOperations.fresh`."""
-        return self.unabsorbed.fresh(basis)
-
-    def absorbed(self, basis: Iterable[bytes]) -> EpochState:
-        """See `UnabsorbedOperations.absorbed`."""
-        return self.unabsorbed.absorbed(basis)
-
-    def said_at(self, operations: Iterable[bytes]) -> int:
-        """See `UnabsorbedOperations.said_at`."""
-        return self.unabsorbed.said_at(operations)

@@ -13,7 +13,6 @@ from dataclasses import dataclass, replace
 from typing import Generic, TypeVar
 
 from ..errors import Malformed
-from .class_weights import compute_person_weights
 from .elections import (
     ApprovalElection,
     BudgetElection,
@@ -24,14 +23,7 @@ from .elections import (
     ScoreElection,
 )
 
-__all__ = [
-    "WeightedResult",
-    "compute_person_weights",
-    "count_in_each_class",
-    "count_with_equal_votes",
-    "equalize_votes",
-    "is_weighted",
-]
+__all__ = ["WeightedResult", "count_in_each_class", "count_with_equal_votes", "equalize_votes", "is_weighted"]
 
 ElectionT = TypeVar("ElectionT", RankedElection, ApprovalElection, ScoreElection, QuestionElection, BudgetElection)
 RoundT = TypeVar("RoundT")

@@ -4,9 +4,9 @@ little.
 
 import pytest
 
-from protocol.council.epoch.transition import revocation_message
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import enrolment_message, node_message
+from protocol.council.operations.members import revocation_message
 from protocol.council.rules import Rules
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, derive_public_key, sign
 from tests.support.councils.roll_changes import enrol, rekey, sign_due_changes, sign_lapse

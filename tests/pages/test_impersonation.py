@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from protocol.council.epoch.transition import revocation_message
 from protocol.council.operations.kinds import enrolment_message
+from protocol.council.operations.members import revocation_message
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Draft

@@ -10,7 +10,7 @@ from node.engine.home.config import load_config
 from node.views.schemas.hall import DoorAnswer, DoorAsked, KnockAnswer, KnockAsked
 from node.views.schemas.people import MemberAnswer
 from node.web.server.input_lock import INPUT_LOCK_HASH
-from protocol.council.epoch.transition import revocation_message
+from protocol.council.operations.members import revocation_message
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.pages.halls import CLEO, Phones, RunningHall

@@ -21,15 +21,7 @@ from node.views.messages.overview import (
     format_decision_title,
     format_inbox_headline,
 )
-from node.views.messages.reader_context import (
-    ACTION_LABELS,
-    FINAL_NOTE,
-    ONE_MORE_YES,
-    Reader,
-    StatusText,
-    button_label,
-    join_names,
-)
+from node.views.messages.reader_context import FINAL_NOTE, ONE_MORE_YES, Reader, StatusText, join_names
 from node.views.messages.tellers.tellers import describe_abandoned_tellers
 from node.views.schemas import (
     CouncilAnswer,
@@ -48,11 +40,9 @@ if TYPE_CHECKING:
     from protocol.council.epoch.motions import MotionCount
 
 __all__ = [
-    "ACTION_LABELS",
     "SHARES_NOTE",
     "Reader",
     "StatusText",
-    "button_label",
     "describe_ballot_status",
     "describe_council_status",
     "describe_decision",

@@ -38,7 +38,6 @@ from node.views.queries.federation.lost_delegate_keys import is_delegate_key_los
 from node.views.queries.federation.mandates import MANDATE_WARNING_MS, list_delegate_seats, list_mandates
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.seats import find_seat
-from node.views.queries.federation.unasked_votes import is_endorsed_later as is_endorsed_later  # Its former place.
 from node.views.queries.federation.unasked_votes import is_left_to_delegates
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.redundant_actions import list_absent_members

@@ -38,7 +38,7 @@ from .certificates import apply_certificate
 from .conclusion import conclude_epoch
 from .decision_history import DecisionHistory
 from .door import permit_chosen_applicant
-from .draft import MAX_EFFECTS, MAX_EPOCH_DECISIONS, EpochDraft
+from .draft import MAX_EFFECTS, EpochDraft
 from .effects import apply_permitted
 from .motions import MotionCount
 from .open_motions import OpenMotions
@@ -58,7 +58,7 @@ from .record import (
     absorb_operations,
 )
 
-__all__ = ["MAX_ACTS_EACH", "MAX_EFFECTS", "MAX_EPOCH_DECISIONS", "DecisionSequence", "is_retraction"]
+__all__ = ["MAX_ACTS_EACH", "MAX_EFFECTS", "DecisionSequence", "is_retraction"]
 
 MAX_ACTS_EACH: Final = 8
 """The maximum number of changes of one kind that a member can make to their own status in one epoch.

@@ -12,7 +12,7 @@ from ..epoch_entry import EpochEntry
 from ..federation.mandates import end_mandates
 from ..federation.waiting_effects import apply_or_refer, release_after_join, return_unasked
 from ..operations.committees import prune_committees
-from .door import Permit, permit_endorsed, permit_unchecked
+from .door import Permit, permit_endorsed
 from .effect_subjects import is_already_in_force
 from .record import (
     QUIET_EFFECTS,
@@ -63,12 +63,6 @@ class EpochDraft:
         self.effects: list[EpochEntry] = []
         self.decision_count = self.size = 0
         self.needs_epoch = False
-
-    def apply_effect(
-        self, state: EpochState, effect: DecidedEffect, cause: bytes, *, by_ballot: bool, spared: bool = False
-    ) -> EpochEntry:
-        """Do what `apply_permitted` does, without the door's checks. Only for programs that use the library."""
-        return self.apply_permitted(state, permit_unchecked(effect), cause, by_ballot=by_ballot, spared=spared)
 
     def apply_permitted(
         self, state: EpochState, permit: Permit, cause: bytes, *, by_ballot: bool, spared: bool = False

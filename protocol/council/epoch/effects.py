@@ -2,13 +2,13 @@
 
 from collections.abc import Callable, Iterable
 from dataclasses import replace
-from typing import Any, Final, cast
+from typing import Final
 
 from ...errors import Malformed, Refusal
 from ...ids import Membership
 from .. import lapse_reasons
 from ..charter import TELLER_PROFILES, UnknownRules, parse_charter
-from ..epoch_entry import EntryKind, EpochEntry, TellersEntry
+from ..epoch_entry import EpochEntry, TellersEntry
 from ..federation.entry_into_force import ADOPTION_HANDLERS
 from ..federation.reviews import REVIEW_HANDLERS
 from ..federation.seats import SEAT_HANDLERS, remove_member
@@ -20,9 +20,7 @@ from .record import ComposedEpoch, EpochState, LapsedEffect, seal_epoch
 from .state import DecidedEffect
 
 __all__ = [
-    "apply_effect",
     "apply_permitted",
-    "build_member_entry",
     "compose_replacement",
     "is_key_used",
     "predict_lapse",
@@ -38,11 +36,6 @@ def apply_permitted(state: EpochState, number: int, permit: Permit) -> tuple[Epo
     change no longer fits the state.
     """
     return _EFFECT_HANDLERS[type(permit.effect)](state, number, permit.effect)
-
-
-def apply_effect(state: EpochState, number: int, effect: DecidedEffect) -> tuple[EpochState, EpochEntry]:
-    """Do what `apply_permitted` does, without the door's checks. Only for programs that use the library."""
-    return apply_permitted(state, number, permit_unchecked(effect))
 
 
 def predict_lapse(state: EpochState, effect: DecidedEffect) -> str | None:
@@ -64,11 +57,6 @@ def replace_member(state: EpochState, member: Member) -> EpochState:
 def is_key_used(state: EpochState, device: bytes) -> bool:
     """Return whether the key `device` has ever been enrolled for a member of this council, or is a serving teller's."""
     return device in state.devices_ever or device in state.serving()
-
-
-def build_member_entry(kind: EntryKind, member: Member, **fields: Any) -> EpochEntry:
-    """Return an entry about one member, without checking its fields. Only for programs that use the library."""
-    return cast("EpochEntry", {"kind": kind, "membership": member.membership, **fields})
 
 
 def _apply_admission(state: EpochState, number: int, effect: Admit) -> tuple[EpochState, EpochEntry]:

@@ -4,12 +4,11 @@ from dataclasses import replace
 from typing import Literal
 
 from .. import lapse_reasons
-from ..lapse_reasons import ITEM_DECIDED
 from ..operations.kinds import Adopt, Office
 from .record import EpochState, LapsedEffect
 from .state import DecidedEffect
 
-__all__ = ["ITEM_DECIDED", "is_text_reserved", "list_holding_calls", "reserve_for_assemblies"]
+__all__ = ["is_text_reserved", "list_holding_calls", "reserve_for_assemblies"]
 
 
 def list_holding_calls(state: EpochState, proposal: bytes) -> list[bytes]:

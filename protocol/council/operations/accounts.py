@@ -8,7 +8,6 @@ from .annotations import Day
 from .base import Body, Bytes32, Index, Time
 
 __all__ = [
-    "ACCOUNTING_BODIES",
     "ACCOUNTING_KINDS",
     "AccountingBody",
     "Bill",
@@ -170,5 +169,3 @@ ACCOUNTING_KINDS: Final[dict[str, type[AccountingBody]]] = {
     "book.gift": Gift,
     "teller.entries": EntriesSeen,
 }
-
-ACCOUNTING_BODIES: Final = (Entry, Sign, Bill, Receipt, Mark, Close, Even, Gift, EntriesSeen)

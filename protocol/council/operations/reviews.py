@@ -3,14 +3,14 @@
 The reviewer asks a question or sends a text back, and the parent council answers.
 """
 
-from typing import Annotated, Final
+from typing import Annotated
 
 import msgspec
 
 from ...light_client.reviews import MAX_REVIEW_TEXT
 from .base import Body, Bytes32
 
-__all__ = ["REVIEW_EFFECTS", "Answer", "Ask", "Stay"]
+__all__ = ["Answer", "Ask", "Stay"]
 
 Words = Annotated[str, msgspec.Meta(min_length=1, max_length=MAX_REVIEW_TEXT)]
 
@@ -54,6 +54,3 @@ class Answer(Body, frozen=True, tag="answer", tag_field="kind"):
     subject: Bytes32
     question: Bytes32
     text: Words
-
-
-REVIEW_EFFECTS: Final = (Ask, Stay, Answer)

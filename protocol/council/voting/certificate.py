@@ -26,21 +26,13 @@ from ..operations.ballots import OpenBallot
 from ..operations.kinds import parse_body
 from .ballot import Ballot, VerifiedDecision
 from .ballot_terms import BallotTerms, compute_keys_digest
-from .certificate_format import (
-    CERTIFICATE_FORMAT,
-    MAX_CERTIFICATE,
-    Certificate,
-    RollRow,
-    convert_tuples,
-    read_certificate,
-)
+from .certificate_format import CERTIFICATE_FORMAT, Certificate, RollRow, convert_tuples, read_certificate
 from .certificate_recount import list_supported_casts, recount_votes
 from .certificate_voters import RecountDoubts, add_members_without_vote, is_enrolment_of
 from .decision_record import compute_voters_digest, decision_message, read_decision
 
 __all__ = [
     "ALL_VOTES_LISTED",
-    "MAX_CERTIFICATE",
     "NO_VOTES",
     "VOTERS_ARE_MEMBERS",
     "WHOSE_TELLERS",

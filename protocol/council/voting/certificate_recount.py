@@ -23,11 +23,9 @@ from .ballot_terms import check_opening
 from .certificate_format import Certificate, RollRow, convert_tuples
 from .certificate_voters import (
     RecountDoubts,
-    add_members_without_vote,
     count_merged_voters,
     count_unappointed_votes,
     count_unasked_votes,
-    is_enrolment_of,
     read_device_owners,
     read_persons,
 )
@@ -35,17 +33,11 @@ from .electorate import Electorate
 from .opening_secret_votes import read_ballot_keys, replay_turns
 from .teller_lists import unpack_lists, unpack_openings
 
-__all__ = ["add_members_without_vote", "count_again", "is_enrolment_of", "list_supported_casts", "recount_votes"]
+__all__ = ["list_supported_casts", "recount_votes"]
 
 _FOREIGN_CAST: Final = Refusal(
     "certificate-cast", "a vote in the certificate belongs to another ballot, or is not signed."
 )
-
-
-def count_again(certificate: Certificate, charter: Charter, body: OpenBallot, opening: Envelope) -> Refusal | None:
-    """Return the refusal of `recount_votes`, or None. This ignores what stays in doubt, so prefer that function."""
-    outcome = recount_votes(certificate, charter, body, opening)
-    return outcome if isinstance(outcome, Refusal) else None
 
 
 def recount_votes(

@@ -4,8 +4,8 @@ from random import Random
 from typing import Any, Final
 
 from protocol import keys
-from protocol.council.epoch.transition import revocation_message
 from protocol.council.operations.kinds import enrolment_message
+from protocol.council.operations.members import revocation_message
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion, vote
 from tests.life.tiers.councils import Tier
 from tests.life.tiers.district_answers import answer_as_delegate

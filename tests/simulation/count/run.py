@@ -4,7 +4,7 @@ import heapq
 from random import Random
 from typing import Any, Final
 
-from protocol.council.epoch.transition import revocation_message
+from protocol.council.operations.members import revocation_message
 from protocol.keys import REVOCATION_DOMAIN, sign
 from protocol.log.operation import Envelope
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes

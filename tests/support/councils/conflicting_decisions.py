@@ -7,9 +7,8 @@ operations are written before the tellers sign the council's next state.
 
 from typing import Any, Final
 
-from protocol.council.epoch.transition import revocation_message
 from protocol.council.operations.kinds import enrolment_message
-from protocol.council.operations.members import program_message
+from protocol.council.operations.members import program_message, revocation_message
 from protocol.ids import Membership, format_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Content

@@ -38,20 +38,6 @@ def test_every_declared_subject_is_computed() -> None:
         assert sorted(type(subject).__name__ for subject in computed) == council.list_subjects()
 
 
-def test_the_fold_of_the_library_shows_a_decision_before_its_epoch() -> None:
-    ada = Person("Ada")
-    world = World()
-    proposal = world.proposal(ada)
-    motion = world.move(ada, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,))
-    council, fold = world.council, world.council.fold
-    assert [fact.id for fact in fold.fresh(council.heads())] == [motion]
-    assert motion in fold.absorbed(council.heads()).motions
-    assert motion in fold.pending().motions
-    assert fold.outlook().course.passed(motion)
-    assert not fold.course([proposal]).passed(motion)
-    assert fold.said_at([motion]) == council.time_of(motion)
-
-
 @pytest.mark.parametrize(("rules", "is_early"), [("folkmoot/1", False), (NEWEST_RULES, True)])
 def test_only_the_later_rules_decide_before_the_epoch(rules: str, is_early: bool) -> None:
     ada, ben = Person("Ada"), Person("Ben")

@@ -10,9 +10,7 @@ from typing import get_args
 import msgspec
 import pytest
 
-from protocol.council.epoch.effects import build_member_entry
-from protocol.council.epoch_entry import ENTRY_TYPES, EntryCause, EntryKind, EpochEntry
-from protocol.council.membership.roll import Member
+from protocol.council.epoch_entry import ENTRY_TYPES, EntryCause, EntryKind
 
 VECTORS = Path(__file__).parents[2] / "vectors"
 PROGRAM = """\
@@ -58,9 +56,3 @@ def test_mypy_refuses_exactly_the_wrong_fields(tmp_path):
     done = subprocess.run(command, cwd=VECTORS.parents[1], capture_output=True, text=True, check=False)
     wrong = {str(number) for number, line in enumerate(PROGRAM.splitlines(), 1) if line.endswith("# wrong")}
     assert set(re.findall(r"<string>:(\d+): error", done.stdout)) == wrong, done.stdout + done.stderr
-
-
-def test_programs_can_build_an_entry():
-    entry = build_member_entry("enrol-node", Member(b"m", b"p", 0, frozenset(), {}), node=b"n")
-    assert entry == {"kind": "enrol-node", "membership": b"m", "node": b"n"}
-    assert EpochEntry(kind="enrol-node", membership=b"m", node=b"n") == entry

@@ -3,6 +3,7 @@ from fractions import Fraction
 import pytest
 
 from protocol.counting.approval import approval, score
+from protocol.counting.class_weights import compute_person_weights
 from protocol.counting.elections import (
     ApprovalElection,
     BudgetElection,
@@ -13,13 +14,7 @@ from protocol.counting.elections import (
 )
 from protocol.counting.majority import ADOPTED_RESULT, simple_majority
 from protocol.counting.schulze import schulze_winning
-from protocol.counting.weights import (
-    compute_person_weights,
-    count_in_each_class,
-    count_with_equal_votes,
-    equalize_votes,
-    is_weighted,
-)
+from protocol.counting.weights import count_in_each_class, count_with_equal_votes, equalize_votes, is_weighted
 from protocol.errors import Malformed
 
 HALF = Fraction(1, 2)

@@ -9,7 +9,7 @@ import pytest
 
 from node.views.queries.tellers.seals import compute_council_seal
 from protocol.codec import decode, encode
-from protocol.council.epoch.transition import revocation_message
+from protocol.council.operations.members import revocation_message
 from protocol.council.teller_tasks.votes_in_time import VotesInTime
 from protocol.ids import digest
 from protocol.keys import DECISION_DOMAIN, REVOCATION_DOMAIN, sign

@@ -11,9 +11,9 @@ from node.engine.home.keystore import NodeKeys
 from node.views.queries.tellers.teller_replacements import list_replacements
 from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES, VERSIONS
+from protocol.council.epoch.effects import compose_replacement
 from protocol.council.epoch.record import seal_epoch
 from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.epoch.transition import compose_replacement
 from protocol.council.operations.kinds import TellerKeys, TellersChange
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import TELLER_DOMAIN, sign

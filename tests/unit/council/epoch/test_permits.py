@@ -7,18 +7,15 @@ from pathlib import Path
 
 import pytest
 
-from protocol.council.epoch import door, effects, transition
-from protocol.council.epoch.draft import EpochDraft
+from protocol.council.epoch import door, effects
 from protocol.council.epoch.motions import count_assents
 from protocol.council.epoch.state import Motion
 from protocol.council.epoch.twins import compute_twin_key
 from protocol.council.federation.adopted_texts import PendingEffect
 from protocol.council.operations.kinds import Office, Remove
-from protocol.log.causal_order import CausalOrder
 from tests.support.councils.small_councils import World
 
 ROOT = Path(__file__).parents[4]
-WRAPPERS = {"effects.apply_effect", "draft.apply_effect", "retractions.apply"}
 USERS = {
     "permit_motion": {"open_motions._apply_if_due"},
     "permit_result": {"certificates.apply_certificate"},
@@ -28,7 +25,7 @@ USERS = {
     "permit_chosen_applicant": {"decision_sequence._admit_chosen"},
     "permit_replacement": {"effects.compose_replacement"},
     "permit_under_first_rules": {"transition.compose_epoch", "transition._apply_decision"},
-    "permit_unchecked": {"effects.predict_lapse", *WRAPPERS},
+    "permit_unchecked": {"effects.predict_lapse"},
 }
 """Each function that creates a permit -> the functions that may call it."""
 
@@ -53,11 +50,11 @@ def iter_uses(node, name, function=""):
             yield from iter_uses(child, name, function)
 
 
-def find_users(name, *, mentioning=""):
+def find_users(name):
     return {
         f"{module.removeprefix('protocol/council/epoch/')}.{function}"
         for module, source in read_sources().items()
-        if name in source and mentioning in source
+        if name in source
         for function in iter_uses(ast.parse(source), name)
     }
 
@@ -77,11 +74,6 @@ def test_each_permit_is_used_only_for_its_purpose(name):
     assert find_users(name) == USERS[name]
 
 
-def test_the_product_never_calls_the_wrappers_that_need_no_permit():
-    assert not find_users("apply_effect")
-    assert not find_users("apply", mentioning="retractions")
-
-
 def test_the_handlers_of_effects_are_reached_only_with_a_permit():
     assert find_users("_EFFECT_HANDLERS") == {"effects.apply_permitted"}
     for table in ("SEAT_HANDLERS", "COMMITTEE_HANDLERS", "ADOPTION_HANDLERS", "REVIEW_HANDLERS"):
@@ -92,17 +84,6 @@ def test_the_handlers_of_effects_are_reached_only_with_a_permit():
         "protocol/council/federation/seats.",  # The table.
         "protocol/council/federation/entry_into_force._apply_endorsement_reply",  # Another handler.
     }
-
-
-def test_the_wrappers_apply_an_effect_for_programs():
-    council = World().council
-    state, founder = council.head, next(iter(council.head.members))
-    draft, effect = EpochDraft(state, CausalOrder(council.dag, [], lambda row: None)), Office("Cook", [founder])
-    expected = replace(state, offices={"Cook": (founder,)}), {"kind": "office", "office": "Cook", "members": [founder]}
-    assert effects.apply_effect(state, 1, effect) == transition.apply_effect(state, 1, effect) == expected
-    assert draft.retractions.apply(state, 1, effect, b"") == expected
-    entry = draft.apply_effect(state, effect, b"", by_ballot=False)
-    assert (draft.state, entry) == expected
 
 
 def test_a_motion_without_support_gets_no_permit():

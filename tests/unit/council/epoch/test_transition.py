@@ -3,9 +3,10 @@ from typing import Any
 
 from protocol.codec import encode
 from protocol.council.charter import MAX_CHARTER
+from protocol.council.epoch.effects import predict_lapse
 from protocol.council.epoch.motions import MAX_MOTIONS
 from protocol.council.epoch.record import ComposedEpoch, Decision, EpochState
-from protocol.council.epoch.transition import MAX_ACTS, MAX_DECISIONS, compose_epoch, predict_lapse
+from protocol.council.epoch.transition import MAX_ACTS, MAX_DECISIONS, compose_epoch
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import Admit, CharterChange, Effect, Remove, enrolment_message, node_message
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
@@ -314,7 +315,7 @@ def test_composing_changes_nothing() -> None:
     before = world.council.digest()
     one = world.council.compose()
     assert isinstance(one, ComposedEpoch)
-    assert compose_epoch(world.council.head, world.council.fold.absorbed(one.basis), one.basis) == one
+    assert compose_epoch(world.council.head, world.council.fold.unabsorbed.absorbed(one.basis), one.basis) == one
     assert world.council.digest() == before
     assert isinstance(world.insert(world.teller.seal(world.council, one)), InsertedOperation)
 

@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
-from protocol.council.epoch.transition import revocation_message
 from protocol.council.operations import kinds
+from protocol.council.operations.members import revocation_message
 from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, EarlyCloseTasks, has_every_answer
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import copy_council

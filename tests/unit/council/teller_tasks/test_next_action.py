@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from protocol.codec import decode, encode
-from protocol.council.epoch.transition import revocation_message
 from protocol.council.operation_outcomes import InsertedOperation
+from protocol.council.operations.members import revocation_message
 from protocol.council.teller_tasks.ballots import ATTENDANCE_PERIOD
 from protocol.council.teller_tasks.next_action import MAX_LOOSE_HEADS, TellerAction, TellerTasks
 from protocol.keys import REVOCATION_DOMAIN, sign

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.epoch.transition import revocation_message
+from protocol.council.operations.members import revocation_message
 from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import leave, membership, remove, revoke

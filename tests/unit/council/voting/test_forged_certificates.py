@@ -17,8 +17,9 @@ from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.charter import parse_charter
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.council.voting.certificate_recount import count_again
+from protocol.council.voting.certificate_recount import recount_votes
 from protocol.council.voting.seal import compute_seal
+from protocol.errors import Refusal
 from protocol.log.operation import MAX_PARTS, decode_envelope
 from tests.support.assemblies.checked_files import MINUTE, SavingCouncil
 from tests.support.councils.small_councils import seed
@@ -126,10 +127,10 @@ def test_an_earlier_json_certificate_of_an_unopened_secret_vote_is_still_read():
     assert (report.refusal, report.fields["reads"]["casts"]) == (None, None)
 
 
-def test_the_library_s_recount_returns_none_or_a_refusal():
+def test_a_recount_refuses_a_certificate_that_lacks_a_vote():
     files = (one["file"] for one in load_cached_vectors("certificates-door")["certificates"])
     certificate = next(one for one in map(read_certificate, map(bytes.fromhex, files)) if one.casts)
     opening = decode_envelope(certificate.opening)
     terms = (parse_charter(certificate.charter), parse_body(opening.operation), opening)
-    assert count_again(certificate, *terms) is None
-    assert count_again(replace(certificate, casts=certificate.casts[1:]), *terms).rule.startswith("certificate-")
+    assert not isinstance(recount_votes(certificate, *terms), Refusal)
+    assert recount_votes(replace(certificate, casts=certificate.casts[1:]), *terms).rule.startswith("certificate-")

@@ -27,7 +27,7 @@ from node.formats.i18n.languages import (
 )
 from node.views.messages import status
 from node.views.messages.ballots.paper_votes import ON_PAPER, is_paper_vote_comment
-from node.views.messages.reader_context import capitalize
+from node.views.messages.reader_context import ACTION_LABELS, button_label, capitalize
 from node.views.messages.status import Reader
 from node.web.rendering import _build_environment
 from scripts import texts
@@ -152,7 +152,7 @@ def status_texts(language: Language) -> list[str]:
     sentences += [status.describe_pending_item(answer, reader).words for answer in turns]
     sentences += [status.describe_news(answer, reader) for answer, _ in told.NEWS]
     sentences += [status.describe_ballot_status(told.make_ballot(), reader, kept=True).words]
-    return sentences + [status.button_label(deed, language) for deed in status.ACTION_LABELS]
+    return sentences + [button_label(deed, language) for deed in ACTION_LABELS]
 
 
 @pytest.mark.slow

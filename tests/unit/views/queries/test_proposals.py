@@ -19,7 +19,7 @@ from node.views.queries.motions.assent_operations import build_assent_plan, buil
 from node.views.queries.motions.decisions import list_decisions
 from node.views.queries.motions.lost_assents import list_lost_assents
 from node.views.queries.news import list_news
-from protocol.council.epoch.transition import revocation_message
+from protocol.council.operations.members import revocation_message
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, derive_public_key, sign
 from tests.support.councils.small_councils import Person, seed, wire

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from protocol.codec import encode
-from protocol.council.epoch.transition import revocation_message
+from protocol.council.operations.members import revocation_message
 from protocol.ids import format_did_key
 from protocol.keys import REVOCATION_DOMAIN, SESSION_DOMAIN, sign
 from tests.attacks.councils import membership

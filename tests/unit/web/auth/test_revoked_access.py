@@ -10,8 +10,7 @@ import pytest
 from node.engine.home.start_record import RESTORE_FACT
 from node.web.auth.revoked_access import Revocation, list_reminders, list_revocations, submit_revocations
 from node.web.visits import Visit
-from protocol.council.epoch.transition import revocation_message
-from protocol.council.operations.members import program_message
+from protocol.council.operations.members import program_message, revocation_message
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_did_key, format_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign

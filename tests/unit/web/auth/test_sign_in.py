@@ -20,7 +20,7 @@ from node.web.auth.sessions import Sessions
 from node.web.formatted_text import render_member_text
 from node.web.json_file import JsonFile
 from protocol.codec import encode
-from protocol.council.epoch.transition import revocation_message
+from protocol.council.operations.members import revocation_message
 from protocol.ids import Membership
 from protocol.keys import OPERATION_DOMAIN, REVOCATION_DOMAIN, SESSION_DOMAIN, sign
 from tests.support.councils.small_councils import Person, World

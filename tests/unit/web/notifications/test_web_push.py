@@ -27,7 +27,7 @@ from node.web.notifications.push_messages import (
 from node.web.notifications.push_subscriptions import PushSubscriptions
 from node.web.notifications.web_push import PushSender, encrypt_message
 from node.web.server.address import HallAddress
-from protocol.council.epoch.transition import revocation_message
+from protocol.council.operations.members import revocation_message
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
