@@ -9,10 +9,9 @@ from protocol.council.charter import TELLER_PROFILES
 from protocol.council.council import Council
 from protocol.council.epoch.record import ComposedEpoch, EpochState, seal_epoch
 from protocol.council.epoch.signatures import sign_epoch, sign_replacement
-from protocol.council.epoch.transition import leave_message
 from protocol.council.operation_outcomes import InsertedOperation, InsertOutcome
 from protocol.council.operations.kinds import TellerKeys, TellersChange
-from protocol.council.operations.members import revocation_message
+from protocol.council.operations.members import leave_message, revocation_message
 from protocol.ids import Membership
 from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Envelope

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from node.web.rescue_uploads import list_late_entries
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.epoch.transition import leave_message
 from protocol.council.operation_outcomes import InsertedOperation
+from protocol.council.operations.members import leave_message
 from protocol.keys import LEAVE_DOMAIN, sign
 from protocol.log.operation import Envelope
 from tests.attacks.councils import new_tellers

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from protocol.council.epoch.transition import leave_message
+from protocol.council.operations.members import leave_message
 from protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import membership
 from tests.pages.halls import find_barriers, intercept_next

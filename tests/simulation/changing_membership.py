@@ -8,7 +8,7 @@ import random
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from protocol.council.epoch.transition import leave_message
+from protocol.council.operations.members import leave_message
 from protocol.council.teller_tasks.roll_changes import RollChangeTasks
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision

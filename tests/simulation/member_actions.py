@@ -7,9 +7,8 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Final
 
 from protocol.council.epoch.motions import is_stale
-from protocol.council.epoch.transition import leave_message
 from protocol.council.operations.kinds import Admit, enrolment_message, node_message
-from protocol.council.operations.members import revocation_message
+from protocol.council.operations.members import leave_message, revocation_message
 from protocol.keys import (
     ENROLMENT_DOMAIN,
     LEAVE_DOMAIN,

@@ -7,8 +7,7 @@ from typing import TYPE_CHECKING, Any
 from protocol.council.epoch.effects import compose_replacement
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.epoch.transition import leave_message
-from protocol.council.operations.members import revocation_message
+from protocol.council.operations.members import leave_message, revocation_message
 from protocol.council.voting.ballot_closing import hash_repeatedly
 from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Draft

@@ -11,7 +11,7 @@ from collections import Counter
 from dataclasses import dataclass, field
 from typing import Any
 
-from protocol.council.epoch.transition import leave_message
+from protocol.council.operations.members import leave_message
 from protocol.council.voting.decision_record import read_decision
 from protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import found_with_members

@@ -43,9 +43,8 @@ from protocol.codec import decode, encode
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES
 from protocol.council.council import Council
-from protocol.council.epoch.transition import leave_message
 from protocol.council.operation_outcomes import RefusedOperation
-from protocol.council.operations.members import revocation_message
+from protocol.council.operations.members import leave_message, revocation_message
 from protocol.council.teller_tasks.base import TellerAction
 from protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign

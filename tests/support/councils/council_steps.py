@@ -13,10 +13,9 @@ from protocol.council.charter import TELLER_PROFILES
 from protocol.council.council import Council, Heads
 from protocol.council.epoch.record import ComposedEpoch, seal_epoch
 from protocol.council.epoch.signatures import sign_epoch, sign_replacement
-from protocol.council.epoch.transition import leave_message
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import TellersChange, enrolment_message, node_message
-from protocol.council.operations.members import revocation_message
+from protocol.council.operations.members import leave_message, revocation_message
 from protocol.council.rules import NEWEST_RULES
 from protocol.errors import Refusal
 from protocol.ids import Membership

@@ -27,7 +27,7 @@ def extract_release(commit: str, folder: Path, *more: str) -> Path:
 
 
 def get_previous_release() -> Path:
-    """Return the folder of the previous release. All tests share it, so that it is compiled once, and none changes it."""
+    """Return the folder of the previous release, which no test may change. They share it, so it is compiled once."""
     program = _ROOT / "build" / "releases" / PREVIOUS_RELEASE
     program.parent.mkdir(parents=True, exist_ok=True)
     with program.with_suffix(".lock").open("w") as lock:

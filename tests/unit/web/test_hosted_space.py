@@ -11,9 +11,8 @@ from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_roo
 from node.errors import Refused
 from node.web.hosted_space import HostedSpace
 from protocol.codec import decode, encode
-from protocol.council.epoch.transition import leave_message
 from protocol.council.operations.kinds import OPERATION_KINDS
-from protocol.council.operations.members import revocation_message
+from protocol.council.operations.members import leave_message, revocation_message
 from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 from tests.support.councils.small_councils import Person, World, attachment, wire

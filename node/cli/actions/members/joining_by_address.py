@@ -47,13 +47,13 @@ class _Device(msgspec.Struct):
 
 
 class _Membership(msgspec.Struct):
-    """The server's `OwnMembership`. Releases that hand out no passes leave out `free_nodes`."""
+    """The server's `OwnMembership`."""
 
     council: str
     membership: str
     name: str
     devices: list[_Device]
-    free_nodes: int | None = None
+    free_nodes: int
 
 
 class _Admission(msgspec.Struct):
@@ -126,11 +126,6 @@ def _fetch_memberships(origin: str, person_seed: bytes, unknown: str) -> list[_M
         raise Refused("unknown-member", f"No member at {origin} has {unknown}.")
     if len(memberships) > _MAX_MEMBERSHIPS:
         raise Refused("hall-address", f"{origin} lists you in {len(memberships)} councils, which is too many to add.")
-    if any(one.free_nodes is None for one in memberships):
-        raise Refused(
-            "hall-version",
-            f"Folkmoot at {origin} is too old to add a computer this way. Ask its administrator to upgrade it.",
-        )
     return memberships
 
 

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from protocol.codec import encode
-from protocol.council.epoch.transition import leave_message
+from protocol.council.operations.members import leave_message
 from protocol.council.voting.ballot import hash_repeatedly
 from protocol.council.voting.decision_record import read_decision
 from protocol.keys import LEAVE_DOMAIN, sign

@@ -14,8 +14,7 @@ from node.views.queries.federation.advised_choice import compute_advice, normali
 from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.instructions import list_proposed_instructions
 from node.views.queries.federation.member_answers import map_member_answers
-from protocol.council.epoch.transition import leave_message
-from protocol.council.operations.members import revocation_message
+from protocol.council.operations.members import leave_message, revocation_message
 from protocol.council.operations.seats import Instruct
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.counting.rules import COUNTING_RULES

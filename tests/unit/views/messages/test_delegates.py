@@ -5,7 +5,7 @@ from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_inbox_items
-from protocol.council.epoch.transition import leave_message
+from protocol.council.operations.members import leave_message
 from protocol.council.operations.seats import Mandated
 from protocol.keys import LEAVE_DOMAIN, sign
 from tests.life.commune import DAY, MemoryService
