@@ -206,6 +206,8 @@ class OwnNodeAnswer(Answer, frozen=True):
     """Whether another member lists it too."""
     personal: bool
     """Whether it is removed together with its device: it is not this node, not shared, and never was a teller."""
+    removed_by: str | None = None
+    """After the member got new keys: the new device, if it has yet to remove this older, personal node."""
 
 
 class OwnAnswer(Answer, frozen=True):

@@ -19,6 +19,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries import councils
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.seats import is_common_council
+from node.views.queries.members.own_nodes import list_personal_nodes
 from node.web.admin.first_council import can_begin_council, describe_founding_prices, has_join_request
 from node.web.admin.founding_choices import find_founding_kinds, list_founding_sentences
 from node.web.admin.start_over import is_founder_alone
@@ -158,6 +159,7 @@ def _render_key_renewal(hall: Hall, request: BrowserRequest, council: Council, m
         invitation_code=hall.cookies.get_entered_code(request),
         line=councils.build_council_line(hall.service, council),
         member=PeopleNames(hall.service, council).person(membership),
+        has_nodes=bool(list_personal_nodes(council, membership, hall.service.node, council.head.number)),
         needed=preview_assent_count(council, Rekey(membership, b"", b"", b"", b"", b"")).needed,
     )
 

@@ -15,6 +15,7 @@ import msgspec
 
 from node.cli.actions.first_run import connect_or_start_node
 from node.cli.actions.members.device_passes import redeem_device_pass
+from node.cli.actions.members.lost_nodes import fetch_own_nodes
 from node.cli.actions.signing import unlock_keys
 from node.cli.actions.wait_for_effect import HOW_TO_STOP
 from node.cli.terminal.context import CommandContext
@@ -86,7 +87,7 @@ def join_by_address(
     answers = []
     for device_pass in _wait_for_passes(origin, keys, possible.keys(), seconds):
         council = format_operation_id(device_pass.council)
-        if council in listed:
+        if council in listed and _has_listed_node(client, possible[council], keys.device):
             answer = JoinAnswer(request=council, council=council, state="admitted", message="")
         else:
             answer = redeem_device_pass(client, caller, device_pass)
@@ -134,6 +135,13 @@ def _is_node_listed(client: Client, membership: _Membership) -> bool:
         return False
     node = client.get("/v1/node", NodeAnswer).peer
     return any(node in one.nodes for one in client.get(f"/v1/councils/{membership.council}/roll", list[MemberAnswer]))
+
+
+def _has_listed_node(client: Client, membership: _Membership, device: bytes) -> bool:
+    """Return whether this computer's node belongs to `device`. An older key's node may be removed."""
+    here = client.get("/v1/node", NodeAnswer).peer
+    nodes = fetch_own_nodes(client, membership.council, membership.membership)
+    return all(node.device == format_did_key(device) for node in nodes if node.peer == here)
 
 
 def _offer_device(origin: str, keys: Secrets, membership: _Membership) -> None:

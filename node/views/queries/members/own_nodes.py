@@ -4,6 +4,8 @@ The rules keep the two rights apart: a node stays listed when its device is revo
 the owner can sign `node.revoke`.
 """
 
+from typing import NamedTuple
+
 from node.engine.councils.node_listings import get_node_listings
 from node.views.queries.cache import cached_by_epochs
 from node.views.schemas.news import OwnNodeAnswer
@@ -42,6 +44,37 @@ def list_own_nodes(council: Council, me: bytes, here: bytes) -> list[OwnNodeAnsw
             )
         )
     return answers
+
+
+def list_personal_nodes(council: Council, me: bytes, here: bytes, epoch: int) -> list[bytes]:
+    """List a member's nodes that she last listed in `epoch` or before, and that may be removed without asking.
+
+    They are not shared, never were tellers, and are not `here`, the node that she uses or that serves her pages.
+    """
+    member = council.head.members.get(Membership(me))
+    if member is None or member.seat is not None:
+        return []
+    listings = get_node_listings(council)
+    personal = (node for node in sorted(member.nodes) if node != here and node in listings.personal)
+    return [node for node in personal if listings.by_member[me][node].epoch <= epoch]
+
+
+class NewKeys(NamedTuple):
+    """The epoch in which a member got new keys, and the device that came with them."""
+
+    epoch: int
+    device: bytes
+
+
+@cached_by_epochs
+def map_latest_rekeys(council: Council) -> dict[bytes, NewKeys]:
+    """Map each membership that has ever got new keys to the latest ones."""
+    return {
+        entry["membership"]: NewKeys(link.number, entry["device"])
+        for link in council.branch.links
+        for entry in link.effects
+        if entry["kind"] == "rekey"
+    }
 
 
 @cached_by_epochs

@@ -2,8 +2,10 @@
 
 from array import array
 from collections.abc import Iterator, Sequence
-from typing import Any
+from typing import Any, Final
 from weakref import WeakKeyDictionary
+
+from msgspec.structs import replace
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.discussion.attachments import proposal_title, signed_at
@@ -11,10 +13,18 @@ from node.views.messages.json_data import to_json_value
 from node.views.messages.operations import describe_operation
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballots import find_ballot_title
-from node.views.queries.members.own_nodes import list_own_nodes, map_node_removals
+from node.views.queries.members.own_nodes import (
+    list_own_nodes,
+    list_personal_nodes,
+    map_latest_rekeys,
+    map_node_removals,
+)
 from node.views.schemas.news import DeedAnswer, DeviceAnswer, OwnAnswer
 from protocol.council.council import Council
-from protocol.ids import format_did_key, format_operation_id
+from protocol.ids import format_did_key, format_node_key, format_operation_id
+from protocol.time_units import DAY_MS
+
+_FIRST_USE_MS: Final = 7 * DAY_MS
 
 
 def build_signed_operations(service: CouncilSource, council: Council, me: bytes, most: int = 20) -> OwnAnswer:
@@ -40,10 +50,32 @@ def build_signed_operations(service: CouncilSource, council: Council, me: bytes,
         for standing in standings
     ]
     devices.sort(key=lambda row: (row.until is not None, -row.since, row.device))
-    nodes = tuple(list_own_nodes(council, me, service.node))
+    old = {format_node_key(node): format_did_key(by) for node, by in map_old_nodes(service, council, me).items()}
+    nodes = tuple(replace(one, removed_by=old.get(one.peer)) for one in list_own_nodes(council, me, service.node))
     return OwnAnswer(
         membership=format_operation_id(me), devices=devices, nodes=nodes, node_removals=map_node_removals(council, me)
     )
+
+
+def map_old_nodes(service: CouncilSource, council: Council, me: bytes) -> dict[bytes, bytes]:
+    """Map each personal node that a member listed before she got new keys to the new device, which is to remove it.
+
+    Empty once that device has removed a node, or has been in use for a week: what is left then, she has chosen to keep.
+    """
+    rekey = map_latest_rekeys(council).get(me)
+    if rekey is None or not (nodes := list_personal_nodes(council, me, service.node, rekey.epoch)):
+        return {}
+    standing = council.standings.at(rekey.device, council.head.number)
+    if standing is None:
+        return {}
+    week_ago = service.clock() - _FIRST_USE_MS
+    for row in _list_signed_rows(council, standing.number):
+        envelope = service.find_envelope(council.id, council.dag.ids[row])
+        kind = None if envelope is None else envelope.operation.kind
+        # A new computer lists its own node before it has the log, which may arrive much later.
+        if kind == "node.revoke" or (kind != "node.enrol" and council.dag.time[row] < week_ago):
+            return {}
+    return dict.fromkeys(nodes, rekey.device)
 
 
 def find_first_signature(council: Council, me: bytes) -> int | None:

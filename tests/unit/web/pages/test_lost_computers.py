@@ -2,10 +2,12 @@
 
 import pytest
 
-from node.views.queries.members.own_nodes import list_own_nodes
+from node.views.queries.members.own_nodes import list_own_nodes, list_personal_nodes
+from node.views.queries.members.signed_operations import map_old_nodes
 from protocol.council.operations.members import revocation_message
 from protocol.ids import format_did_key
 from protocol.keys import REVOCATION_DOMAIN, sign
+from protocol.time_units import DAY_MS
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import Person, Teller, World
 from tests.support.federations.federations import decide
@@ -76,3 +78,58 @@ def test_the_hall_a_teller_and_a_shared_computer_are_not_removed_unasked():
     counting = World(ADA, tellers=(Teller("Ada"),)).council
     (node,) = list_own_nodes(counting, counting.id, BEN.node)
     assert (node.counts, node.personal) == (True, False)
+
+
+FRESH = Person("Ben", 1)
+
+
+def renew_keys(world: World, ben: bytes, *signers: Person) -> None:
+    decide(world, list(signers), {"kind": "rekey", "membership": ben, "replaces": BEN.key, **FRESH.enrolment(ben)})
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("is_thiefs_motion", [True, False])
+async def test_only_the_new_phone_is_told_to_remove_old_nodes_and_only_until_it_has(tmp_path, is_thiefs_motion):
+    world, ben = found()
+    list_node(world, BEN, CLEO)  # shared
+    list_node(world, BEN, ADA)  # a teller
+    renew_keys(world, ben, *[BEN] * is_thiefs_motion, ADA, CLEO)
+    list_node(world, FRESH, Person("New laptop"))
+    world.say(FRESH, "device.enrol", {"membership": ben} | _omit_person(FRESH.enrolment(ben, 1)))
+    world.epoch()
+    async with open_pages(tmp_path, world) as hall:
+        assert "data-old-nodes" in await hall.page(FRESH)
+        assert await hall.press(FRESH, "/old-nodes", {}) == (200, [BEN.node.hex()])
+        assert await hall.press(FRESH, "/old-nodes", {}, device=1) == (200, [])
+        assert await hall.press(ADA, "/old-nodes", {}) == (200, [])
+        world.say(FRESH, "node.revoke", {"node": BEN.node})  # No teller has recorded it yet.
+        await hall.hears()
+        assert await hall.press(FRESH, "/old-nodes", {}) == (200, [])
+        assert "data-old-nodes" not in await hall.page(FRESH)
+
+
+def _omit_person(proofs: dict) -> dict:
+    return {name: value for name, value in proofs.items() if name != "person"}
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize(("days_in_use", "is_removed"), [(0, True), (6, True), (8, False)])
+async def test_old_nodes_are_removed_however_late_the_phone_connects_but_not_after_a_week_of_use(
+    tmp_path, days_in_use, is_removed
+):
+    world, ben = found()
+    renew_keys(world, ben, ADA, CLEO)
+    list_node(world, FRESH, Person("New laptop"))
+    if days_in_use:
+        world.proposal(FRESH, "A bench", "Of larch.")
+    async with open_pages(tmp_path, world) as hall:
+        world.clock += (days_in_use or 90) * DAY_MS
+        assert bool(map_old_nodes(hall.node.service, world.council, ben)) == is_removed
+
+
+def test_new_keys_never_remove_the_node_that_is_in_use():
+    world, ben = found()
+    renew_keys(world, ben, ADA, CLEO)
+    epoch = world.council.head.number
+    assert list_personal_nodes(world.council, ben, ADA.node, epoch) == [BEN.node]
+    assert list_personal_nodes(world.council, ben, BEN.node, epoch) == []
