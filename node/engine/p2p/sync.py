@@ -342,6 +342,8 @@ class Syncer:
         return self._chance.sample(sorted(peers), min(count, len(peers)))
 
     def _note_clock(self, council: bytes, peer: bytes, offset_ms: int) -> None:
+        if not self._is_known(peer):
+            return  # A public council can have any number of readers, whose clocks prove nothing.
         self._observer.handle_clock_offset(peer, offset_ms)
         if peer_state := self._peers.get(peer):
             peer_state.clock_differs = abs(offset_ms) > MAX_OFFSET_MS
@@ -582,6 +584,8 @@ class Syncer:
 
         count_before: how many operations of the council this node had when the sync began.
         """
+        if not self._is_known(peer):
+            return  # The observer saves this for good, and a public council can have any number of readers.
         if report.complete and not report.received and len(self._service.councils.get(council, ())) == count_before > 0:
             self._observer.handle_equal(council, peer)
 

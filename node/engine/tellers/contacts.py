@@ -1,6 +1,7 @@
 """When a teller's node last synced each council with each peer. Times are in ms since 1970."""
 
 from collections.abc import Callable, Set
+from typing import Final
 
 from node.engine.councils.council_service import CouncilService
 from node.support.clock_limits import RECENT_MS
@@ -9,10 +10,12 @@ from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 
 _Times = dict[tuple[bytes, bytes], int]
 """(council, peer) -> a time."""
+_KEPT_MS: Final = max(RECENT_MS, ATTENDANCE_PERIOD, SYNC_CHECK_INTERVAL)
+"""The age from which a sync changes no answer."""
 
 
 class Contacts:
-    """The syncs since the node's start.
+    """The recent syncs since the node's start.
 
     request_sync: schedules a sync of a council with a peer, if that is connected.
     wake: called when a sync ends for which `has_synced` has asked.
@@ -36,13 +39,22 @@ class Contacts:
 
     def handle_answered(self, council: bytes, peer: bytes) -> None:
         """Record a sync that the peer started."""
-        self._contact_times[council, peer] = self._service.clock()
+        self._record(self._contact_times, (council, peer))
 
     def handle_synced(self, council: bytes, peer: bytes) -> None:
         """Record a sync that this node started, after which it has all that the peer has."""
-        self._contact_times[council, peer] = self._fetch_times[council, peer] = self._service.clock()
+        self._record(self._contact_times, (council, peer))
+        self._record(self._fetch_times, (council, peer))
         if self._request_times.pop((council, peer), None) is not None:
             self._wake()
+
+    def _record(self, times: _Times, key: tuple[bytes, bytes]) -> None:
+        """Note the present time, and delete old ones, since a public council can have any number of readers."""
+        now = self._service.clock()
+        times.pop(key, None)
+        times[key] = now
+        while times[oldest := next(iter(times))] < now - _KEPT_MS:
+            del times[oldest]
 
     def is_recent(self, council: bytes, peer: bytes) -> bool:
         """Return whether there was a sync with a peer within `RECENT_MS`."""

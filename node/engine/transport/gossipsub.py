@@ -8,7 +8,7 @@ import logging
 import math
 import time
 from collections import Counter
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterable
 from typing import TYPE_CHECKING, ClassVar
 
 import libp2p.pubsub.pubsub
@@ -19,9 +19,11 @@ from libp2p.custom_types import TProtocol
 from libp2p.exceptions import BaseLibp2pError, ValidationError
 from libp2p.peer.id import ID
 from libp2p.pubsub.gossipsub import PROTOCOL_ID_V11, GossipSub
+from libp2p.pubsub.mcache import MessageCache
 from libp2p.pubsub.pb import rpc_pb2
 from libp2p.pubsub.pubsub import Pubsub
 from libp2p.pubsub.rpc_queue import RpcQueue
+from libp2p.pubsub.utils import safe_bytes_from_hex
 from libp2p.pubsub.validators import PUBSUB_SIGNING_PREFIX
 from libp2p.utils.varint import read_varint_prefixed_bytes_limited
 
@@ -48,7 +50,12 @@ If it returns False, the message is neither delivered nor passed on.
 _MAX_RPC = 1024 * 1024  # bytes; several messages may arrive together
 _STREAMS = 4  # A peer normally has one stream, and a few while its connections change.
 _QUEUE = 1024  # messages queued for a slow peer
-_MAX_QUEUED_BYTES = 8 * 1024 * 1024
+_MAX_QUEUED_BYTES = 2 * 1024 * 1024
+_MAX_TOPIC = 128  # characters; a council's topic has 71
+_MAX_NUMBER = 8  # bytes of a message's number, which is part of its id
+_MAX_OVERHEAD = 1024  # bytes of a message beside its data
+_MAX_SEEN = 65_536  # ids of messages that are recognized as duplicates
+_MAX_RECENT_BYTES = 8 * 1024 * 1024  # of messages that peers can ask for
 _MAX_UNREAD = 4096  # messages queued for the local subscriber
 _VALIDATION_TIMEOUT = 10.0  # seconds
 _MAX_BACK_OFF = 3600  # seconds for which a peer can ask this node to stay out of a mesh
@@ -177,10 +184,11 @@ class _Pubsub(Pubsub):
     BROKEN: ClassVar = (BaseLibp2pError, DecodeError, ValueError, UnicodeError)
     """The exceptions that invalid data from a peer can cause. They end the peer's stream and nothing else."""
 
-    def __init__(self, host: IHost, router: GossipSub, deliver: Callable[[rpc_pb2.Message], Awaitable[bool]]) -> None:
+    def __init__(self, host: IHost, router: "_Router", deliver: Callable[[rpc_pb2.Message], Awaitable[bool]]) -> None:
         super().__init__(host, router, max_inbound_rpc_size=_MAX_RPC, seen_ttl=300)
         # libp2p starts at the time in seconds, so numbers could repeat after a restart and be dropped as duplicates.
         self.counter = time.time_ns()
+        self._router = router
         self._deliver = deliver
         self._messages_being_checked: set[bytes] = set()
         self._peers_being_added: set[ID] = set()
@@ -226,6 +234,7 @@ class _Pubsub(Pubsub):
             if not self._incoming_stream_counts[peer]:
                 del self._incoming_stream_counts[peer]
                 self._forget_all_subscriptions(peer)
+                self._router.forget_sender(peer)
 
     async def handle_dead_peer_queue(self) -> None:
         """Whenever a connection closes, drop the outgoing stream and message queue for its peer if that stream is dead.
@@ -258,11 +267,12 @@ class _Pubsub(Pubsub):
         Nothing is queued, so a fast sender has to wait, and cannot fill up the memory.
         """
         for message in rpc.publish:
-            if self._is_subscribed_to_msg(message):
+            if _has_usual_form(message) and self._is_subscribed_to_msg(message):
                 await self.push_msg(peer, message)
         if len(rpc.subscriptions) <= self.max_subscriptions_per_rpc:
             for subscription in rpc.subscriptions:
-                self.handle_subscription(peer, subscription)
+                if len(subscription.topicid) <= _MAX_TOPIC:  # libp2p limits only their number.
+                    self.handle_subscription(peer, subscription)
         if rpc.HasField("control"):
             await self.router.handle_rpc(rpc, peer)
 
@@ -307,8 +317,22 @@ class _Pubsub(Pubsub):
         finally:
             self._messages_being_checked.discard(message_id)
 
+    def _mark_msg_seen(self, msg: rpc_pb2.Message) -> None:
+        """Remember a message's id, and forget the oldest if there are too many. libp2p limits only their age."""
+        super()._mark_msg_seen(msg)
+        seen = self.seen_messages
+        with seen.lock:
+            if len(seen.cache) > _MAX_SEEN:
+                del seen.cache[next(iter(seen.cache))]
+
     def notify_subscriptions(self, publish_message: rpc_pb2.Message) -> None:
         """Do nothing, because `validate_msg` has already delivered the message."""
+
+
+def _has_usual_form(message: rpc_pb2.Message) -> bool:
+    """Return whether a message has one topic, and nothing long beside its data. libp2p would keep such fields."""
+    is_small = len(message.seqno) <= _MAX_NUMBER and message.ByteSize() <= len(message.data) + _MAX_OVERHEAD
+    return is_small and len(message.topicIDs) == 1
 
 
 class _Router(GossipSub):
@@ -324,8 +348,55 @@ class _Router(GossipSub):
             spam_protection_enabled=False,  # it allows ten messages a second from each forwarder
             adaptive_gossip_enabled=False,  # it slows down the heartbeat
             eclipse_protection_enabled=False,
-            max_pending_messages_per_peer=8,
+            max_pending_messages_per_peer=1,  # see `flush_pending_messages`
         )
+        self.scorer = None  # Scores exclude no one here, and would be kept for every topic that a peer names.
+        self.mcache = _RecentMessages(self.mcache.window_size, self.mcache.history_size)
+
+    def forget_sender(self, peer: ID) -> None:
+        """Delete what a peer's messages have left here, once its last stream has ended.
+
+        libp2p does so only for a peer that has accepted a stream from this node, and never for back-offs.
+        """
+        for back_offs in self.back_off.values():
+            back_offs.pop(peer, None)
+        if peer not in self.peer_protocol:
+            self.remove_peer(peer)
+
+    async def flush_pending_messages(self, peer_id: ID) -> None:
+        """Drop what was held for a peer that had not subscribed. `send_recent_messages` gives it the latest."""
+        self._pending_messages.pop(peer_id, None)
+
+    async def send_recent_messages(self, peer_id: ID, topic: str) -> None:
+        """Queue a topic's latest messages for a new subscriber.
+
+        libp2p writes them in a task for each subscription, so tasks pile up if the peer does not read.
+        """
+        self._queue_recent(peer_id, self.mcache.window(topic))
+
+    async def handle_iwant(self, iwant_msg: rpc_pb2.ControlIWant, sender_peer_id: ID) -> None:
+        """Queue the messages that a peer asks for. libp2p copies one as often as it is named, which takes gigabytes."""
+        if self._check_iwant_rate_limit(sender_peer_id):
+            self._queue_recent(sender_peer_id, filter(None, map(safe_bytes_from_hex, iwant_msg.messageIDs)))
+
+    def _queue_recent(self, peer: ID, ids: Iterable[bytes]) -> None:
+        """Queue each of these messages once, if it is still here, until the peer's queue is full."""
+        assert self.pubsub is not None
+        queue = self.pubsub.peer_queues.get(peer)
+        if queue is None:
+            return
+        for id in dict.fromkeys(ids):
+            message = self.mcache.get(id)
+            if message is not None and not queue.push(rpc_pb2.RPC(publish=[message])):
+                return
+
+    async def handle_idontwant(self, idontwant_msg: rpc_pb2.ControlIDontWant, sender_peer_id: ID) -> None:
+        """Ignore this message of GossipSub 1.2, whose ids libp2p would store at any length."""
+
+    async def handle_graft(self, graft_msg: rpc_pb2.ControlGraft, sender_peer_id: ID) -> None:
+        """Add a peer to a topic's mesh. Unknown topics are ignored, since libp2p would queue an answer for each."""
+        if graft_msg.topicID in self.mesh:
+            await super().handle_graft(graft_msg, sender_peer_id)
 
     async def _do_px(self, px_peers: list[rpc_pb2.PeerInfo]) -> None:
         """Ignore the peers that another peer suggests, so that it cannot make this node connect to them."""
@@ -355,7 +426,7 @@ class _Router(GossipSub):
             await super().handle_ihave(ihave_msg, sender_peer_id)
 
     def _periodic_security_cleanup(self) -> None:
-        """Free memory: delete libp2p's outdated rate limit data, and expired back-offs for topics that we have left.
+        """Free memory: delete libp2p's outdated rate limit data, and expired back-offs.
 
         Also clear its records of recent deliveries and connections. Only its adaptive mode needs them, which is off.
         """
@@ -363,11 +434,29 @@ class _Router(GossipSub):
         self.recent_message_deliveries.clear()
         self.recent_peer_connections.clear()
         self.recent_peer_disconnections.clear()
-        for topic in [name for name in self.back_off if name not in self.mesh]:
+        for topic in list(self.back_off):
             now = math.floor(time.time())
             self.back_off[topic] = {peer: until for peer, until in self.back_off[topic].items() if until > now}
             if not self.back_off[topic]:
                 del self.back_off[topic]
+
+
+class _RecentMessages(MessageCache):
+    """The messages of the last seconds, for peers that have missed them. Unlike libp2p's, it has a limit in bytes."""
+
+    def __init__(self, window_size: int, history_size: int) -> None:
+        super().__init__(window_size, history_size)
+        self._bytes = 0
+
+    def put(self, msg: rpc_pb2.Message) -> None:
+        data = msg.SerializeToString()
+        if self._bytes + len(data) <= _MAX_RECENT_BYTES:
+            self._bytes += len(data)
+            super().put(rpc_pb2.Message.FromString(data))  # The original keeps its whole RPC in memory.
+
+    def shift(self) -> None:
+        super().shift()
+        self._bytes = sum(message.ByteSize() for message in self.msgs.values())
 
 
 class _Queue(RpcQueue):

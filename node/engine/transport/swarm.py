@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING, Any
 from weakref import WeakSet
 
 import trio
-from libp2p.abc import INetStream
+from libp2p.abc import INetConn, INetStream
 from libp2p.crypto.ed25519 import create_new_key_pair as create_identity
 from libp2p.crypto.x25519 import create_new_key_pair
 from libp2p.custom_types import TProtocol
 from libp2p.exceptions import BaseLibp2pError
 from libp2p.host.basic_host import BasicHost
 from libp2p.host.ping import ID as PING
-from libp2p.host.ping import PingService
+from libp2p.host.ping import handle_ping
 from libp2p.network.config import ConnectionConfig
 from libp2p.network.connection.raw_connection import RawConnection
 from libp2p.network.swarm import Swarm
@@ -120,6 +120,10 @@ class _Swarm(Swarm):
     async def run(self) -> None:
         await self.manager.wait_finished()
 
+    async def notify_disconnected(self, conn: INetConn) -> None:
+        """Report the end of a connection. libp2p would also note the peer for ever, in order to dial it later."""
+        await self._notify("disconnected", conn)
+
     def _schedule_auto_connect(self) -> None:
         pass
 
@@ -162,7 +166,7 @@ class Libp2pNetwork:
         # Do not identify others, which would only fill an address book. `identify` answers their requests.
         self.swarm.notifees.clear()
         self.host.multiselect.handlers.clear()
-        self.host.set_stream_handler(PING, PingService(self.host).handle_ping)
+        self.host.set_stream_handler(PING, handle_ping)  # `PingService` never forgets a peer.
         self.peer: PeerKey = decode_peer_id(own_id)
 
     async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:

@@ -6,6 +6,7 @@ from pathlib import Path
 from node.engine.councils.council_service import CouncilService
 from node.engine.storage.store import Store
 from node.engine.tellers.contacts import Contacts
+from node.support.clock_limits import RECENT_MS
 from protocol.council.teller_tasks.attendance import SYNC_CHECK_INTERVAL
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 
@@ -32,3 +33,15 @@ def test_only_a_recent_fetch_counts_and_is_requested_at_intervals(tmp_path: Path
         assert calls == ["request", "wake", "request"]
         now += ATTENDANCE_PERIOD - SYNC_CHECK_INTERVAL
         assert not contacts.has_synced(COUNCIL, {MILL})
+
+
+def test_old_syncs_are_forgotten(tmp_path: Path) -> None:
+    now = 1_790_000_000_000
+    with closing(Store(tmp_path / "hall.db")) as store:
+        contacts = Contacts(CouncilService(store, lambda: now, HALL), lambda council, peer: None, lambda: None)
+        for reader in range(20):
+            now += RECENT_MS
+            contacts.handle_synced(COUNCIL, MILL)
+            contacts.handle_synced(COUNCIL, reader.to_bytes(32))
+        assert contacts.is_recent(COUNCIL, (18).to_bytes(32))
+        assert len(contacts._contact_times) == len(contacts._fetch_times) == 3
