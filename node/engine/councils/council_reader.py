@@ -2,6 +2,7 @@
 
 from bisect import bisect_right
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 from types import MappingProxyType
 
 from node.engine.councils import branch_choice, state_cache, verified_votes
@@ -214,6 +215,10 @@ class CouncilReader:
     def peers(self) -> list[SavedPeer]:
         """Return all other nodes that this node knows."""
         return self._store.load_peers()
+
+    def get_data_folder(self) -> Path:
+        """Return the folder that has the store, which is the node's home."""
+        return self._store.path.parent
 
     def disk_bytes(self) -> int:
         """Return the size of the store on disk, in bytes."""

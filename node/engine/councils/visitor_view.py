@@ -125,6 +125,7 @@ class VisitorView:
         self.get_arrival_times: Final = service.get_arrival_times
         self.get_author_free_bytes: Final = service.get_author_free_bytes
         self.get_council: Final = service.get_council
+        self.get_data_folder: Final = service.get_data_folder
         self.get_heads: Final = service.get_heads
         self.get_rows: Final = service.get_rows
         self.list_missing_attachments: Final = service.list_missing_attachments

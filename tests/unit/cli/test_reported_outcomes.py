@@ -9,8 +9,12 @@ from folkmoot import Person
 from node.cli.actions.motions import motions
 from node.cli.commands.subcommands import _ballot_cast
 from node.client import Client
+from node.client.enrolment import build_founding, build_teller, get_node_proofs, submit_founding
+from node.engine.home.keystore import Secrets
+from node.errors import Refused
 from node.views.schemas import Outcome
 from node.views.schemas.ballots import BallotAnswer
+from tests.support.councils.small_councils import small_charter
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.support.nodes.two_computers import WAIT, wait_until
 
@@ -164,3 +168,32 @@ def test_a_tellers_offer_founds_only_one_council(hall, laptop):
     assert done.code == 1
     assert "moot council nonce" in done.err
     assert "Barn" not in hall.moot("council", "list").out
+
+
+def test_a_tellers_offer_founds_nothing_on_another_computer(hall, laptop):
+    """The teller may be off, and only the computer that made the nonce knows whether it was used."""
+    nonce = laptop.moot("council", "nonce", "--json").json["nonce"]
+    offer = laptop.moot("node", "teller", nonce, "--json").json["offer"]
+    found = ("council", "found", "--people", "12", "--nonce", nonce, "--teller", offer, "--name", "Barn")
+    for options in ((), ("--no-node",)):
+        done = attempt(hall, "ana", *found, *options)
+        assert done.code == 1
+        assert "moot council nonce" in done.err
+    assert "Barn" not in hall.moot("council", "list").out
+
+
+def test_the_api_refuses_another_computers_nonce_but_takes_a_copy_of_its_council(hall, laptop):
+    client = Client(hall.config)
+    keys = Secrets(b"p" * 32, b"d" * 32)
+
+    def found(nonce, founder_node):
+        teller = build_teller(get_node_proofs(Client(laptop.config), nonce))
+        node = get_node_proofs(Client(founder_node.config), nonce)
+        body, contents = build_founding(keys, "Ana", small_charter(), nonce, [teller], node)
+        return submit_founding(client, keys, body, contents)
+
+    foreign = bytes.fromhex(laptop.moot("council", "nonce", "--json").json["nonce"])
+    with pytest.raises(Refused, match="moot council nonce"):
+        found(foreign, hall)
+    assert found(foreign, laptop)
+    assert found(b"a nonce that a program has made.", hall)
