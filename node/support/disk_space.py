@@ -2,6 +2,10 @@
 
 import shutil
 from pathlib import Path
+from typing import Final
+
+RESERVE_BYTES: Final = 500_000_000
+"""The last free space on a disk, which is kept for votes and the like."""
 
 
 def measure_disk_use(folder: Path) -> float:

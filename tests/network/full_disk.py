@@ -11,12 +11,31 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
+from node.cli.actions.signing import Signer
 from node.engine.serialization.log_export import check_log
 from node.engine.storage.store import Store
+from node.errors import Refused
 from tests.network.killed_nodes import signer_of, start_node, write_until_stopped
 from tests.network.read_only_disk import run_on_worn_disk
 from tests.support.nodes.homes import Home
 from tests.warm_moot import PreloadedMoot, start_preloaded_moot
+
+
+def fill_disk(ballast: Path) -> None:
+    """Extend a file until its disk is full."""
+    with contextlib.suppress(OSError), ballast.open("ab", buffering=0) as file:
+        while True:
+            file.write(bytes(512))
+
+
+def erase_until_stopped(signer: Signer, acknowledged: list[str]) -> str:
+    """Erase comments, which a member may do on a full disk, and add the new ids to theirs. Return the refusal."""
+    try:
+        for comment in list(acknowledged):
+            acknowledged.append(signer.sign("talk.erase", operation=comment, attachments=[0]))
+    except Refused as refused:
+        return refused.message
+    raise AssertionError("The node has not stopped.")
 
 
 def run_on_full_disk(mount_point: Path, moot: PreloadedMoot) -> dict[str, Any]:
@@ -33,8 +52,10 @@ def run_on_full_disk(mount_point: Path, moot: PreloadedMoot) -> dict[str, Any]:
     with start_node(home, moot) as node:
         home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")
         signer = signer_of(home, "ana")
-        ballast.write_bytes(bytes(2_400_000))
-        acknowledged, refusal = write_until_stopped(signer)
+        ballast.write_bytes(bytes(1_500_000))
+        acknowledged, share_refusal = write_until_stopped(signer)
+        fill_disk(ballast)
+        refusal = erase_until_stopped(signer, acknowledged)
         _, stderr = node.communicate()
         code = node.returncode
         doctor = home.moot("doctor").out
@@ -51,15 +72,14 @@ def run_on_full_disk(mount_point: Path, moot: PreloadedMoot) -> dict[str, Any]:
         checked = check_log(file)
     with closing(Store(home.config.database_path)):
         pass  # like a stopped node, which leaves no other files next to the database
-    with contextlib.suppress(OSError), ballast.open("ab", buffering=0) as file:
-        while True:
-            file.write(bytes(512))
+    fill_disk(ballast)
     read = home.moot("council", "show")
     stopped = home.moot("doctor").out
     backup = home.moot("backup", str(mount_point.with_name("home.backup")))
     return {
         "acknowledged": len(acknowledged),
         "onto_stick": onto_stick,
+        "share": share_refusal,
         "told": refusal,
         "code": code,
         "words": stderr,

@@ -92,14 +92,14 @@ def _write_comment(signer: Signer, text: str) -> str:
 
 
 def write_until_stopped(signer: Signer) -> tuple[list[str], str]:
-    """Write comments until the node stops; return the ids that it acknowledged, and the message of its refusal."""
+    """Write comments until the node stops or has no room; return the acknowledged ids, and the refusal's message."""
     ids: list[str] = []
     try:
         while True:
             ids.append(_write_comment(signer, f"word {len(ids)} " * 20))
     except Refused as refused:
         # A killed node seems to be starting if its port closes before its lock ends.
-        if refused.rule not in ("node-stopped", "no-node", "node-starting", "store"):
+        if refused.rule not in ("node-stopped", "no-node", "node-starting", "store", "host-disk"):
             raise
         return ids, refused.message
 

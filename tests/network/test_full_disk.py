@@ -36,6 +36,7 @@ def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
 
 def test_a_full_disk_stops_the_node_and_loses_nothing(seen: Any) -> None:
     seen = seen["full"]
+    assert "you have used your share" in seen["share"], "one member does not fill the disk"
     assert seen["told"].startswith("The node stops: "), "who spoke hears why"
     assert seen["told"].endswith("the disk is full; free some space, and start again.")
     assert seen["code"] == 1

@@ -4,6 +4,9 @@ Operations themselves are always kept, since nodes that keep different ones woul
 attachments, which nodes do not have to agree on. So a node accepts no more of them from a member who has reached the
 limit, and fetches them once there is room again. From then on, it also reads slowly from that member's nodes. Filling a
 disk then takes days instead of minutes, and the council can remove the member meanwhile.
+
+The charter's limit may be more than a disk has left. So in the disk's reserve, the limit is at most the free space, and
+`disk_shares` limits the operations of those beyond it too.
 """
 
 import math
@@ -11,6 +14,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
+from node.support.disk_space import RESERVE_BYTES
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.operations.assemblies import CastProxy
@@ -33,20 +37,38 @@ class StorageQuota:
 
     sizes: returns `(position in the council's log, bytes)` for each stored operation.
     total_size: returns the total size of the store.
+    measure_free: returns the free space on its disk, in bytes.
     """
 
     def __init__(
-        self, council: Council, sizes: Callable[[], Iterable[tuple[int, int]]], total_size: Callable[[], int]
+        self,
+        council: Council,
+        sizes: Callable[[], Iterable[tuple[int, int]]],
+        total_size: Callable[[], int],
+        measure_free: Callable[[], float] = lambda: math.inf,
     ) -> None:
         self._council = council
         self._sizes = sizes
         self._total_size = total_size
+        self._measure_free = measure_free
         self._used_bytes: Counter[bytes] = Counter()
         self._first_new_row: int | None = None  # Rows from this one on were counted on arrival.
         self._is_complete = False  # Whether the older rows have been counted too.
         self._new_bytes: Counter[bytes] = Counter()
         self._delayed_until: dict[bytes, float] = {}
         """Owner over the limit -> when all of their data would have arrived at the reduced speed."""
+
+    def measure_limit(self) -> int:
+        """Return how many bytes each author may have on this disk."""
+        limit = self._council.charter.limits.storage
+        free = self._measure_free()
+        return int(min(limit, free)) if free < RESERVE_BYTES else limit
+
+    def is_straining_disk(self, author: bytes) -> bool:
+        """Return whether the disk is in its reserve, and the owner of the key `author` is beyond the limit."""
+        if self._measure_free() >= RESERVE_BYTES or self.get_guaranteed_bytes() > 0:
+            return False
+        return self.get_author_free_bytes(author) < 0
 
     def get_free_bytes(self, row: int) -> int:
         """Return how many more bytes the author of an operation may attach. Negative if they exceed the limit.
@@ -111,11 +133,7 @@ class StorageQuota:
 
         If the result is 0 or less, the caller has to check each author's quota separately.
         """
-        return (
-            0
-            if self._is_complete
-            else self._council.charter.limits.storage - self._total_size() - self._used_bytes.total()
-        )
+        return 0 if self._is_complete else self.measure_limit() - self._total_size() - self._used_bytes.total()
 
     def begin(self, row: int) -> None:
         """Record that new operations start at position `row` in the council's log. Only the first call has an effect.
@@ -126,18 +144,22 @@ class StorageQuota:
             self._first_new_row = row
 
     def get_author_free_bytes(self, author: bytes) -> float:
-        """Return how many more bytes the owner of the key `author` may attach.
+        """Return how many more bytes the owner of the key `author` may attach. Infinity if it has none."""
+        owner = self.find_owner(author)
+        return math.inf if owner is None else self._get_owner_free_bytes(owner)
 
-        Programs and revoked keys share their member's quota. Returns infinity for other keys that are not those of
-        a device or a teller.
+    def find_owner(self, author: bytes) -> bytes | None:
+        """Return whose quota the key `author` uses.
+
+        Programs and revoked keys share their member's. None for other keys that are not those of a device or a teller.
         """
         if (program := self._council.head.programs.get(author)) is not None:
-            return self._get_owner_free_bytes(program.membership)
+            return program.membership
         standing = self._council.standings.at(author, self._council.head.number)
         if standing is None:  # A revoked key can still sign on an earlier epoch.
             former = (one for one in reversed(self._council.standings.all) if one.key == author and one.membership)
             standing = next(former, None)
-        return math.inf if standing is None else self._get_owner_free_bytes(standing.membership or standing.key)
+        return None if standing is None else standing.membership or standing.key
 
     def add(self, row: int, size: int) -> None:
         """Add `size` bytes to the disk usage of an operation's author.
@@ -212,7 +234,7 @@ class StorageQuota:
             first_new = math.inf if self._first_new_row is None else self._first_new_row
             self._count(((row, size) for row, size in self._sizes() if row < first_new), self._used_bytes)
             self._is_complete = True
-        return self._council.charter.limits.storage - self._used_bytes[owner]
+        return self.measure_limit() - self._used_bytes[owner]
 
     def _list_nodes(self, owner: bytes) -> set[bytes]:
         head = self._council.head

@@ -89,7 +89,7 @@ class StoredCouncil:
         self.council = council
         self.number = number
         self._store = store
-        self.quota = StorageQuota(council, self._list_sizes, store.size)
+        self.quota = StorageQuota(council, self._list_sizes, store.size, store.measure_free)
         self.rows = array("q")
         """The row of each operation in the store, in the order in which the council numbers its operations."""
 

@@ -22,6 +22,7 @@ from typing import Final
 
 from node.engine.councils.branch_evidence import BranchEvidence
 from node.engine.councils.decoding import IncomingOperation
+from node.engine.councils.disk_shares import SHARE_USED, DiskShares
 from node.engine.councils.event_feed import AttachmentsArrived, FeedEvent
 from node.engine.councils.operation_observers import StoredOperation
 from node.engine.councils.stored_council import StoredCouncil
@@ -99,6 +100,7 @@ class OperationValidator:
     councils: the councils on this node.
     add_council: adds a council to them, given its number in the store.
     is_expected: returns whether a peer may send this operation, which founds a council.
+    shares: limits what authors beyond their quota add to a disk that is nearly full.
     """
 
     def __init__(
@@ -107,11 +109,13 @@ class OperationValidator:
         councils: Mapping[bytes, StoredCouncil],
         add_council: Callable[[Council, int], StoredCouncil],
         is_expected: Callable[[Operation], bool],
+        shares: DiskShares,
     ) -> None:
         self._store = store
         self._stored = councils
         self._add_council = add_council
         self._is_expected = is_expected
+        self._shares = shares
         self._evidence: dict[bytes, BranchEvidence] = {}
         self.waiting = WaitingQueue()
         """Operations that build on missing ones."""
@@ -224,7 +228,8 @@ class OperationValidator:
             if source is None:
                 return Rejected(operation.id, refusal)
             sender = source  # Operations from peers are kept, without the attachments that have no room.
-        outcome = self._insert(stored, envelope, data, sender, change)
+        insert = self._insert if source == BUNDLE_SOURCE else self._insert_within_share
+        outcome = insert(stored, envelope, data, sender, change)
         if isinstance(outcome, Accepted) and self.waiting:
             self._insert_waiting(operation.id, change)
         return outcome
@@ -242,6 +247,9 @@ class OperationValidator:
         if stored is None:
             return _check_founding(envelope)
         refusal = _find_local_refusal(stored, envelope)
+        owner = self._shares.find_limited_owner(stored, operation.author, None)
+        if owner is not None and self._shares.find_share(stored.council, owner, operation) is None:
+            refusal = SHARE_USED
         prediction = stored.council.foresee(envelope)
         match prediction:
             case operation_outcomes.KnownOperation():
@@ -267,9 +275,25 @@ class OperationValidator:
             if change.time_limit is not None and self._find_work(envelope) is not None:
                 change.deferred.append((envelope, data, source or None))
                 continue
-            outcome = self._insert(stored, envelope, data, source or None, change)
+            outcome = self._insert_within_share(stored, envelope, data, source or None, change)
             if isinstance(outcome, Accepted):
                 ready.extend(self.waiting.arrived(outcome.id))
+
+    def _insert_within_share(
+        self, stored: StoredCouncil, envelope: Envelope, data: bytes, source: bytes | None, change: UnsavedChange
+    ) -> Outcome:
+        """Do what `_insert` does, unless the author has used up her share of a disk that is nearly full."""
+        operation = envelope.operation
+        owner = self._shares.find_limited_owner(stored, operation.author, source)
+        if owner is None:
+            return self._insert(stored, envelope, data, source, change)
+        share = self._shares.find_share(stored.council, owner, operation)
+        if share is None:
+            return Rejected(operation.id, SHARE_USED)
+        outcome = self._insert(stored, envelope, data, source, change)
+        if isinstance(outcome, Accepted):  # Anyone could repeat one of her operations that is not stored.
+            self._shares.use_share(share, len(data))
+        return outcome
 
     def _insert(
         self, stored: StoredCouncil, envelope: Envelope, data: bytes, source: bytes | None, change: UnsavedChange
@@ -414,11 +438,12 @@ def _list_simple_operations(
     attached_bytes = 0
     guaranteed_bytes = stored.quota.get_guaranteed_bytes()
     get_free_bytes = cache(stored.quota.get_author_free_bytes)  # The quota is not updated until this run ends.
+    is_straining_disk = cache(stored.quota.is_straining_disk)
     for envelope, data, is_signed in islice(operations, start, None):
         if not is_signed or not isinstance(envelope, Envelope):
             return
         operation = envelope.operation
-        if operation.council != council:
+        if operation.council != council or is_straining_disk(operation.author):
             return
         if source is None and operation.contents:
             # Count all attachments in this run as if they had one author. If that exceeds the quota, end the run,
@@ -434,7 +459,8 @@ def _list_simple_operations(
 def _find_local_refusal(stored: StoredCouncil, envelope: Envelope) -> Refusal | None:
     """Return why a local user may not submit an operation that a peer could send, or None."""
     if stored.quota.is_exceeded_by(envelope):
-        return _build_quota_refusal(stored.council)
+        is_disk_limit = stored.quota.measure_limit() < stored.council.charter.limits.storage
+        return SHARE_USED if is_disk_limit else _build_quota_refusal(stored.council)
     return _UNSEALED_VOTE if _is_unsealed_vote(stored.council, envelope.operation) else None
 
 

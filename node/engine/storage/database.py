@@ -3,6 +3,7 @@
 Only this module and `node.engine.storage.salvage`, which reads damaged files, import sqlite3.
 """
 
+import math
 import os
 import shutil
 import sqlite3
@@ -317,6 +318,13 @@ class Database:
             "select (select count(*) from councils), (select count(*) from operations)"
         )
         return as_int(councils), as_int(operations)
+
+    def measure_free(self) -> float:
+        """Return the free space on the database's disk, in bytes. Infinity if its folder was moved or deleted."""
+        try:
+            return shutil.disk_usage(self.path.parent).free
+        except FileNotFoundError:
+            return math.inf
 
     def size(self) -> int:
         """Return the size on disk in bytes, including the write-ahead log."""
