@@ -64,9 +64,13 @@ class StorageQuota:
         free = self._measure_free()
         return int(min(limit, free)) if free < RESERVE_BYTES else limit
 
+    def is_in_reserve(self) -> bool:
+        """Return whether only the disk's reserve is still free."""
+        return self._measure_free() < RESERVE_BYTES
+
     def is_straining_disk(self, author: bytes) -> bool:
         """Return whether the disk is in its reserve, and the owner of the key `author` is beyond the limit."""
-        if self._measure_free() >= RESERVE_BYTES or self.get_guaranteed_bytes() > 0:
+        if not self.is_in_reserve() or self.get_guaranteed_bytes() > 0:
             return False
         return self.get_author_free_bytes(author) < 0
 

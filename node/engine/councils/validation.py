@@ -438,13 +438,18 @@ def _list_simple_operations(
     attached_bytes = 0
     guaranteed_bytes = stored.quota.get_guaranteed_bytes()
     get_free_bytes = cache(stored.quota.get_author_free_bytes)  # The quota is not updated until this run ends.
-    is_straining_disk = cache(stored.quota.is_straining_disk)
+    is_in_reserve = stored.quota.is_in_reserve()
+    run_bytes = 0
     for envelope, data, is_signed in islice(operations, start, None):
         if not is_signed or not isinstance(envelope, Envelope):
             return
         operation = envelope.operation
-        if operation.council != council or is_straining_disk(operation.author):
+        if operation.council != council:
             return
+        if is_in_reserve:
+            run_bytes += len(data)
+            if run_bytes > guaranteed_bytes and run_bytes > get_free_bytes(operation.author):
+                return  # It may have to fit into the author's share of the disk.
         if source is None and operation.contents:
             # Count all attachments in this run as if they had one author. If that exceeds the quota, end the run,
             # so that the operation is checked against up-to-date figures.

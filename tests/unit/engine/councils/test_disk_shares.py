@@ -11,6 +11,7 @@ from tests.support.councils.small_councils import attachment, wire
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.phone_requests import ADA, BEN, CYD, found_council
 
+from .test_storage_quota import start_service
 from .test_votes_beyond_quota import prepare_vote, start_full_node
 
 pytestmark = pytest.mark.trio
@@ -84,6 +85,15 @@ async def test_batches_and_waiting_operations_are_limited_too(tmp_path, monkeypa
     for batch in (chain[::-1], chain):
         await service.submit(batch, BEN.node)
         assert count < len(service.councils[world.council.id]) < count + 60
+
+
+async def test_one_batch_does_not_go_far_beyond_the_limit(tmp_path, monkeypatch):
+    world = found_council()
+    service = start_service(tmp_path / "store.db")
+    await service.submit([wire(one) for one in world.said])
+    leave_free(monkeypatch, service, 100_000)
+    outcomes = await service.submit([draft_filler(world, BEN.device_seed(), number) for number in range(20)], BEN.node)
+    assert 5 < sum(isinstance(one, Accepted) for one in outcomes) < 12
 
 
 async def test_the_limit_ends_with_the_day_or_with_more_room(tmp_path, monkeypatch):
