@@ -60,7 +60,8 @@ def has_incoming_home(config: Config) -> bool:
 def install_incoming_home(config: Config) -> None:
     """Replace the files in the node's data folder with the prepared ones, such as a backup, if there are any.
 
-    The old files are kept in a subfolder `before-*`. The node must not be running.
+    The old files are kept in a subfolder `before-*`. The secret for passes stays, so that open pages keep working. The
+    node must not be running.
     """
     home = config.home
     arrived = home / _COMPLETE_FOLDER
@@ -69,7 +70,8 @@ def install_incoming_home(config: Config) -> None:
     if arrived.exists():
         private_files.create_folder(aside)
         for path in sorted(home.iterdir()):
-            if path.name not in _TEMPORARY_NAMES and not path.match(_OLD_HOME_PATTERN):
+            stays = path.name in _TEMPORARY_NAMES or path == config.pass_secret_path
+            if not stays and not path.match(_OLD_HOME_PATTERN):
                 path.rename(aside / path.name)
         private_files.sync_folder(aside)
         arrived.rename(entering)

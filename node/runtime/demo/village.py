@@ -82,7 +82,7 @@ def _reserve_ports() -> Iterator[int]:
     """Yield the ports of `_DEMO_PORTS`, in blocks of a hundred that each belong to one process.
 
     A process marks its block by binding the block's first port for datagrams until it ends. Once there are as many
-    processes as blocks, they share them.
+    processes as blocks, they share them. Every other port is left out, since pages also use the port after theirs.
     """
     while True:
         for first_port in _DEMO_PORTS[::_PORT_BLOCK_SIZE]:
@@ -93,8 +93,8 @@ def _reserve_ports() -> Iterator[int]:
                 marker.close()
             else:
                 marker.detach()  # The socket stays open until the process ends.
-                yield from range(first_port, first_port + _PORT_BLOCK_SIZE)
-        yield from _DEMO_PORTS
+                yield from range(first_port, first_port + _PORT_BLOCK_SIZE, 2)
+        yield from _DEMO_PORTS[::2]
 
 
 @dataclass(slots=True)

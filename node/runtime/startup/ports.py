@@ -130,36 +130,10 @@ def _open_on_free_port() -> list[socket.socket]:
 
 
 def _open_on_localhost(port: int) -> list[socket.socket]:
-    """Open sockets on the same port at every address that `localhost` has.
-
-    Raise `Refused` if another program has the port at one of these addresses, since browsers could reach that program
-    instead.
+    """Return the sockets that systemd holds for `port`, or else open them. Raise `Refused` if the port is taken.
 
     port: 0 for any free one.
     """
-    from node.api.server import LOCAL_HOSTS
-    from node.api.server import open_listener as listen
+    from node.api.server import open_local_listeners
 
-    if port and (sockets := list_inherited_sockets(port)):
-        return sockets
-    while True:
-        opened = [listen(port, "hall_port")]
-        try:
-            for host in filter(_has_address, LOCAL_HOSTS[1:]):
-                opened.append(listen(opened[0].getsockname()[1], "hall_port", host))
-        except Refused:
-            opened.pop().close()
-            if port:
-                raise
-        else:
-            return opened
-
-
-def _has_address(host: str) -> bool:
-    """Return whether this computer has the IPv6 address `host`. Some computers have none at all."""
-    try:
-        with socket.socket(socket.AF_INET6, socket.SOCK_STREAM) as probe:
-            probe.bind((host, 0))
-    except OSError:
-        return False
-    return True
+    return (list_inherited_sockets(port) if port else []) or open_local_listeners(port)

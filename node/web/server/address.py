@@ -31,6 +31,11 @@ class HallAddress:
         """The address without a path, as browsers send it in the header `Origin`."""
         return f"{'https' if self.secure else 'http'}://{self.host}"
 
+    @property
+    def port(self) -> int:
+        """The TCP port to which browsers connect."""
+        return int(self.host.partition(":")[2] or (443 if self.secure else 80))
+
     @classmethod
     def from_config(cls, config: Config, local_address: "HallAddress", listener: socket.socket | None) -> "HallAddress":
         """Return the address at which phones find the pages.

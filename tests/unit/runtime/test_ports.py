@@ -86,7 +86,7 @@ def test_local_pages_move_when_the_hall_takes_their_port(tmp_path: Path) -> None
 
 def test_a_computer_without_ipv6_has_pages(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     port = assign_port(tmp_path)
-    monkeypatch.setattr("node.runtime.startup.ports._has_address", lambda host: False)
+    monkeypatch.setattr("node.api.server._has_address", lambda host: False)
     with closing(Store(tmp_path / "folkmoot.db")) as store:
         assert list_local_addresses(Ports(Settings(), store), used=True) == [("127.0.0.1", port)]
 

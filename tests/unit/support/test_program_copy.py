@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 from urllib.error import HTTPError
+from urllib.parse import urlsplit
 from urllib.request import ProxyHandler, Request, build_opener
 
 import pytest
@@ -17,6 +18,7 @@ from node.testing import hall_at
 from node.views.schemas import NodeAnswer
 from node.web.static_files import get_static_path
 from tests.support.files.source_files import ROOT, find_files, relative_path
+from tests.support.pages.local_browser import Browser
 
 REPLACED = """
 import compileall, os, pkgutil, shutil, trio
@@ -125,7 +127,8 @@ def test_a_node_serves_its_first_pages_after_its_program_has_moved(
 
         program.mkdir()
         (program / "cli.py").write_text("raise ImportError('half installed')")
-        headers = {"origin": hall.pages, "content-type": "application/json"}
+        cookie = Browser(urlsplit(hall.pages).port).fetch_pass()
+        headers = {"origin": hall.pages, "content-type": "application/json", "cookie": cookie}
         for action in ("look", "backup"):
             with pytest.raises(HTTPError) as refused:
                 build_opener(ProxyHandler({})).open(Request(f"{hall.pages}/keeper/{action}", b"{}", headers))

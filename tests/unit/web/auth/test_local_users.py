@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from node.web.auth import local_users
-from node.web.auth.local_users import find_request_user, is_administrator, is_person, save_administrator
+from node.web.auth.local_users import find_sender, is_administrator, is_person, save_administrator
 
 STRANGER = 54_321
 """The id of a Unix user that no one else on this computer has."""
@@ -33,21 +33,21 @@ def line(request: pytest.FixtureRequest) -> Iterator[tuple[socket.socket, dict[s
 
 
 def test_a_local_connection_belongs_to_the_user_who_opened_it(line: tuple[socket.socket, dict[str, Any]]) -> None:
-    assert find_request_user(line[1]) == os.geteuid()
+    assert find_sender(line[1]) == os.geteuid()
 
 
 @pytest.mark.skipif(bool(os.geteuid()), reason="only root gives a connection to another user")
 def test_another_account_is_distinguished(line: tuple[socket.socket, dict[str, Any]]) -> None:
     browser, scope = line
     os.fchown(browser.fileno(), STRANGER, -1)
-    assert find_request_user(scope) == STRANGER
+    assert find_sender(scope) == STRANGER
 
 
 def test_a_closed_connection_belongs_to_no_user(line: tuple[socket.socket, dict[str, Any]]) -> None:
     browser, scope = line
     browser.sendall(b"GET / HTTP/1.1\r\n\r\n")
     browser.close()
-    assert find_request_user(scope) is None
+    assert find_sender(scope) is None
 
 
 @pytest.mark.parametrize(
@@ -55,12 +55,12 @@ def test_a_closed_connection_belongs_to_no_user(line: tuple[socket.socket, dict[
 )
 def test_a_forwarded_request_belongs_to_no_user(line: tuple[socket.socket, dict[str, Any]], name: str) -> None:
     scope = line[1]
-    assert find_request_user({**scope, "headers": [(name.encode(), b"")]}) is None
+    assert find_sender({**scope, "headers": [(name.encode(), b"")]}) is None
 
 
 def test_a_request_from_outside_the_computer_belongs_to_no_user() -> None:
-    assert find_request_user({"client": None, "server": None, "headers": []}) is None
-    assert find_request_user({"client": ("192.0.2.1", 5), "server": ("192.0.2.2", 4749), "headers": []}) is None
+    assert find_sender({"client": None, "server": None, "headers": []}) is None
+    assert find_sender({"client": ("192.0.2.1", 5), "server": ("192.0.2.2", 4749), "headers": []}) is None
 
 
 def make_account(number: int, shell: str = "/bin/bash") -> pwd.struct_passwd:
