@@ -249,11 +249,10 @@ def _list_erasures(council: Council) -> list[_Erasure]:
     """Return the attachments that their authors have erased, in the order in which this node learned of it.
 
     Phones read the council's own erasures from its epochs. The words of passes that have ended are included, and
-    so are the edits of erased comments.
+    so are the edits of erased comments and the names of erased files.
     """
     requests = council.talk.erasures
-    edit_count = council.beside.edited.total()
-    key = (council.head.digest, sum(map(len, requests.values())), len(council.passes.said), edit_count)
+    key = (council.head.digest, sum(map(len, requests.values())), len(council.passes.said), len(council.beside.said))
     cached = _erasures.get(council)
     if cached is None or cached[0] != key:
         found = list[_Erasure]()
@@ -262,7 +261,7 @@ def _list_erasures(council: Council) -> list[_Erasure]:
             for by, indexes in by_erasure.items():
                 found += [(id, index, by) for index in indexes if index in erased]
         found += [(id, index, id) for id in council.passes.said for index in sorted(council.passes.erased(id))]
-        for edit in council.fold.edit_erasures.list_all():
+        for edit in council.fold.list_derived_erasures():
             unreported = edit.indices - council.talk.erased(edit.operation)
             found += [(edit.operation, index, edit.operation) for index in unreported]
         cached = _erasures[council] = (key, sorted(found, key=lambda erasure: council.dag.rows[erasure[2]]))

@@ -13,6 +13,8 @@ _FIRST_BOXES: Final = frozenset({b"ftyp", b"moov", b"mdat", b"wide", b"free", b"
 """The types of box with which a video can begin."""
 _TEXT_BOXES: Final = frozenset({b"udta", b"meta", b"uuid"})
 """Boxes with text about a video or one of its tracks, such as the place, the author and the device."""
+_DATA_TRACKS: Final = frozenset({b"meta", b"text", b"sbtl", b"subt"})
+"""The types of track with sensor data or subtitles, in which drones and dashcams record their position."""
 _ZERO: Final = b"\0"
 
 
@@ -75,10 +77,10 @@ def _clear_text(video: bytearray, box: _Box) -> None:
 
 
 def _clear_sensor_track(video: bytearray, track: _Box) -> None:
-    """Blank out a track of an MP4 video if it contains sensor data, since some cameras record GPS positions there."""
+    """Blank out a track of an MP4 video if it contains sensor data or subtitles."""
     media = _find_box(video, track, b"mdia")
     handler = media and _find_box(video, media, b"hdlr")
-    if media is None or handler is None or video[handler.inside + 8 : handler.inside + 12] != b"meta":
+    if media is None or handler is None or bytes(video[handler.inside + 8 : handler.inside + 12]) not in _DATA_TRACKS:
         return
     media_info = _find_box(video, media, b"minf")
     table = media_info and _find_box(video, media_info, b"stbl")

@@ -61,8 +61,9 @@ def make_video(handler: bytes = b"meta") -> bytes:
     )
 
 
-def test_the_location_is_blanked_and_the_frames_keep_their_offsets() -> None:
-    data = make_video()
+@pytest.mark.parametrize("handler", [b"meta", b"text", b"sbtl", b"subt"])
+def test_the_location_is_blanked_and_the_frames_keep_their_offsets(handler: bytes) -> None:
+    data = make_video(handler)
     stripped = strip_location(data)
     assert data.count(PLACE) == 4
     assert (PLACE[:4] in stripped, len(stripped)) == (False, len(data))
@@ -85,7 +86,7 @@ def test_the_browser_script_strips_videos_like_the_command(tmp_path: Path) -> No
     if node is None:
         pytest.skip("Node is not installed")
     wide = make_video().replace(b"stco", b"stcx")
-    films = [make_video(), make_video(b"soun"), wide, make_video()[:-30]]
+    films = [make_video(), make_video(b"soun"), wide, *map(make_video, (b"text", b"sbtl", b"subt")), make_video()[:-30]]
     program = f"""
         import {{ isFilm, withoutPlace }} from "./films.mjs";
         for (const film of {json.dumps([list(one) for one in films])}) {{
@@ -95,4 +96,4 @@ def test_the_browser_script_strips_videos_like_the_command(tmp_path: Path) -> No
     (tmp_path / "films.mjs").write_text((STATIC / "talk" / "video_metadata.js").read_text())
     (tmp_path / "tried.mjs").write_text(program)
     done = subprocess.run([node, tmp_path / "tried.mjs"], capture_output=True, text=True, check=True)
-    assert done.stdout.split("\n") == [*(f"true {strip_location(one).hex()}" for one in films[:3]), "film", ""]
+    assert done.stdout.split("\n") == [*(f"true {strip_location(one).hex()}" for one in films[:-1]), "film", ""]

@@ -54,10 +54,11 @@ function* samples(video, table) {
   }
 }
 
-// Some cameras record the location in a separate metadata track, beside video and audio.
+// Some cameras record the location in a separate track, as sensor data or as subtitles.
+const DATA_TRACK_TYPES = ["meta", "text", "sbtl", "subt"];
 function clearMetadataTrack(video, track) {
   const media = find(video, track, "mdia"), handler = find(video, media, "hdlr");
-  if (!handler || kindAt(video, handler.inside + 8) !== "meta") return;
+  if (!handler || !DATA_TRACK_TYPES.includes(kindAt(video, handler.inside + 8))) return;
   const table = find(video, find(video, media, "minf"), "stbl");
   for (const [at, size] of table ? [...samples(video, table)] : []) video.fill(0, at, at + size);
   clear(video, track);

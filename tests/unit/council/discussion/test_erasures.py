@@ -1,3 +1,5 @@
+import pytest
+
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.operation_outcomes import AttachmentsErased, InsertedOperation
 from tests.attacks.councils import found_with_members
@@ -132,3 +134,27 @@ def test_the_title_of_an_adopted_text_cannot_be_erased() -> None:
         "another title stands in its place"
     )
     assert world.council.talk.proposals[proposal].titled(NOTHING) is None
+
+
+@pytest.mark.parametrize("kind", ["proposal.open", "ballot.open", "comment.write", "talk.open"])
+def test_names_are_erased_with_a_file_even_if_they_arrive_later(kind: str) -> None:
+    world, (ada, ben) = found_with_members("Ben")
+    first = world.proposal(ada)
+    terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}}
+    bodies = {
+        "proposal.open": {"title": 0, "text": 1, "files": [2]},
+        "ballot.open": {"title": 0, "text": 1, "deadline": world.clock + 86_400_000, **terms},
+        "comment.write": {"on": first, "text": 1},
+        "talk.open": {"title": 0, "text": 1, "files": [2]},
+    }
+    on = world.say(ben, kind, bodies[kind], (first,), texts=("Roof", "Mend it.", "a file"))
+    body = {"on": on, "names": 0}
+    names = world.say(ben, "talk.names", body, (on,), texts=("diagnosis.pdf",))
+    for index in (1, 2):
+        assert not world.council.erased(names)
+        world.assent(ben, world.move(ada, {"kind": "erase", "operation": on, "attachment": index}, (on,)))
+        world.epoch()
+    assert world.council.erased(names) == {0}
+    late = world.draft(ben.device_seed(), "talk.names", body, (on,), contents=(attachment("again.pdf"),))
+    assert erasure_events(world.insert(late)) == [AttachmentsErased(late.operation.id, frozenset({0}))]
+    assert {event.operation for event in world.council.fold.list_derived_erasures()} == {names, late.operation.id}

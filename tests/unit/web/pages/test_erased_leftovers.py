@@ -103,3 +103,17 @@ async def test_derived_erasures_delete_nothing_that_is_still_shown(tmp_path):
         await scene.decide(group, {"kind": "adopt", "proposal": text, "version": text}, ADA, BEN, needs=(text,))
         await erase(text, 0, 1, 2)
         assert (is_here(text, 2), is_here(names)) == (True, True), "an author cannot erase what was adopted"
+
+
+@pytest.mark.parametrize("by", ["author", "council"])
+async def test_the_name_of_a_proposals_file_is_deleted_with_it(tmp_path, by):
+    async with open_street(tmp_path) as scene:
+        group = await scene.start_group("Mediation", ADA, BEN, CYD)
+        on = await scene.say(BEN, group, "proposal.open", {"title": 0, "text": 1, "files": [2]}, "Roof", "Mend.", "bid")
+        await scene.say(BEN, group, "talk.names", {"on": on, "names": 0}, "Quince Road.pdf", needs=(on,))
+        assert await list_leftovers(scene, group, "Quince Road")
+        if by == "author":
+            await scene.say(BEN, group, "talk.erase", {"operation": on, "attachments": [2]}, needs=(on,))
+        else:
+            await scene.decide(group, {"kind": "erase", "operation": on, "attachment": 2}, ADA, CYD, needs=(on,))
+        assert not await list_leftovers(scene, group, "Quince Road")
