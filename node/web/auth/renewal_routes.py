@@ -6,7 +6,6 @@ import msgspec
 from litestar import Response, post
 from litestar.params import JSONBody
 
-from node.views.queries.members.signed_operations import map_old_nodes
 from node.web.auth.key_renewals import KeyRenewal
 from node.web.auth.request_bodies import AdmissionStatus, CreatedCode, parse_hex
 from node.web.cookies import BrowserRequest
@@ -44,13 +43,6 @@ def create_renewal_code(visit: VisitDependency, data: JSONBody[MemberReference])
     if member is None or member.seat is not None:
         raise AccessDenied
     return CreatedCode(visit.hall.invitation_codes.add_key_renewal(visit.council.id, membership, visit.me))
-
-
-@post("/c/{council:str}/old-nodes", status_code=200, sync_to_thread=False)
-def list_nodes_to_remove(visit: VisitDependency) -> list[str]:
-    """List the keys (hex) of the nodes that this phone is to remove, because its owner's keys are new."""
-    old = map_old_nodes(visit.service, visit.council, visit.me)
-    return [node.hex() for node, device in old.items() if device == visit.device]
 
 
 @post("/keys", status_code=200)

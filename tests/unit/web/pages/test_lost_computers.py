@@ -81,6 +81,7 @@ def test_the_hall_a_teller_and_a_shared_computer_are_not_removed_unasked():
 
 
 FRESH = Person("Ben", 1)
+NOTHING = {"nodes": [], "devices": []}
 
 
 def renew_keys(world: World, ben: bytes, *signers: Person) -> None:
@@ -98,14 +99,14 @@ async def test_only_the_new_phone_is_told_to_remove_old_nodes_and_only_until_it_
     world.say(FRESH, "device.enrol", {"membership": ben} | _omit_person(FRESH.enrolment(ben, 1)))
     world.epoch()
     async with open_pages(tmp_path, world) as hall:
-        assert "data-old-nodes" in await hall.page(FRESH)
-        assert await hall.press(FRESH, "/old-nodes", {}) == (200, [BEN.node.hex()])
-        assert await hall.press(FRESH, "/old-nodes", {}, device=1) == (200, [])
-        assert await hall.press(ADA, "/old-nodes", {}) == (200, [])
+        assert "data-removals" in await hall.page(FRESH)
+        assert await hall.press(FRESH, "/removals", {}) == (200, {"nodes": [BEN.node.hex()], "devices": []})
+        assert await hall.press(FRESH, "/removals", {}, device=1) == (200, NOTHING)
+        assert await hall.press(ADA, "/removals", {}) == (200, NOTHING)
         world.say(FRESH, "node.revoke", {"node": BEN.node})  # No teller has recorded it yet.
         await hall.hears()
-        assert await hall.press(FRESH, "/old-nodes", {}) == (200, [])
-        assert "data-old-nodes" not in await hall.page(FRESH)
+        assert await hall.press(FRESH, "/removals", {}) == (200, NOTHING)
+        assert "data-removals" not in await hall.page(FRESH)
 
 
 def _omit_person(proofs: dict) -> dict:

@@ -7,13 +7,14 @@ from node.api.routes.signed_operations import check_signed
 from node.engine.p2p.join_requests import process_join_request
 from node.engine.p2p.sync_messages import Acknowledgement
 from node.engine.p2p.sync_session import CLOSED_REFUSAL
+from node.web.auth.new_phones import LostPhone, NewPhone
 from protocol.council.operations.kinds import node_message
-from protocol.council.operations.members import program_message
+from protocol.council.operations.members import program_message, revocation_message
 from protocol.ids import format_did_key
-from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, sign
+from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
 from tests.support.councils.roll_changes import rekey
 from tests.support.councils.small_councils import Person, World, public_key, wire
-from tests.support.pages.group_scenes import ADA, BEN, CYD, DOV, open_street, path
+from tests.support.pages.group_scenes import ADA, BEN, CYD, DOV, open_street, path, text
 from tests.support.replication.memory_network import HOUR, play
 
 
@@ -97,8 +98,10 @@ async def test_lost_it_names_the_groups_in_which_this_phone_cannot_sign(tmp_path
         await add_computer(scene, group, BEN, BEN.node_seed)
         before = await scene.pages.page(BEN, address, device=1)
         await scene.lose_phone(BEN, carrier=ADA)
-        for page in (before, await scene.pages.page(BEN, address, device=1)):
-            assert "cannot remove it from: Mediation. Its votes there still count." in page
+        after = await scene.pages.page(BEN, address, device=1)
+        assert "is not confirmed in: Mediation." in before
+        assert "still listed in: Mediation." in after
+        for page in (before, after):
             assert "no more updates of these groups: Mediation." in page
             assert "still open will be cancelled" not in page
 
@@ -147,3 +150,33 @@ async def test_new_keys_in_the_council_stop_a_program_in_a_group(tmp_path, is_li
         assert BEN.key not in scene.street.head.persons()
         assert check_signed(scene.service, comment) is not None
         await scene.say(ADA, group, "talk.open", {"title": 0}, "Others still write")
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("way", ["lost it", "new phone"])
+async def test_any_phone_of_a_group_is_given_the_revocation_of_a_lost_one(tmp_path, way):
+    async with open_street(tmp_path) as scene:
+        pages = scene.pages
+        group = await scene.start_group("Mediation", ADA, BEN)
+        member = group.head.persons()[BEN.key]
+        grant = sign(BEN.seed, REVOCATION_DOMAIN, revocation_message(group.id, member, BEN.device()))
+
+        async def list_due():
+            return (await pages.press(ADA, f"{path(group)}/removals", {}))[1]["devices"]
+
+        if way == "lost it":
+            report = {"council": text(group.id), "device": format_did_key(BEN.device()), "grant": grant.hex()}
+            assert (await pages.press(BEN, "/lost", report | {"grant": "00" * 64}))[0] == 403
+            assert (await pages.press(CYD, "/lost", report))[0] == 403
+            assert await list_due() == []
+            for _ in range(2):
+                assert (await pages.press(BEN, "/lost", report))[0] == 200
+        else:
+            keys = {name: key for name, key in BEN.enrolment(member, 1).items() if name != "person"}
+            pages.hall.new_phones.add_phone(NewPhone(member, **keys, lost=(LostPhone(BEN.device(), grant),)))
+            assert await list_due() == [], "no member has confirmed the loss"
+        await scene.lose_phone(BEN, carrier=ADA)
+        assert "data-removals" in await pages.page(ADA, path(group))
+        assert await list_due() == [[member.hex(), BEN.device().hex(), grant.hex()]]
+        await scene.say(ADA, group, "device.revoke", {"membership": member, "device": BEN.device(), "grant": grant})
+        assert await list_due() == []

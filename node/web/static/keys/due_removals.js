@@ -1,5 +1,5 @@
 // @ts-check
-// After new keys, the new phone removes the nodes that the old ones listed (node/views/queries/members/own_nodes.py).
+// Remove a member's old nodes after new keys, and devices that their owners have reported as lost (node/web/auth/due_removals.py).
 import { forget, keep, kept } from "../base/browser_storage.js";
 import { hex, unhex } from "../base/ids.js";
 import { call, sayAll } from "../sending/submit_operation.js";
@@ -14,11 +14,16 @@ const nameChoice = (council, device) => `keeps nodes ${council} ${hex(device.pub
 export const noteOldNodes = (council, device, isKept) => (isKept ? keep(nameChoice(council, device), true) : forget(nameChoice(council, device)));
 
 /** @param {{path: string, council: string, device: Device}} context */
-export async function removeOldNodes({ path, council, device }) {
-  if (!("oldNodes" in document.body.dataset) || (await kept(nameChoice(council, device)))) return;
+export async function signDueRemovals({ path, council, device }) {
+  if (!("removals" in document.body.dataset)) return;
   // A stored page may be days old, so the hall is asked again.
-  /** @type {string[]} */
-  const nodes = await call(`${path}/old-nodes`, {});
-  if (nodes.length) await sayAll(device, council, nodes.map((node) => ["node.revoke", { node: unhex(node) }]));
-  delete document.body.dataset.oldNodes;
+  /** @type {{nodes: string[], devices: string[][]}} */
+  const due = await call(`${path}/removals`, {});
+  const nodes = (await kept(nameChoice(council, device))) ? [] : due.nodes;
+  /** @type {Parameters<typeof sayAll>[2]} */
+  const drafts = [];
+  for (const node of nodes) drafts.push(["node.revoke", { node: unhex(node) }]);
+  for (const [membership, lost, grant] of due.devices) drafts.push(["device.revoke", { membership: unhex(membership), device: unhex(lost), grant: unhex(grant) }]);
+  if (drafts.length) await sayAll(device, council, drafts);
+  delete document.body.dataset.removals;
 }
