@@ -315,3 +315,21 @@ def test_a_backup_with_an_unreadable_list_of_files_is_kept_but_no_disk_image_is_
     file.write_bytes(image)
     assert home.moot("backup", str(file)).code == 1
     assert file.read_bytes() == image
+
+
+@pytest.mark.parametrize("has_started", [False, True])
+def test_a_changed_key_for_counting_fails_a_new_backup_but_stops_no_node(tmp_path, has_started):
+    home, world = used_home(tmp_path, people=())
+    stick = tmp_path / "stick"
+    change_letter(home.config.node_key_path, "teller_seed")
+    if has_started:
+        with closing(Store(home.config.database_path)) as database:
+            database.save_fact("keys", None)  # The damage is older than the version that notices it.
+        assert ids(world) <= start(home.path)
+    for _ in range(2):
+        failed = home.moot("backup", str(stick / "march.backup"))
+        assert (failed.code, "has a changed key for counting" in failed.err) == (1, True)
+    home.config.node_key_path.rename(tmp_path / "moved")
+    ok(home.moot("restore", str(stick / "mill.backup")))
+    ok(home.moot("backup", str(stick / "april.backup")))
+    assert ids(world) <= start(home.path)
