@@ -15,6 +15,7 @@ from node.runtime.maintenance.host_restore import HostRestore, restore_host
 from node.runtime.maintenance.restore import verify_backup
 from node.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of
+from tests.support.backups.wrong_dates import days_later
 from tests.support.councils.small_councils import Person, World, wire
 
 NOW = 1_790_000_000_000
@@ -73,9 +74,7 @@ async def test_one_damaged_council_does_not_keep_the_others_out_of_the_backup(tm
 
 
 @pytest.mark.trio
-async def test_the_backup_of_a_deleted_council_stays_for_a_month(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_the_backup_of_a_deleted_council_stays_for_a_month(tmp_path: Path) -> None:
     host, folder = Config(tmp_path / "host", LOOPBACK), tmp_path / "kept"
     async with node_at(host.home):
         pass
@@ -83,10 +82,10 @@ async def test_the_backup_of_a_deleted_council_stays_for_a_month(
     back_up_host(host, folder, NOW)
     os.rename(host.home / "rooms" / MILL, tmp_path / "gone")
     back_up_host(host, folder, NOW)
-    assert list_files(folder) == [f"{MILL}.deleted", "host.backup"]
-    later = (folder / f"{MILL}.deleted").stat().st_ctime + 31 * 86_400
-    monkeypatch.setattr("node.runtime.maintenance.host_backup.time.time", lambda: later)
-    back_up_host(host, folder, NOW)
+    for day in (7, 14, 21, 28, 31):
+        assert list_files(folder) == [f"{MILL}.deleted", "ages.json", "host.backup"]
+        with days_later(day):
+            back_up_host(host, folder, NOW)
     assert list_files(folder) == ["host.backup"]
 
 

@@ -112,6 +112,17 @@ def test_a_deleted_file_leaves_the_other_computer_after_a_month(tmp_path: Path) 
     assert ids(server.world) <= held_in(server.elsewhere / "folkmoot")
 
 
+def test_a_wrong_date_on_the_other_computer_deletes_only_the_oldest_folders(tmp_path: Path) -> None:
+    server = Server(tmp_path)
+    for day in range(1, 6):
+        (server.elsewhere / "folkmoot-old" / f"2027-04-0{day}-030000").mkdir(parents=True)
+    folders = server.list_dated_folders()
+    for folder in folders:
+        os.utime(folder, (0, 0))
+    assert server.run_lines("find folkmoot-old") == 0
+    assert server.list_dated_folders() == folders[2:]
+
+
 @pytest.mark.skipif(bool(os.geteuid()), reason="only root gives files to another user")
 def test_the_other_computers_account_gets_no_file_on_the_server(tmp_path: Path) -> None:
     server = Server(tmp_path)
