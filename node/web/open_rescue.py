@@ -92,7 +92,10 @@ class OpenRescue:
         """The restored councils for which a phone has offered a replacement of the waiting teller."""
 
     def find_state(self, now: int) -> RescueState | None:
-        """Return the state of the rescue, or None if there is none. One that has expired at `now` (ms) is deleted."""
+        """Return the state of the rescue, or None if there is none. One that has expired is deleted.
+
+        now: a time that has certainly passed (ms since 1970), so that a wrong date deletes nothing.
+        """
         state = self._saved.get(_STATE)
         if state is not None and now - state.began >= RESCUE_MS and not state.is_decided and not self.lock.locked():
             self.delete()

@@ -24,6 +24,10 @@ A label is the part of a host name before the server's domain.
 """
 _LABEL: Final = re.compile(f"[{_LETTERS}]{{10}}")
 DECISIONS_FACT: Final = "room decisions"
+CLOSED_SECONDS: Final = 30 * DAY_SECONDS
+"""The time, in seconds, for which the server keeps a council that was closed, or has moved to another computer."""
+BLOCKED_SECONDS: Final = 180 * DAY_SECONDS
+"""The time, in seconds, for which the files of a blocked council are kept, in case the authorities ask for them."""
 
 
 class RegisteredRoom(msgspec.Struct, frozen=True):
@@ -41,7 +45,7 @@ class RegisteredRoom(msgspec.Struct, frozen=True):
         everything.
     move: an invitation to this server's gateway, with which the council can move to a computer of its own; empty unless
         the administrator allows it.
-    moved: since when phones are sent to that computer, or 0.
+    moved: since when phones are sent to that computer, or 0. `DeletionCountdown` shifts it, like `closed_until`.
     council: the hash of the council's id, or empty if that is not known yet.
     is_rescue: whether the folder was created for a council that phones bring from another server.
     """
@@ -62,6 +66,11 @@ class RegisteredRoom(msgspec.Struct, frozen=True):
     def was_founded(self) -> bool:
         """Whether there has been a council. A rescue counts once it is decided."""
         return self.people > (1 if self.is_rescue else 0)
+
+    @property
+    def kept_until(self) -> int:
+        """When a closed, blocked or moved council will be deleted. A move does not shorten a block."""
+        return max(self.moved + CLOSED_SECONDS, self.closed_until) if self.moved else self.closed_until
 
     @property
     def state(self) -> Literal["open", "closed", "blocked", "moved"]:
@@ -221,6 +230,17 @@ class RoomRegistry:
         label: the council's subdomain.
         """
         self._save_room(label, msgspec.structs.replace(self._get_room(label), move="", moved=int(self._now())))
+
+    def shift_deletion(self, label: str, seconds: int) -> None:
+        """Move the date on which a closed, blocked or moved council will be deleted. Negative for an earlier one."""
+        room = self._get_room(label)
+
+        def shift(at: int) -> int:
+            return max(1, at + seconds) if at else 0  # 0 means that there is no such date.
+
+        self._save_room(
+            label, msgspec.structs.replace(room, closed_until=shift(room.closed_until), moved=shift(room.moved))
+        )
 
     def remove_room(self, label: str) -> None:
         """Remove a hosted council from the list, after its data folder was deleted.

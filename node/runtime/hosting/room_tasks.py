@@ -69,7 +69,7 @@ class RoomTasks:
 
     def is_rescuing(self) -> bool:
         """Return whether phones are bringing a council here, and too few members have agreed so far."""
-        return self._hall.storage.rescue.find_state(self._node.service.clock()) is not None
+        return self._hall.storage.rescue.find_state(self._node.clock.get_certain_time()) is not None
 
     def is_lost(self) -> bool:
         """Return whether the node lacks the council that the host's list has for it."""
@@ -84,7 +84,7 @@ class RoomTasks:
 
     def count_people(self) -> int:
         """Return how many members the council has: 0 if it has not been founded yet, and 1 during a rescue."""
-        rescue = self._hall.storage.rescue.find_state(self._node.service.clock())
+        rescue = self._hall.storage.rescue.find_state(self._node.clock.get_certain_time())
         if rescue is not None:
             return 2 if rescue.is_decided else int(rescue.is_started)  # A decided one must not give way to others.
         people = max((len(council.head.members) for council in self._node.service.councils.values()), default=0)
@@ -101,18 +101,20 @@ class RoomTasks:
         start = self._start
         if start.about.closed_until:
             return 1000 * start.about.closed_until
-        rescue = self._hall.storage.rescue.find_state(self._node.service.clock())
+        rescue = self._hall.storage.rescue.find_state(self._node.clock.get_certain_time())
         if rescue is not None and rescue.is_started:
             return 1000 * (self.used + UNUSED_SECONDS) if rescue.is_decided else rescue.began + RESCUE_MS
         return 1000 * (self.used + UNUSED_SECONDS if self.count_people() else start.created + FOUNDING_SECONDS)
 
     def is_removable(self) -> bool:
-        """Return whether the hosted council is due for deletion: unused or closed for too long, or never founded.
+        """Return whether an open council is due for deletion: unused for too long, or never founded.
 
         This counts only the time that has certainly passed, since the clock may be wrong. The host has to trust it too:
-        this process takes a jump of the clock for time in which it was not running.
+        this process takes a jump of the clock for time in which it was not running. The host deletes closed councils.
         """
-        return self._start.is_clock_right and self.find_removal_time() <= self._node.clock.get_certain_time()
+        if self._start.about.closed or not self._start.is_clock_right:
+            return False
+        return self.find_removal_time() <= self._node.clock.get_certain_time()
 
     def is_counting(self, within_ms: int) -> bool:
         """Return whether a vote is being counted now, or ends within `within_ms`."""

@@ -159,6 +159,8 @@ class Rooms:
         self._existing_labels: set[str] = set()
         """The labels of the hosted councils whose homes existed when the host started."""
         self._lost: set[str] = set()
+        self._removals: list[str] = []
+        """The label of each call of `remove_room` that has not returned yet."""
         self._changed = trio.Event()
         self._ended = trio.Event()
         """Set when the process of any hosted council ends, and then replaced by a new event."""
@@ -313,20 +315,31 @@ class Rooms:
         self._schedule_wake(label, WakeRecord(running=False, later=round(1000 * self._now())))
 
     async def remove_room(self, label: str) -> None:
-        """Delete a hosted council with its data folder.
+        """Delete a hosted council with its data folder. From this call on, nothing starts it again.
 
         label: the council's subdomain.
         """
-        async with self._removing:
-            if label not in self.registry.by_label:
-                return  # The council has already been deleted at its own request.
-            await self.end_room(label)
-            self._schedule.remove_room(label)
-            await self._remove_folder(RemoveRoom(label))
-            if not self.registry.by_label[label].moved:
-                self.on_move(label, ())  # Otherwise whoever has claimed the name for a move would now get its phones.
-            self.registry.remove_room(label)
-            await self._remove_folder(RemoveRoom(label, purge=True))
+        self._removals.append(label)
+        try:
+            async with self._removing:
+                await self._remove_room(label)
+        finally:
+            self._removals.remove(label)
+
+    def is_being_removed(self, label: str) -> bool:
+        """Return whether the deletion of a hosted council has begun, or waits for that of another."""
+        return label in self._removals
+
+    async def _remove_room(self, label: str) -> None:
+        if label not in self.registry.by_label:
+            return  # The council has already been deleted at its own request.
+        await self.end_room(label)
+        self._schedule.remove_room(label)
+        await self._remove_folder(RemoveRoom(label))
+        if not self.registry.by_label[label].moved:
+            self.on_move(label, ())  # Otherwise whoever has claimed the name for a move would now get its phones.
+        self.registry.remove_room(label)
+        await self._remove_folder(RemoveRoom(label, purge=True))
 
     async def _finish_deletion(self, label: str) -> None:
         if label not in self._existing_labels:  # Otherwise it has been restored since.
@@ -368,7 +381,7 @@ class Rooms:
                 pass
 
     def _may_run(self, label: str) -> bool:
-        return self._is_served(label) and not (self.paused or self.registry.error)
+        return self._is_served(label) and not (self.paused or self.registry.error or self.is_being_removed(label))
 
     def _is_served(self, label: str) -> bool:
         record = self.registry.by_label.get(label)

@@ -37,7 +37,7 @@ def _is_in_use(hall: Hall) -> bool:
         or hall.service.list_pending_joins()
         or hall.local.service.load_fact(KEYS_OFFERED_FACT) is not None
         or hall.storage.is_restoring
-        or hall.storage.rescue.find_state(hall.local.clock()) is not None
+        or hall.storage.rescue.find_state(hall.local.clock.get_certain_time()) is not None
         or any(config.keys_dir.glob("*.key"))
         or serves_other_groups(config)
     )

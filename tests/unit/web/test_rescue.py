@@ -251,6 +251,17 @@ async def test_unfinished_rescue_survives_a_restart_and_is_deleted_after_a_week(
         assert (log.exists(), OpenRescue(log.parent).find_state(0)) == (False, None)
 
 
+async def test_a_start_under_a_wrong_date_does_not_delete_an_unfinished_rescue(tmp_path, new_member, monkeypatch):
+    monkeypatch.setattr("node.engine.tellers.clock.Clock.is_synchronised", lambda _: False)
+    world, members = found(new_member, 4)
+    visit(*members)
+    async with open_empty(tmp_path, world) as pages:
+        await members[0].agree(pages, secret=begin_rescue(pages))
+    world.clock += 2 * RESCUE_MS
+    async with open_pages(tmp_path / "new", world, keys=keys_of(Teller("new")), is_empty=True) as pages:
+        assert (await members[1].agree(pages))["signed"] == 2
+
+
 def flip_a_bit(request):
     if envelopes := request.get("envelopes"):
         header, signature, contents = decode(envelopes[-1], 1 << 20)
