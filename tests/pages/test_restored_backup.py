@@ -14,7 +14,6 @@ from node.client import Client
 from node.engine.home.config import load_config
 from node.engine.home.recovery_words import seed_to_words
 from node.runtime.demo.village import free_ports
-from node.runtime.maintenance.backup_encryption import EncryptingWriter
 from node.views.schemas import Accepted, AddPeer, CouncilAnswer, NodeAnswer
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
@@ -85,9 +84,14 @@ def pay(phone, hall, euros):
     wait_until(phone, f"async () => {noted} > {before}")  # The page can be updated before that.
 
 
-def download_backup(ana: Page, url: str, file: Path) -> None:
+def download_backup(ana: Page, url: str, file: Path, passphrase: str = "") -> None:
     """Download a backup on Ana's phone, and save it as `file`."""
     ana.goto(f"{url}/keeper")
+    if passphrase:
+        ana.get_by_label("Passphrase (recommended)").fill(passphrase)
+        ana.get_by_role("button", name="Make a backup").click()
+        expect(ana.get_by_text("The two passphrases are different")).to_be_visible()
+        ana.get_by_label("The same again").fill(passphrase)
     with ana.expect_download() as download:
         ana.get_by_role("button", name="Make a backup").click()
     download.value.save_as(file)
@@ -167,7 +171,7 @@ def test_restored_council_counts_again_after_one_press(
             put_phone_away(ben)
             unused = {"key": Person("letter").key, "uses": 1, "expires": None}
             hall.node.say(ADA, hall.world.council.id, "council.invite", unused)
-            download_backup(cleo, url, copy)
+            download_backup(cleo, url, copy, "Lärche")
 
             # Changes that the backup does not include: Ben's phone was lost, and Dan has left.
             bens_new = replace_phone(phones, seed_to_words(BEN.seed))
@@ -195,12 +199,8 @@ def test_restored_council_counts_again_after_one_press(
             ben.goto(url)
             expect(ben.get_by_role("heading", name="This page is for members.")).to_be_visible()
 
-        with (tmp_path / "encrypted.backup").open("wb") as out:
-            writer = EncryptingWriter(out, "Lärche".encode())
-            writer.write(copy.read_bytes())
-            writer.finish()
         with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
-            new = restore_backup(phones, tmp_path / "encrypted.backup", "La\u0308rche")
+            new = restore_backup(phones, copy, "La\u0308rche")
             expect(new.get_by_role("heading", name="What you decided together has been restored.")).to_be_visible()
             expect(new.get_by_role("heading", name="Mill Lane has been restored.")).to_be_visible()
             expect(new.get_by_text("It has 4 members.")).to_be_visible()

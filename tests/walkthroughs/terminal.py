@@ -28,11 +28,11 @@ __all__ = ["Step", "Terminal", "parse_steps"]
 _COPIED = re.compile(
     r"(?<![\w/])(?:(moot[2-9]pass|moot(?:delegate|device|have|pass|teller|way)?1|bafyrei)(?:[0-9A-Za-z]{40,}|[0-9a-z]{8}\b)|(/ip4/)\S+/p2p/\w+)"
 )
-_SECRET_PROMPT = re.compile(rb"[Pp]assphrase[^\n]*: $|^Again: $|^Your 24 recovery words: $", re.MULTILINE)
+_SECRET_PROMPT = re.compile(rb"[Pp]assphrase[^\n]*(?<!\[Y/n\]): $|^Again: $|^Your 24 recovery words: $", re.MULTILINE)
 _UNLOCK_HINT = re.compile(r"(?m)^To be asked less often: moot key unlock.*\n")
 _WORDS = re.compile(r"(?m)(?:^|  ) ?\d\d? ([a-z]+)")
 
-_CONFIRMATION = re.compile(r"(.* \[(?:y/N|\d+)\]: )(\w*)")
+_CONFIRMATION = re.compile(r"(.* \[(?:y/N|Y/n|\d+)\]: )(\w*)")
 """Matches a question that the guide answers with y or N, and the answer."""
 _VOTE_PROMPT = "Your vote: "
 _ERASED_VOTE = re.compile(rf"(?m)^{_VOTE_PROMPT}.*\n\x1b\[\dA\r\x1b\[J")
@@ -204,6 +204,8 @@ class Terminal:
             return self._copied["words"]
         # One command may ask several people, and each of them twice for a new passphrase.
         prompt = next(line for line in reversed(output.splitlines()) if line != "Again: ")
+        if "backup" in prompt:
+            return "the words for a backup"
         names = [name for name in self._passphrases if re.search(rf"\b{name}\b", prompt)]
         assert len(names) == 1, output
         return self._passphrases[names[0]]

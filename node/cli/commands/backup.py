@@ -1,6 +1,7 @@
 """`moot backup`: write the node's data folder to one file."""
 
 import os
+from pathlib import Path
 
 import click
 
@@ -9,6 +10,7 @@ from node.cli.terminal.context import CommandContext, json_option, pass_command_
 from node.cli.terminal.formatting import clean_text, format_time, now_ms, print_json, print_lines, print_notes
 from node.support.system.shell import quote_argument
 
+_ANSWER_SECONDS = 60
 _DELETION_ADVICE = (
     "Delete that file once everything is back and you have made another backup, or if you need nothing from it. "
     "It also keeps texts that members delete later."
@@ -28,7 +30,8 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
     everything in your councils. To restore the backup, type `moot restore FILE`.
 
     With --encrypt, no one can read the file without its passphrase, and no one can restore it if you forget the
-    passphrase. Choose another one than for your secret key.
+    passphrase. Choose another one than for your secret key. If you type the command at a terminal, it proposes a
+    passphrase for a new file, and asks for that of an encrypted one. Scripts are never asked.
 
     If this computer serves a council's web pages, the backup leaves out some of the data for these pages: unused
     invitation codes, members' email addresses, and members' links to the council's calendar.
@@ -53,8 +56,6 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
         earlier: The new path of an old backup that was kept, or null.
         encrypted: True if the file is encrypted.
     """
-    from pathlib import Path
-
     from node.cli.commands._shared_home import choose_home
     from node.cli.terminal.passphrase import choose_passphrase
     from node.engine.home.backup_reminder import record_backup, record_copy
@@ -65,6 +66,7 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
     if caller.passphrase_fd is not None and not encrypt:
         raise click.UsageError("Add --encrypt to use --passphrase-fd.")
     choose_home(caller, "backup", *(["--encrypt"] if encrypt else []), file)
+    encrypt = encrypt or _is_encryption_wanted(Path(file))
     passphrase = choose_passphrase("Passphrase for this backup: ", caller.passphrase_fd) if encrypt else None
 
     def announce_wait() -> None:
@@ -124,3 +126,19 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
         )
     print_advice("Keep the file somewhere safe. To restore it: moot restore FILE")
     return None
+
+
+def _is_encryption_wanted(file: Path) -> bool:
+    """Return whether a person who typed no `--encrypt` wants a passphrase. An existing backup stays as it was."""
+    from node.cli.terminal.consent import is_typed_by_person
+    from node.cli.terminal.prompts import propose
+    from node.runtime.maintenance.backup_encryption import is_encrypted
+
+    if not is_typed_by_person():
+        return False
+    if os.path.exists(file):
+        return is_encrypted(file)
+    print_notes(
+        "Anyone who gets this file can read everything and use this computer's keys, unless it has a passphrase. If you forget the passphrase, the backup is lost."
+    )
+    return propose("Protect it with a passphrase?", _ANSWER_SECONDS)

@@ -6,6 +6,7 @@ from typing import Any
 import click
 
 from node.cli.terminal.formatting import fit_text
+from node.support.system import wait_for_typed_input
 
 
 def ask(question: str, default: str | int | None = None, *, show_default: bool = True, **options: Any) -> Any:
@@ -30,6 +31,22 @@ def ask_number(question: str, lowest: int, highest: int, default: int | None = N
 def ask_yes_no(question: str, *, default: bool = False, abort: bool = False) -> bool:
     """Return whether the answer is yes. With `abort`, raise `click.Abort` instead of returning False."""
     return click.confirm(fit_prompt(question, " [y/N]: "), default=default, abort=abort, err=True)
+
+
+def propose(question: str, seconds: float) -> bool:
+    """Return whether a person says yes, or just presses Enter. False if the input ends, or no one answers in `seconds`.
+
+    Use this where an unattended job has to go on. Some have a terminal, as under `ssh -tt` or `docker exec -t`.
+    """
+    while True:
+        click.echo(f"{fit_prompt(question, ' [Y/n]: ')} [Y/n]: ", nl=False, err=True)
+        line = sys.stdin.readline() if wait_for_typed_input(seconds) else ""
+        if not line:
+            click.echo(err=True)
+            return False
+        answer = line.strip().lower()
+        if answer in ("", "y", "yes", "n", "no"):
+            return not answer.startswith("n")
 
 
 def fit_prompt(question: str, ending: str = "") -> str:

@@ -285,6 +285,20 @@ def count_typed_bytes() -> int:
     return int.from_bytes(waiting, sys.byteorder)
 
 
+def wait_for_typed_input(seconds: float) -> bool:
+    """Return whether someone answers at the terminal within `seconds`. The input stays unread."""
+    if sys.platform == "win32":
+        import msvcrt
+
+        deadline = time.monotonic() + seconds
+        while not msvcrt.kbhit() and time.monotonic() < deadline:
+            time.sleep(0.05)  # `select` takes only sockets there.
+        return bool(msvcrt.kbhit())
+    import select
+
+    return bool(select.select([sys.stdin], [], [], seconds)[0])
+
+
 def discard_typed_input() -> None:
     """Discard what was typed at the terminal and not read yet. Do nothing if stdin is no terminal."""
     if sys.platform == "win32":

@@ -12,8 +12,8 @@ from tests.warm_moot import PreloadedMoot
 
 CTRL_C = "\x03"
 CTRL_D = "\x04"
-_PROMPT = re.compile(r"(\]|\(Enter skips\)|passphrase|passphrase for \w+|Again|name|word|its number): $")
-_SECRET = re.compile(r"(passphrase|passphrase for \w+|Again): $")
+_PROMPT = re.compile(r"(\]|\(Enter skips\)|passphrase|passphrase for \w+|this backup|Again|name|word|its number): $")
+_SECRET = re.compile(r"(passphrase|passphrase for \w+|this backup|Again): $")
 
 Reply = str | Callable[[str], str]
 """What to type, or a function that gets the screen since the last answer and returns it."""
