@@ -206,7 +206,9 @@ def test_council_survives_upgrade_purge_and_restore_from_backup(
         machine.run("dpkg", "--unpack", package)
         if system is None:  # The server's test compiles everything.
             machine.run(sys.executable, ROOT / "tests/package/shared_bytecode.py")
-        assert "Open it from the menu, or http://localhost:4749" in machine.run("dpkg", "--configure", "folkmoot")
+        configured = machine.run("env", "PACKAGEKIT_CALLER_UID=4747", "dpkg", "--configure", "folkmoot")
+        assert "Open it from the menu, or http://localhost:4749" in configured
+        assert "folkmoot" in machine.run("id", "--groups", "--name", "ana").split()
         calls = [
             line.split()[-2:] for line in machine.run("cat", "/run/told").splitlines() if re.search("start|stop", line)
         ]

@@ -16,7 +16,7 @@ from node.support.peer_addresses import parse_address
 from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries.councils import build_council_line, list_unsynced_councils
-from node.views.queries.node_key_proofs import KEYS_OFFERED_FACT, build_key_proofs
+from node.views.queries.node_key_proofs import build_key_proofs
 from node.views.queries.peers import build_peer_names, build_reach
 from node.views.queries.tellers.paused_teller import describe_resuming
 from node.views.queries.tellers.teller_silence import list_untried_nodes
@@ -209,9 +209,6 @@ def proofs(local: NodeDependency, data: JSONBody[ContextAsked]) -> OfferAnswer:
     An operation that adds the node to a council has to include such a proof.
     """
     context = _parse_context(data.context)
-    if not local.service.councils:
-        # An offer for a council that does not exist yet leaves no other sign that the node is in use.
-        local.service.save_fact(KEYS_OFFERED_FACT, b"")
     return build_key_proofs(local, context)
 
 

@@ -1,7 +1,5 @@
 """Sign the proofs of possession that an operation needs to register this node or its teller in a council."""
 
-from typing import Final
-
 from node.engine.context import NodeContext
 from node.engine.federation.seat_applications import build_application
 from node.engine.federation.teller_offers import get_stays_on, sign_offer
@@ -10,9 +8,6 @@ from node.views.schemas import OfferAnswer
 from protocol.council.council import Council
 from protocol.council.operations.kinds import node_message, teller_message
 from protocol.keys import NODE_DOMAIN, TELLER_DOMAIN, derive_public_key, sign
-
-KEYS_OFFERED_FACT: Final = "keys-offered"
-"""Stored once a program has asked for these proofs while the node had no council."""
 
 
 def build_key_proofs(local: NodeContext, context: bytes) -> OfferAnswer:

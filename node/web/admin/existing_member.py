@@ -18,7 +18,7 @@ from node.support.hall_requests import parse_hall_origin, post_to_hall
 from node.views.queries.node_key_proofs import build_key_proofs
 from node.views.schemas import Accepted
 from node.web.admin.first_council import check_no_council
-from node.web.admin.setup_access import claim_node, get_local_user
+from node.web.admin.setup_access import claim_node, get_administrator
 from node.web.cookies import BrowserRequest
 from node.web.visits import AccessDenied, Hall, HallDependency
 from protocol.codec import encode
@@ -62,7 +62,7 @@ def _get_owner(hall: Hall, request: BrowserRequest) -> int:
     """Return the id of a user who may set up this node. Raise `AccessDenied` for others, and once it has a council."""
     if hall.room is not None or hall.service.councils:
         raise AccessDenied
-    return get_local_user(hall, request)
+    return get_administrator(hall, request)
 
 
 @post("/begin/relay", status_code=200)

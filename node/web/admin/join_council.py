@@ -24,7 +24,7 @@ from node.views.queries.councils import list_invitation_addresses
 from node.views.queries.node_key_proofs import build_key_proofs
 from node.views.schemas import Accepted
 from node.web.admin.first_council import check_no_council
-from node.web.admin.setup_access import claim_node, get_local_user
+from node.web.admin.setup_access import claim_node, get_administrator
 from node.web.auth.invitation_codes import InvitationCode
 from node.web.cookies import BrowserRequest
 from node.web.visits import AccessDenied, HallDependency, Visit
@@ -85,7 +85,7 @@ def read_invitation(hall: HallDependency, request: BrowserRequest, data: JSONBod
 
     The draft has the council's id, the invitation's secret key, and this node's key and addresses.
     """
-    get_local_user(hall, request)
+    get_administrator(hall, request)
     if (refusal := check_no_council(hall, request)) is not None:
         return refusal
     ticket = parse_ticket(data.text)
@@ -109,7 +109,7 @@ async def submit_join_request(
 
     It is delivered now, or as soon as one of the council's computers can be reached.
     """
-    user = get_local_user(hall, request)
+    user = get_administrator(hall, request)
     ticket = parse_ticket(data.text)
     try:
         envelope = bytes.fromhex(data.envelope)
@@ -130,7 +130,7 @@ async def submit_join_request(
 @post("/begin/asked", status_code=200, sync_to_thread=False)
 def get_join_status(hall: HallDependency, request: BrowserRequest) -> JoinStatus:
     """Return the state of the request to join that was made from this computer."""
-    get_local_user(hall, request)
+    get_administrator(hall, request)
     if hall.service.councils:
         return JoinStatus("here")
     states = {join.state for join in hall.service.list_pending_joins()}
@@ -147,7 +147,7 @@ def withdraw_join_request(hall: HallDependency, request: BrowserRequest) -> Acce
 
     A council can then be founded here, or another invitation can be used.
     """
-    get_local_user(hall, request)
+    get_administrator(hall, request)
     if hall.service.councils:
         raise Refused("admitted", "They have already agreed.")
     for join in hall.service.list_pending_joins():

@@ -7,7 +7,7 @@ from litestar.response import Redirect
 
 from node.views.schemas import Accepted
 from node.web.admin.first_council import has_join_request
-from node.web.admin.setup_access import claim_node, get_local_user
+from node.web.admin.setup_access import claim_node, get_administrator
 from node.web.components.qr_codes import render_qr_code
 from node.web.cookies import BrowserRequest
 from node.web.log_copies import is_copied
@@ -28,7 +28,7 @@ def find_stranded_council(hall: Hall) -> Council | None:
 @get("/keeper/rescue", sync_to_thread=False)
 def show_rescue_setup(hall: HallDependency, request: BrowserRequest) -> Response[Any] | Redirect:
     """Offer to begin a rescue, or show the link for the first phone, or how far the members are."""
-    get_local_user(hall, request)
+    get_administrator(hall, request)
     state = hall.storage.rescue.find_state(hall.local.clock.get_certain_time())
     if state is None and hall.service.councils and find_stranded_council(hall) is None:
         return Redirect("/keeper")
@@ -53,7 +53,7 @@ def show_rescue_setup(hall: HallDependency, request: BrowserRequest) -> Response
 @post("/keeper/rescue/progress", status_code=200, sync_to_thread=False)
 def get_rescue_progress(hall: HallDependency, request: BrowserRequest) -> dict[str, str]:
     """Return a text that changes whenever the page would."""
-    get_local_user(hall, request)
+    get_administrator(hall, request)
     return {"progress": _name_progress(hall)}
 
 
@@ -69,7 +69,7 @@ def _name_progress(hall: Hall) -> str:
 @post("/keeper/rescue", status_code=200)
 async def begin_rescue(hall: HallDependency, request: BrowserRequest) -> Accepted:
     """Begin a rescue, unless one has begun. If this computer has the council's log, that is the first copy."""
-    user = get_local_user(hall, request)
+    user = get_administrator(hall, request)
     rescue = hall.storage.rescue
     now = hall.local.clock()
     async with hall.storage.first_council_lock, rescue.lock:
@@ -90,7 +90,7 @@ async def begin_rescue(hall: HallDependency, request: BrowserRequest) -> Accepte
 @post("/keeper/rescue/cancel", status_code=200)
 async def cancel_rescue(hall: HallDependency, request: BrowserRequest) -> Accepted:
     """Delete an unfinished rescue. The phones keep their copies."""
-    get_local_user(hall, request)
+    get_administrator(hall, request)
     async with hall.storage.rescue.lock:
         state = hall.storage.rescue.find_state(hall.local.clock.get_certain_time())
         if state is not None and not state.is_decided:

@@ -44,12 +44,10 @@ def test_only_an_administrator_brings_a_council_that_is_here_already(tmp_path, m
         assert owner.ask("POST", "/begin/bring", {"text": text}).status == 200
 
 
-def test_only_an_administrator_sets_up_a_host_of_councils(tmp_path, monkeypatch):
-    monkeypatch.setattr("node.web.admin.setup_access.is_unclaimed_service", lambda _: True)
+def test_only_an_administrator_sets_up_a_host_of_councils(tmp_path):
     with run_in_thread(tmp_path / "home") as node:
         owner = Browser.at(node.home.config)
         other = owner._replace(user=STRANGER)
-        assert other.ask("GET", "/keeper/rescue").status == 200
         (node.home.config.home / "rooms" / "abcdefghjk").mkdir(parents=True)
         begun = other.ask("POST", "/keeper/rescue", {})
         assert (begun.status, is_administrator(STRANGER, node.home.config.hall_path)) == (403, False)
